@@ -153,6 +153,8 @@ export interface Raft {
   /** Index of the first entry that is not compacted away. */
   readonly firstIndex: bigint;
   readonly lastIndex: bigint;
+  /** Highest index that this member knows to be committed. */
+  readonly commitIndex: bigint;
   /**
    * Up to here, the log on disk equals the log in memory. After a cut, the new entries count only
    * when their write is acknowledged.

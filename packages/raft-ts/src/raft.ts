@@ -211,6 +211,10 @@ class RaftMember implements Raft {
     return this.#state.journal.log.lastIndex;
   }
 
+  get commitIndex(): bigint {
+    return this.#state.commit;
+  }
+
   get durableIndex(): bigint {
     return this.#state.journal.durableIndex;
   }

@@ -58,7 +58,7 @@ export class CosignerCore {
       post: (message) => this.#frames.post(message),
       roleChanged: (newTerm) => this.#roleChanged(newTerm),
       admitted: (connection) => this.#admitted(connection),
-      accept: (asked) => this.#accept({ ...asked, id: this.#nextId++ }),
+      accept: (asked) => this.#accept({ id: this.#nextId++, ...asked }),
     });
     this.#frames = new PeerFrames({
       options,

@@ -2,7 +2,7 @@
 
 import { createHmac, hash } from 'node:crypto';
 import { bytesToHex } from '../core/bytes.js';
-import { storeName } from '../core/fence/own-store.js';
+import { storeName } from '../core/fence/own-position.js';
 import type { CoreDeps } from '../core/types.js';
 
 export const hashes: Pick<CoreDeps, 'sha256' | 'hmacSha256'> = {

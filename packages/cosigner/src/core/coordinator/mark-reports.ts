@@ -159,7 +159,7 @@ export class MarkReports {
   #marksOf(chainId: string): [string, KnownMark | undefined][] {
     const own = this.#own.latest(chainId);
     const found: [string, KnownMark | undefined][] = [
-      [this.#self, own && { ...own, durable: this.#own.durable(chainId) === own }],
+      [this.#self, own && { durable: this.#own.durable(chainId) === own, ...own }],
     ];
     for (const [member, marks] of this.#byMember)
       found.push([member, this.#expected(member, chainId) ?? marks.get(chainId)]);

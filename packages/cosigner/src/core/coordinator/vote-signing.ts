@@ -146,7 +146,7 @@ export class VoteSigning {
         finished: (signatures) => {
           this.#tasks.delete(task);
           const signature = wantsVote ? signatures[0] : undefined;
-          this.#deps.finished({ ...vote, startedMs, signature, extensionSignature: signatures[wantsVote ? 1 : 0] });
+          this.#deps.finished({ startedMs, signature, extensionSignature: signatures[wantsVote ? 1 : 0], ...vote });
         },
       },
     });

@@ -14,16 +14,8 @@ export function isCeremony(frame: Uint8Array): boolean {
 
 /** A message about one change, with some parts. */
 export function aboutChange(change: Uint8Array, parts: Partial<Ceremony>): Ceremony {
-  const nothing = {
-    state: undefined,
-    deal: undefined,
-    end: undefined,
-    agreements: [],
-    closings: [],
-    proposal: undefined,
-    recovered: undefined,
-  };
-  return { ...nothing, ...parts, change };
+  const { state, deal, end, agreements = [], closings = [], proposal, recovered } = parts;
+  return { change, state, deal, end, agreements, closings, proposal, recovered };
 }
 
 export function encodeCeremony(ceremony: Ceremony): Uint8Array {

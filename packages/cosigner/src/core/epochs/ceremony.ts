@@ -191,7 +191,7 @@ export class Ceremony {
     try {
       if (message.end !== undefined) this.#follower.learnEnd(message.end, message);
       const underWay = this.#underWay;
-      if (underWay?.named.id !== bytesToHex(message.change)) {
+      if (underWay === undefined || !equalBytes(underWay.named.idBytes, message.change)) {
         if (message.state?.over !== false) return;
         this.#startProof.askedFor(peer, message.change);
         this.#former.askedFor(peer, message.change);
@@ -342,13 +342,13 @@ export class Ceremony {
     const after = change.members.find((member) => member.name === name);
     const receiver = after && new Receiver(this.#deps, context, after.identifier);
     return {
-      ...context,
       dealer: change.dealers.includes(name) ? new Dealer(this.#deps, context) : undefined,
       receiver,
       closer: before && new Closer(this.#deps, context, before.identifier),
       beginning:
         receiver && new Beginning(this.#deps, context, receiver, (next, written) => this.#begin(next, written)),
       reporter: new Reporter(this.#deps, context, receiver),
+      ...context,
     };
   }
 

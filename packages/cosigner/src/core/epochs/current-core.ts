@@ -9,7 +9,7 @@
 import type { ChangeRecord, Result, StorePosition } from '../../gen/cosigner/cosigner.js';
 import { CosignerCore } from '../core.js';
 import { type Epoch, NO_EPOCH } from '../epoch.js';
-import { positionOf } from '../fence/own-store.js';
+import { OwnPosition } from '../fence/own-position.js';
 import {
   changeRecord,
   epochRecord,
@@ -41,6 +41,7 @@ export class CurrentCore {
   readonly #options: EpochedOptions;
   readonly #deps: CoreDeps;
   readonly #parts: CurrentCoreParts;
+  readonly #position: OwnPosition;
   /** What is on disk. While there is a core, the core knows its own part better. */
   #restored: RestoredStore;
   #epoch: Epoch;
@@ -53,6 +54,7 @@ export class CurrentCore {
     this.#options = options;
     this.#deps = deps;
     this.#parts = parts;
+    this.#position = new OwnPosition(deps);
     this.#restored = restored;
     this.#epoch = restored.epoch;
     if (this.#epoch.number > 0) {
@@ -92,8 +94,7 @@ export class CurrentCore {
 
   /** Where the store stands, whether it takes part in an epoch or not. */
   get storePosition(): StorePosition {
-    const { store, bootId, hmacSha256 } = this.#deps;
-    return positionOf(store, bootId, this.#restored.admission, hmacSha256);
+    return this.#position.now(this.#restored.admission);
   }
 
   isMember(peer: string): boolean {

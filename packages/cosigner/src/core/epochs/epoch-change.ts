@@ -10,7 +10,7 @@
 import type { GroupPublic, ResharingPlan } from '@quorumsign/frost';
 import { RECORD_BYTES_MAX } from '@quorumsign/store';
 import { EpochChange, type EpochMember, type ResharedChain } from '../../gen/cosigner/cosigner.js';
-import { bytesToHex, hexToBytes } from '../bytes.js';
+import { bytesToHex } from '../bytes.js';
 import type { Epoch } from '../epoch.js';
 import type { CoreMember, KeyShareSet } from '../types.js';
 import { ENTRY_BYTES_MAX } from '../wire/frame-codec.js';
@@ -45,13 +45,13 @@ export interface NamedChange {
 }
 
 export function nameChange(change: EpochChange, sha256: (bytes: Uint8Array) => Uint8Array): NamedChange {
-  const id = changeId(change, sha256);
-  return { change, id, idBytes: hexToBytes(id) };
+  const idBytes = new Uint8Array(sha256(EpochChange.encode(change).finish()));
+  return { change, id: bytesToHex(idBytes), idBytes };
 }
 
 /** SHA-256 of the encoding, in hexadecimal. */
 export function changeId(change: EpochChange, sha256: (bytes: Uint8Array) => Uint8Array): string {
-  return bytesToHex(sha256(EpochChange.encode(change).finish()));
+  return nameChange(change, sha256).id;
 }
 
 /** The epoch that a change begins. */

@@ -279,7 +279,6 @@ export class EpochedCore {
     const { named, isWithdrawn, begun, isSettled, progress: parties } = this.#ceremony;
     const { members = [], threshold = 0 } = this.#current.shareSet ?? {};
     return {
-      ...(this.#core?.status() ?? statusOfNone(this.#current.storePosition, this.#asks.size)),
       epoch: this.#current.epoch,
       begunMs: this.#current.begunMs,
       members,
@@ -295,6 +294,7 @@ export class EpochedCore {
         parties,
       },
       proposals: this.#proposals.all,
+      ...(this.#core?.status() ?? statusOfNone(this.#current.storePosition, this.#asks.size)),
     };
   }
 

@@ -27,6 +27,8 @@ interface Followed {
 export class Follower {
   readonly #deps: CeremonyDeps;
   readonly #followed: Followed;
+  /** The change that the log ends with. It is looked at after every frame, but hashed only once. */
+  #inLog: NamedChange | undefined;
 
   constructor(deps: CeremonyDeps, followed: Followed) {
     this.#deps = deps;
@@ -40,7 +42,8 @@ export class Follower {
     const underWay = this.#followed.underWay();
     // What t members agree on counts more than this log. A lying leader may have altered it.
     if (underWay !== undefined && !underWay.isBegun() && isDecided(underWay)) return;
-    const named = nameChange(end.change, this.#deps.sha256);
+    if (this.#inLog?.change !== end.change) this.#inLog = nameChange(end.change, this.#deps.sha256);
+    const named = this.#inLog;
     const { agreed } = this.#followed.record();
     if (agreed.length > 0 && !equalBytes(agreed, named.idBytes)) return;
     if (underWay?.named.id !== named.id) this.#followed.follow(named, end.holders);

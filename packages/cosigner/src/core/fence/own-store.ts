@@ -10,9 +10,8 @@
  * not waited for.
  */
 
-import { equalBytes, type MarkRecord } from '@quorumsign/sign-state';
+import type { MarkRecord } from '@quorumsign/sign-state';
 import { Admission, type RememberedState, type StorePosition } from '../../gen/cosigner/cosigner.js';
-import { concat } from '../bytes.js';
 import type { RestoredCore } from '../storage/records.js';
 import type { CoreStore } from '../types.js';
 import { markFromPeer } from '../wire/reported-mark.js';
@@ -24,38 +23,10 @@ import {
   judgeRemembered,
   unheardOf,
 } from './fence-rule.js';
+import { OwnPosition } from './own-position.js';
 
 /** Shares wait for peers that are not connected yet for so long at most. */
 const HEARING_MS = 300;
-const NAME_BYTES = 16;
-const NAME_LABEL = new TextEncoder().encode('quorumsign store');
-
-/** Names a store to others: made of its store id, and not showing it. */
-export function storeName(id: Uint8Array, hmacSha256: OwnStoreDeps['hmacSha256']): Uint8Array {
-  return hmacSha256(id, NAME_LABEL).slice(0, NAME_BYTES);
-}
-
-/** Where a cosigner's own store stands on disk now. */
-export function positionOf(
-  store: CoreStore,
-  boot: Uint8Array,
-  admission: Admission,
-  hmacSha256: OwnStoreDeps['hmacSha256'],
-): StorePosition {
-  const position = { store: storeName(store.id, hmacSha256), boot, batches: store.batches() };
-  return { ...position, recovered: store.recovered, admission, proof: prove(position, store.id, hmacSha256) };
-}
-
-/** HMAC of store, boot and batches (8 bytes, big-endian), under the store id. */
-function prove(
-  { store, boot, batches }: Pick<StorePosition, 'store' | 'boot' | 'batches'>,
-  storeId: Uint8Array,
-  hmacSha256: OwnStoreDeps['hmacSha256'],
-): Uint8Array {
-  const number = new Uint8Array(8);
-  new DataView(number.buffer).setBigUint64(0, batches);
-  return hmacSha256(storeId, concat(concat(store, boot), number));
-}
 
 export interface OwnStoreDeps {
   /** Names of the other members. */
@@ -78,7 +49,7 @@ export interface OwnStoreDeps {
 
 export class OwnStore {
   readonly #deps: OwnStoreDeps;
-  readonly #name: Uint8Array;
+  readonly #position: OwnPosition;
   readonly #heard = new Map<string, Heard>();
   readonly #rollbackReports = new Map<string, string>();
   /** Members that were lost for good when the cluster was recovered. */
@@ -86,14 +57,13 @@ export class OwnStore {
   #admission: Admission;
   #refusal: string;
   #hasEnded = false;
-  #told: StorePosition | undefined;
 
   constructor(deps: OwnStoreDeps, { admission, refusal, lost }: Pick<RestoredCore, 'admission' | 'refusal' | 'lost'>) {
     this.#deps = deps;
     this.#admission = admission;
     this.#refusal = refusal;
     this.#lost = lost;
-    this.#name = storeName(deps.store.id, deps.hmacSha256);
+    this.#position = new OwnPosition(deps);
   }
 
   get admission(): Admission {
@@ -135,24 +105,20 @@ export class OwnStore {
   }
 
   position(): StorePosition {
-    const { store, bootId: boot } = this.#deps;
-    const { batches } = this;
-    if (this.#told?.batches === batches && this.#told.admission === this.#admission) return this.#told;
-    this.#told = positionOf(store, boot, this.#admission, this.#deps.hmacSha256);
-    return this.#told;
+    return this.#position.now(this.#admission);
   }
 
   /** A peer says what it knows. @throws PeerInputError `MARK_REFUSED` */
   heard(peer: string, admission: Admission, { position, marks }: RememberedState): void {
     this.#heard.set(peer, { admission, position, marks: marks.map(markFromPeer) });
     const own = {
-      store: this.#name,
+      store: this.#position.name,
       boot: this.#deps.bootId,
       recovered: this.#deps.store.recovered,
       batches: this.#deps.store.batches(),
     };
     const { others, threshold } = this.#deps;
-    const report = judgeRemembered(own, position, (told) => equalBytes(told.proof, this.#prove(told)));
+    const report = judgeRemembered(own, position, (told) => this.#position.isProven(told));
     if (report === undefined) this.#rollbackReports.delete(peer);
     else this.#rollbackReports.set(peer, report.reason);
     if (report?.proven === true || this.#rollbackReports.size >= believedTogether(others.length + 1, threshold)) {
@@ -170,7 +136,7 @@ export class OwnStore {
       this.#end(this.#refusal);
       return;
     }
-    const verdict = judgeNewStore(this.#name, this.#heard, this.#awaited);
+    const verdict = judgeNewStore(this.#position.name, this.#heard, this.#awaited);
     if (verdict.kind === 'not-first') this.#end(verdict.reason);
     // It never voted and never had an entry, so its log need not be brought up before.
     else if (verdict.kind === 'takes-part') this.#join();
@@ -200,10 +166,6 @@ export class OwnStore {
     const isNew = this.#admission !== Admission.REFUSED;
     if (isNew) [this.#admission, this.#refusal] = [Admission.REFUSED, reason];
     this.#deps.end(reason, isNew);
-  }
-
-  #prove(position: Pick<StorePosition, 'store' | 'boot' | 'batches'>): Uint8Array {
-    return prove(position, this.#deps.store.id, this.#deps.hmacSha256);
   }
 }
 

@@ -121,7 +121,7 @@ export class ReplicatedLog implements SignStateReplicator {
   }
 
   get committed(): bigint {
-    return this.#raft.status().commit;
+    return this.#raft.commitIndex;
   }
 
   get hasLeader(): boolean {

@@ -59,7 +59,8 @@ export class AskedHeights {
     // Keep the nodes in the order of their last requests. The first one is the one to forget.
     nodes.delete(key);
     nodes.set(key, {
-      ...by,
+      cosigner: by.cosigner,
+      node: by.node,
       height,
       round,
       sinceMs: isNew ? nowMs : before.sinceMs,

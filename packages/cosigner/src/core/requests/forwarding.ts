@@ -83,12 +83,12 @@ export class Forwarding {
   /** On the leader: a follower forwards a request. */
   asked(from: Connection, { id, ...asked }: ForwardRequest): void {
     if (!this.#deps.isLeader()) {
-      this.#deps.outbox.urgentFrame(from.peer).forwardReplies.push({ ...EMPTY, id, notLeader: true });
+      this.#deps.outbox.urgentFrame(from.peer).forwardReplies.push({ id, ...EMPTY, notLeader: true });
       return;
     }
     for (const held of this.#deps.requests.all()) if (isOf(held, from, id)) return;
     const reachesAll = this.#deps.reached().every((identifier) => asked.reached.includes(identifier));
-    const origin = { ...from, forwardId: id, reachesAll };
+    const origin = { forwardId: id, reachesAll, ...from };
     this.#deps.accept({
       signBytes: asked.signBytes,
       extensionSignBytes: asked.wantsExtension ? asked.extensionSignBytes : undefined,
@@ -152,7 +152,7 @@ export class Forwarding {
             nanos: outcome.timestamp.nanos,
             extensionSignature: outcome.extensionSignature ?? NOTHING,
           };
-    this.#deps.outbox.urgentFrame(origin.peer).forwardReplies.push({ ...reply, id: origin.forwardId });
+    this.#deps.outbox.urgentFrame(origin.peer).forwardReplies.push({ id: origin.forwardId, ...reply });
   }
 
   #isSignatureFor(
