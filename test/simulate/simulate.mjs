@@ -1,7 +1,8 @@
 // Simulates whole clusters from seeds: `npm run simulate -- --schedules N` or `--minutes M`. With
 // both, it runs as many of the N schedules as there is time for. `--seed S` is the first seed.
 // `--raft broken` breaks Raft on purpose. A failing seed is printed. `--seed S --explain` tells its
-// story, and `--shrink` makes the plan smaller before.
+// story, and `--shrink` makes the plan smaller before. `--changes 1` and `--lost-disks 1` say which
+// share of the schedules has a change of epoch, and lost disks.
 
 import { spawnSync } from 'node:child_process';
 import { availableParallelism } from 'node:os';
@@ -16,13 +17,16 @@ const { values } = parseArgs({
     raft: { type: 'string', default: 'sound' },
     disk: { type: 'string' },
     curve: { type: 'string' },
+    changes: { type: 'string' },
+    'lost-disks': { type: 'string' },
     explain: { type: 'boolean', default: false },
     shrink: { type: 'boolean', default: false },
     workers: { type: 'string', default: String(Math.min(availableParallelism(), 8)) },
   },
 });
 const { raft, disk, curve } = values;
-const options = /** @type {import('@quorumsign/simulator').PlanOptions} */ ({ raft, disk, curve });
+const [changes, lostDisks] = [values.changes, values['lost-disks']].map(shareOf);
+const options = /** @type {import('@quorumsign/simulator').PlanOptions} */ ({ raft, disk, curve, changes, lostDisks });
 const first = Number(values.seed);
 /** Number of seeds that a worker gets at once. */
 const SLICE = 100;
@@ -100,8 +104,14 @@ async function explain() {
   process.exitCode = violation === undefined ? 0 : 1;
 }
 
+function shareOf(text) {
+  if (text === undefined) return undefined;
+  if (Number(text) >= 0 && Number(text) <= 1) return Number(text);
+  throw new Error(`expected a share of the schedules from 0 to 1, found ${text}`);
+}
+
 function flags() {
-  return Object.entries(options)
+  return Object.entries({ raft, disk, curve, changes, 'lost-disks': lostDisks })
     .filter(([key, value]) => value !== undefined && !(key === 'raft' && value === 'sound'))
     .map(([key, value]) => ` --${key} ${value}`)
     .join('');

@@ -1,6 +1,6 @@
 /** Creates the core of a cosigner on a simulated machine, with that machine's clock and disk. */
 
-import { createHmac, hash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import {
   type ChainPolicy,
   type Effect,
@@ -13,6 +13,7 @@ import type { Frost } from '@quorumsign/frost';
 import type { OpenDisk } from './disk.js';
 import { CLUSTER } from './epochs.js';
 import type { EventQueue } from './event-queue.js';
+import { encode, hash as fastHash } from './fast-field.js';
 import type { Home } from './home.js';
 import type { Random } from './random.js';
 
@@ -80,7 +81,8 @@ export function createCore(
       verify,
       createRaft,
       sha256: (bytes) => hash('sha256', bytes, 'buffer'),
-      hmacSha256: (key, bytes) => createHmac('sha256', key).update(bytes).digest(),
+      // No simulated liar attacks the hash, and the real one takes a twentieth of a schedule.
+      hmacSha256: (key, bytes) => encode(fastHash('hmac', key, bytes)),
       store: disk.position,
       bootId: random.bytes(16),
       randomBytes: (length) => random.bytes(length),

@@ -35,6 +35,12 @@ export interface PlanOptions {
   readonly contrary?: number;
   /** How often the keys pass to another epoch, 0 to 1; default 0.2. */
   readonly changes?: number;
+  /** How often disks are lost, 0 to 1; default 1/6, or 0 if `faults` is given. */
+  readonly lostDisks?: number;
+  /** How often all cosigners start for the first time, 0 to 1; default 0.1, or 0 if `faults` is given. */
+  readonly firstStarts?: number;
+  /** How long things go wrong, ms; default drawn. */
+  readonly durationMs?: number;
   /** How often Raft's events are checked in a schedule that allows it, 0 to 1; default 0.25. */
   readonly traced?: number;
 }
@@ -120,7 +126,8 @@ export function drawPlan(seed: number, options: PlanOptions = {}): Plan {
   const chains = random.chance(0.25) ? ['chain-1', 'chain-2'] : ['chain-1'];
   const disk = options.disk ?? (random.chance(0.04) ? 'store' : 'records');
   const curve = options.curve ?? (random.chance(0.01) ? 'ed25519' : 'fast');
-  const durationMs = random.chance(0.1) ? random.between(2000, 8000) : random.between(500, 1800);
+  const durationMs =
+    options.durationMs ?? (random.chance(0.1) ? random.between(2000, 8000) : random.between(500, 1800));
   const margin = 2 * threshold - n - 1;
   const drawn = random.chance(0.5) ? random.below(margin + 1) : 0;
   const some = new Random(seed).fork('faulty').some(members, options.lies === undefined ? drawn : margin);
@@ -175,9 +182,12 @@ export function drawPlan(seed: number, options: PlanOptions = {}): Plan {
   // The changes have their own random numbers. So schedules without a change stay the same.
   const ofChange = new Random(seed).fork('change');
   const first = ofChange.chance(options.changes ?? 0.2) ? drawChange(plan, ofChange) : undefined;
-  const isFirstStart = options.faults === undefined && new Random(seed).fork('first start').chance(0.1);
+  const usual =
+    options.faults === undefined ? { firstStarts: 0.1, lostDisks: 1 / 6 } : { firstStarts: 0, lostDisks: 0 };
+  const isFirstStart = new Random(seed).fork('first start').chance(options.firstStarts ?? usual.firstStarts);
+  const ofLost = new Random(seed).fork('lost');
   const lostDisks = (spare: number) =>
-    options.faults === undefined && !isFirstStart ? drawLostDisks(plan, spare, new Random(seed).fork('lost')) : [];
+    !isFirstStart && ofLost.chance(options.lostDisks ?? usual.lostDisks) ? drawLostDisks(plan, spare, ofLost) : [];
   if (first === undefined) {
     const lost = lostDisks(n - threshold);
     const all = [...plan.faults, ...lost].sort((a, b) => a.atMs - b.atMs);
@@ -236,7 +246,7 @@ function drawFaults(plan: {
 }
 
 /**
- * In one schedule of six, draws members that lose their disks. Honest members can be among them.
+ * Draws members that lose their disks. Honest members can be among them.
  *
  * @param spare - as many as the cluster can always do without
  */
@@ -245,7 +255,7 @@ function drawLostDisks(
   spare: number,
   random: Random,
 ): Fault[] {
-  if (!random.chance(1 / 6) || spare === 0) return [];
+  if (spare === 0) return [];
   const lost = random.some(members, 1 + random.below(spare));
   return lost.map((name) => ({ atMs: random.between(0, durationMs), kind: 'disk-lost', name }));
 }

@@ -35,6 +35,7 @@ export const FENCE_BUGS = [
         to: "if (this.#hasEnded) return 'no';",
       },
     ],
-    { size: [4, 3], faulty: ['c2'], changes: 0 },
+    // Two members do not meet, and the other three elect a leader.
+    { size: [5, 3], firstStarts: 1, faults: ['cut'], faultsMax: 4, durationMs: 600, changes: 0 },
   ),
 ];

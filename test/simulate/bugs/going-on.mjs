@@ -48,7 +48,8 @@ export const GOING_ON_BUGS = [
   bug(
     'what is told from beyond the reach of a member never comes into it',
     [{ file: `${RAFT}/acceptance-window.ts`, from: '(this.#hasWaiters ? this.#value : from)', to: 'from' }],
-    LYING_LEADER,
+    // A member that restarts counts from its own log. So the liar can push it to the limit twice.
+    { ...LYING_LEADER, faults: ['kill'], faultsMax: 3, durationMs: 3000, changes: 0 },
   ),
   bug('a held request is not asked again of the next leader', [
     {

@@ -7,6 +7,7 @@ import { ChangeEnds } from './change-ends.js';
 import { ClosedEpochs } from './closed-epochs.js';
 import { DurableMarks } from './durable-marks.js';
 import { EntryBeforeAnswer } from './entry-before-answer.js';
+import { FirstStoreWaits } from './first-store-waits.js';
 import { HonestNotFenced } from './honest-not-fenced.js';
 import { Liveness } from './liveness.js';
 import { MarkBeforeShare } from './mark-before-share.js';
@@ -38,6 +39,7 @@ export function createCheckers(plan: Plan, verify: VerifySignature): Checker[] {
     new NoncesOfConnection(plan),
     new AnswersAgree(verify),
     new ClosedEpochs(plan),
+    ...(plan.isFirstStart ? [new FirstStoreWaits(plan)] : []),
   ];
   if (plan.raft === 'broken') return safety;
   const always = [
