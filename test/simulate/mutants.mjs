@@ -6,24 +6,29 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { copyTree } from '../support/copy-tree.mjs';
 import { MUTANTS } from './mutant-list.mjs';
 import { WorkerProcess } from './worker-process.mjs';
 
 const SCHEDULES_MAX = 4000;
-const SLICE = 20;
+/** Few, because most bugs are found in the first schedules. */
+const SLICE = 2;
 const copy = mkdtempSync(join(tmpdir(), 'quorumsign-simulate-mutants-'));
 const only = process.argv[2];
 const mutants = MUTANTS.filter(({ bug }) => only === undefined || bug.includes(only));
 const survivors = [];
 /** The original text of each patched file, by path. */
 const originals = new Map();
+/** A worker with the code as it is. */
+let sound;
 
 try {
   copyTree(copy, ['packages', 'test/simulate', 'package.json', 'tsconfig.json', 'tsconfig.base.json']);
   build();
-  const sound = await search({ options: {} }, 200);
-  if (sound !== undefined) throw new Error(`the code without a mutant fails: seed ${sound.seed}, ${sound.text}`);
+  sound = newWorker();
+  // Now it loads the code, before any bug is planted.
+  await assertSound(1, {});
   for (const mutant of mutants) {
     mutant.patches.forEach(patch);
     build();
@@ -32,6 +37,7 @@ try {
     for (const [path, original] of originals) writeFileSync(path, original);
     const seconds = ((performance.now() - startedMs) / 1000).toFixed(0);
     if (found === undefined) survivors.push(mutant.bug);
+    else await assertSound(found.seed, mutant.options);
     const result =
       found === undefined ? `SURVIVED ${SCHEDULES_MAX}` : `found after ${String(found.schedules).padStart(5)}`;
     console.log(
@@ -39,6 +45,7 @@ try {
     );
   }
 } finally {
+  sound?.stop();
   rmSync(copy, { recursive: true, force: true });
 }
 console.log(
@@ -46,13 +53,24 @@ console.log(
 );
 process.exitCode = survivors.length === 0 && mutants.length > 0 ? 0 : 1;
 
+function newWorker() {
+  return new WorkerProcess(pathToFileURL(join(copy, 'test/simulate/worker.mjs')));
+}
+
+/** A schedule has found a bug only if it passes without that bug. */
+async function assertSound(seed, options) {
+  const { failures } = await sound.run({ from: seed, to: seed + 1, options: { traced: 1, ...options } });
+  if (failures.length > 0)
+    throw new Error(`seed ${seed} fails without a bug too, with ${JSON.stringify(options)}: ${failures[0].text}`);
+}
+
 /** Runs seeds from 1 until one fails. */
 async function search({ options }, schedulesMax) {
   let next = 1;
   let found;
   await Promise.all(
     Array.from({ length: Math.min(availableParallelism(), 8) }, async () => {
-      const worker = new WorkerProcess(new URL(`file://${copy}/test/simulate/worker.mjs`));
+      const worker = newWorker();
       while (found === undefined && next <= schedulesMax) {
         const from = next;
         next += SLICE;
