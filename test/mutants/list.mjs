@@ -209,7 +209,7 @@ export const MUTANTS = [
   {
     rule: 'commitments are points of prime order',
     file: 'packages/frost/src/nonce-pair.ts',
-    from: 'if (!edwards.isValidPoint(point)) {',
+    from: 'if (!curve.isValidPoint(point)) {',
     to: 'if (point.length !== 32) {',
     tests: ['packages/frost/test/rfc9591.test.ts'],
   },

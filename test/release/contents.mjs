@@ -24,7 +24,7 @@ export function unlisted(program, { components }) {
 /** The processors that the compiled files of an unpacked program are for. */
 export function processorsOf(program) {
   const compiled = pathsIn(program).filter((path) => path.endsWith('.node'));
-  return compiled.map((path) => MACHINES[readFileSync(join(program, path)).readUInt16LE(18)]);
+  return [...new Set(compiled.map((path) => MACHINES[readFileSync(join(program, path)).readUInt16LE(18)]))];
 }
 
 /** The settings in the last part of a Dockerfile, as an image has them. */

@@ -6,11 +6,14 @@
 import { Edwards } from './edwards.js';
 import { assertAgreement } from './edwards-self-test.js';
 import { LagrangeCoefficients } from './lagrange.js';
+import { NativeCurve } from './native-curve.js';
 import { Sodium } from './sodium.js';
 
 export interface Arithmetic {
   readonly sodium: Sodium;
   readonly edwards: Edwards;
+  /** Undefined where libsodium has no native build. */
+  readonly native: NativeCurve | undefined;
   readonly coefficients: LagrangeCoefficients;
 }
 
@@ -21,7 +24,8 @@ export interface Arithmetic {
  * @throws Error if they disagree
  */
 export async function loadArithmetic(base64?: string): Promise<Arithmetic> {
-  const [sodium, edwards] = await Promise.all([Sodium.load(), Edwards.load(base64)]);
+  const native = await NativeCurve.load();
+  const [sodium, edwards] = await Promise.all([Sodium.load(native), Edwards.load(base64)]);
   assertAgreement(edwards, sodium);
-  return { sodium, edwards, coefficients: new LagrangeCoefficients(sodium) };
+  return { sodium, edwards, native, coefficients: new LagrangeCoefficients(sodium) };
 }

@@ -57,7 +57,9 @@ function compare(edwards: Edwards, sodium: Sodium): void {
     const product = sodium.multiplyPoint(scalar, point);
     assertEqual(edwards.sum([], [{ scalar: secret, point: edwards.base }]), point, 'a product of the base point');
     assertProducts(edwards, point, scalar, product);
-    assertValidity(edwards, sodium, [point, product, edwards.sum([point, ORDER_FOUR], []), ORDER_FOUR, IDENTITY]);
+    // libsodium up to 1.0.20 accepts a point with a part of order 2 (CVE-2025-69277).
+    const mixed = [edwards.sum([point, ORDER_FOUR], []), edwards.sum([point, ORDER_FOUR, ORDER_FOUR], [])];
+    assertValidity(edwards, sodium, [point, product, ...mixed, ORDER_FOUR, IDENTITY]);
     assertEqual(edwards.sum([point, product], []), sodium.addPoints(point, product), 'a sum of two points');
     const negative = { scalar: sodium.subtractScalars(scalarOf(0), scalar), point };
     assertEqual(edwards.sum([product], [negative]), IDENTITY, 'a point less itself');

@@ -119,7 +119,7 @@ export interface ForeignShares {
  */
 export async function loadFrost(): Promise<Frost & ForeignShares & KeyGenerator> {
   const arithmetic = await loadArithmetic();
-  const { sodium, edwards } = arithmetic;
+  const { sodium, edwards, native } = arithmetic;
   return {
     ...keyGenerator(sodium),
     secretFromSeed: (seed) => secretFromSeed(sodium, seed),
@@ -137,7 +137,7 @@ export async function loadFrost(): Promise<Frost & ForeignShares & KeyGenerator>
     checkGroup: (group) => checkGroup(sodium, group),
     checkShare: (share, group) => checkShare(sodium, share, group),
     generateNonces: (share, random) => generateNonces(sodium, share, random),
-    parseCommitment: (bytes, identifier) => parseCommitment(edwards, bytes, identifier),
+    parseCommitment: (bytes, identifier) => parseCommitment(native ?? edwards, bytes, identifier),
     prepareCommitment: (commitment) => prepareCommitment(edwards, commitment),
     openSession: (group, commitments) => openSession(arithmetic, group, commitments),
     verifySignature: (groupKey, message, signature) => sodium.verify(groupKey, message, signature),

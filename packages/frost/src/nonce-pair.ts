@@ -88,10 +88,14 @@ export function generateNonces(sodium: Sodium, share: SigningShare, random: Rand
  * @param bytes - hiding point, then binding point, 64 bytes
  * @throws FrostError `POINT_MALFORMED` names the sender
  */
-export function parseCommitment(edwards: Edwards, bytes: Uint8Array, identifier: number): NonceCommitment {
+export function parseCommitment(
+  curve: Pick<Edwards, 'isValidPoint'>,
+  bytes: Uint8Array,
+  identifier: number,
+): NonceCommitment {
   const commitment = { hiding: bytes.slice(0, 32), binding: bytes.slice(32) };
   for (const [what, point] of Object.entries(commitment)) {
-    if (!edwards.isValidPoint(point)) {
+    if (!curve.isValidPoint(point)) {
       throw new FrostError({ code: 'POINT_MALFORMED', what: `${what} commitment`, culprit: identifier });
     }
   }

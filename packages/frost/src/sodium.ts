@@ -5,9 +5,12 @@
  * operand is copied into one fixed block, and every operation on secrets wipes the block before it
  * returns. Only checks of points and signatures, which are public, leave their inputs there. The
  * view of the heap is looked up at each use, because it is replaced when the memory grows.
+ *
+ * Operations on points go to the native build, where there is one (`native-curve.ts`).
  */
 
 import sodium from 'libsodium-wrappers-sumo';
+import { type NativeCurve, OPERANDS_REFUSED } from './native-curve.js';
 
 /**
  * The functions of the WebAssembly module that are used here. The package's types do not have them.
@@ -40,24 +43,27 @@ const MESSAGE_BYTES = 16 * 1024;
 
 export class Sodium {
   readonly #raw: RawSodium;
+  readonly #native: NativeCurve | undefined;
   /** Three slots of 64 bytes (two inputs, one output), then room for a message. */
   readonly #block: number;
 
-  private constructor(raw: RawSodium) {
+  private constructor(raw: RawSodium, native: NativeCurve | undefined) {
+    this.#native = native;
     this.#raw = raw;
     this.#block = raw._malloc(3 * SLOT_BYTES + MESSAGE_BYTES);
     if (this.#block === 0) throw new Error('expected memory from libsodium, found none');
   }
 
   /** Waits for the WebAssembly module. */
-  static async load(): Promise<Sodium> {
+  static async load(native?: NativeCurve): Promise<Sodium> {
     await sodium.ready;
     // The module's own exports are not in the package's types.
-    return new Sodium((sodium as unknown as { libsodium: RawSodium }).libsodium);
+    return new Sodium((sodium as unknown as { libsodium: RawSodium }).libsodium, native);
   }
 
   /** Whether the point is canonical, on the curve, of prime order and not the identity. */
   isValidPoint(point: Uint8Array): boolean {
+    if (this.#native !== undefined) return this.#native.isValidPoint(point);
     if (point.length !== 32) return false;
     this.#put(0, point);
     return this.#raw._crypto_core_ed25519_is_valid_point(this.#block) === 1;
@@ -65,6 +71,7 @@ export class Sodium {
 
   /** @throws Error for points not on the curve; callers have checked theirs before */
   addPoints(a: Uint8Array, b: Uint8Array): Uint8Array {
+    if (this.#native !== undefined) return this.#native.addPoints(a, b);
     return this.#two(a, b, (out, left, right) => this.#raw._crypto_core_ed25519_add(out, left, right), 32);
   }
 
@@ -92,11 +99,13 @@ export class Sodium {
 
   /** scalar × base point, in constant time. @throws Error for zero */
   multiplyBase(scalar: Uint8Array): Uint8Array {
+    if (this.#native !== undefined) return this.#native.multiplyBase(scalar);
     return this.#two(scalar, scalar, (out, left) => this.#raw._crypto_scalarmult_ed25519_base_noclamp(out, left), 32);
   }
 
   /** scalar × point, in constant time. @throws Error for a zero scalar or a point of small order */
   multiplyPoint(scalar: Uint8Array, point: Uint8Array): Uint8Array {
+    if (this.#native !== undefined) return this.#native.multiplyPoint(scalar, point);
     return this.#two(
       scalar,
       point,
@@ -140,7 +149,7 @@ export class Sodium {
     const failed = operation(out, this.#block, this.#block + SLOT_BYTES) ?? 0;
     const result = this.#raw.HEAPU8.slice(out, out + outBytes);
     this.#wipe();
-    if (failed !== 0) throw new Error('expected operands of prime order and not zero, found others');
+    if (failed !== 0) throw new Error(OPERANDS_REFUSED);
     return result;
   }
 
