@@ -13,12 +13,13 @@ import { Driver } from '../core/driver.js';
 import { FIRST_EPOCH } from '../core/epoch.js';
 import { DEFAULT_LIMITS } from '../core/limits.js';
 import { foldRecords } from '../core/storage/records.js';
-import type { CoreDeps, KeyShareSet } from '../core/types.js';
+import type { CoreDeps, KeyShareSet, Outcome } from '../core/types.js';
 import { hashes } from './hashes.js';
 import { createVerifier } from './verifier.js';
 
 const CHAIN = 'warm-up';
-const VOTES = 400;
+/** One height each. The budget of heights allows no more at once. */
+const VOTES = 100;
 /** A slow machine starts all the same, less warm. */
 const WARM_UP_MS_MAX = 2000;
 const TICK_MS = 10;
@@ -99,21 +100,21 @@ class WarmUpCluster {
     }
   }
 
-  /** One vote, asked of each cosigner in turn. @returns false when it was not answered within the bound */
+  /** One vote, asked of each cosigner in turn. @returns false when it was not signed within the bound */
   sign(height: bigint): boolean {
     const name = this.#names[Number(height) % this.#names.length] ?? '';
     const hash = new Uint8Array(32).fill(Number(height & 0xffn));
     const blockId = { hash, partSetTotal: 1, partSetHash: hash };
     const timestamp = { seconds: height, nanos: 1 };
     const vote = encodeVoteSignBytes({ type: 'prevote', height, round: 0, blockId, timestamp, chainId: CHAIN });
-    let isAnswered = false;
+    let outcome: Outcome | undefined;
     this.#drivers.get(name)?.run((core) =>
-      core.sign(vote, undefined, () => {
-        isAnswered = true;
+      core.sign(vote, undefined, (answer) => {
+        outcome = answer;
       }),
     );
-    for (let step = 0; step < STEPS_PER_VOTE_MAX && !isAnswered; step++) this.#step();
-    return isAnswered;
+    for (let step = 0; step < STEPS_PER_VOTE_MAX && outcome === undefined; step++) this.#step();
+    return outcome?.kind === 'signed';
   }
 
   destroy(): void {
