@@ -10,7 +10,8 @@ import { parseArgs } from 'node:util';
 import { percentile } from '../support/checker.mjs';
 import { root, sleep } from '../support/cluster.mjs';
 import { startFloor } from './floor.mjs';
-import { buildClient, FOLLOWER, LEADER, Measured, REFERENCE } from './measured.mjs';
+import { buildClient, FOLLOWER, LEADER, Measured, REFERENCE, SMALL } from './measured.mjs';
+import { render } from './table.mjs';
 
 const { values } = parseArgs({
   options: { quick: { type: 'boolean', default: false }, report: { type: 'boolean', default: false } },
@@ -32,7 +33,6 @@ const KILLS = quick ? 2 : 10;
 /** V8 compiles for a while after the last vote. That does not belong to an idle cosigner. */
 const SETTLE_MS = quick ? 5000 : 30_000;
 const IDLE_MS = quick ? 5000 : 20_000;
-const SMALL = { names: ['alpha', 'beta', 'gamma'], threshold: 2 };
 const LARGE = { names: ['alpha', 'beta', 'gamma', 'delta', 'epsilon'], threshold: 3 };
 
 const directory = mkdtempSync(join(tmpdir(), 'quorumsign-bench-'));
@@ -163,23 +163,6 @@ async function measureFloor() {
   }
   const title = 'What Node alone needs: a round trip over gRPC with TLS, a synced write, a native signature';
   return { title, columns: ['time'], rows };
-}
-
-function render({ title, columns, rows }) {
-  const cells = rows.map(({ what, unit, found }) => [
-    `${what}, ${unit}`,
-    ...columns.map((name, at) => {
-      const number = found[at];
-      if (number === undefined || number === null) return '';
-      return name === 'ratio' ? `×${number.toFixed(2)}` : number.toFixed(1);
-    }),
-  ]);
-  const all = [['', ...columns], ...cells];
-  const widths = all[0].map((_, at) => Math.max(...all.map((row) => row[at]?.length ?? 0)));
-  const line = (row) =>
-    `| ${row.map((cell, at) => (at === 0 ? cell.padEnd(widths[at]) : cell.padStart(widths[at]))).join(' | ')} |`;
-  const rule = `| ${widths.map((width, at) => (at === 0 ? '-'.repeat(width) : `${'-'.repeat(width - 1)}:`)).join(' | ')} |`;
-  return [`## ${title}`, '', line(all[0]), rule, ...cells.map(line)].join('\n');
 }
 
 function writeReport() {

@@ -13,6 +13,7 @@ import { Cluster, freePorts } from '../support/cluster.mjs';
 const CHAIN = 'bench-1';
 /** Who is asked. The first cosigner leads, unless it is killed. */
 export const [LEADER, FOLLOWER, REFERENCE] = [0, 1, 2];
+export const SMALL = { names: ['alpha', 'beta', 'gamma'], threshold: 2 };
 
 /** Builds the program that asks. @returns how it is started, and whether it has CometBFT's own client */
 export function buildClient(directory) {
@@ -27,12 +28,12 @@ export function buildClient(directory) {
 }
 
 export class Measured {
-  /** @param options `apartMs`: a round trip between two cosigners */
-  static async start({ names, threshold, client, apartMs = 0 }) {
+  /** @param options `apartMs`: a round trip between two cosigners; `command`: see `Cluster.create` */
+  static async start({ names, threshold, client, apartMs = 0, command = undefined }) {
     const addresses = (await freePorts(3)).map((port) => `tcp://127.0.0.1:${port}`);
     const [first, second] = names;
     const nodesOf = { [first]: [addresses[LEADER]], [second]: [addresses[FOLLOWER]] };
-    const cluster = await Cluster.create({ chainId: CHAIN, names, threshold, nodesOf });
+    const cluster = await Cluster.create({ chainId: CHAIN, names, threshold, nodesOf, command });
     const links = apartMs > 0 ? await Links.between(cluster, Math.random) : undefined;
     if (links !== undefined) links.delayMs = apartMs / 2;
     const measured = new Measured(cluster, links, client, addresses);

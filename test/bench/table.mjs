@@ -1,0 +1,18 @@
+// The figures of a benchmark as a table in Markdown, which can be read in a terminal too.
+
+export function render({ title, columns, rows }) {
+  const cells = rows.map(({ what, unit, found }) => [
+    `${what}, ${unit}`,
+    ...columns.map((name, at) => {
+      const number = found[at];
+      if (number === undefined || number === null) return '';
+      return name === 'ratio' ? `×${number.toFixed(2)}` : number.toFixed(1);
+    }),
+  ]);
+  const all = [['', ...columns], ...cells];
+  const widths = all[0].map((_, at) => Math.max(...all.map((row) => row[at]?.length ?? 0)));
+  const line = (row) =>
+    `| ${row.map((cell, at) => (at === 0 ? cell.padEnd(widths[at]) : cell.padStart(widths[at]))).join(' | ')} |`;
+  const rule = `| ${widths.map((width, at) => (at === 0 ? '-'.repeat(width) : `${'-'.repeat(width - 1)}:`)).join(' | ')} |`;
+  return [`## ${title}`, '', line(all[0]), rule, ...cells.map(line)].join('\n');
+}
