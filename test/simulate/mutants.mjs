@@ -97,9 +97,15 @@ function patch({ file, from, to }) {
 }
 
 /**
- * Compiles what changed. A mutant need not satisfy the type checker, because only the emitted code
- * counts.
+ * Compiles what changed. A mutant need not satisfy the type checker. But with a name that does not
+ * exist it would only crash, and any schedule would find that.
  */
 function build() {
-  spawnSync('npx', ['tsc', '-b', 'packages/simulator'], { cwd: copy, encoding: 'utf8', timeout: 120_000 });
+  const { stdout } = spawnSync('npx', ['tsc', '-b', 'packages/simulator'], {
+    cwd: copy,
+    encoding: 'utf8',
+    timeout: 120_000,
+  });
+  const unknown = /^.*(Cannot find name|does not exist on type '(?!never)).*$/m.exec(stdout);
+  if (unknown !== null) throw new Error(`expected a bug that runs, found ${unknown[0]}`);
 }

@@ -55,7 +55,7 @@ export const PROPOSING_BUGS = [
     {
       file: FRAMES,
       from: 'if (message !== undefined) log.step(message);',
-      to: "if (message !== undefined && !(message.type === 'append' && message.entries.length > 0 && parts.marks.all().length > 0 && message.previousIndex % 3n === 0n)) log.step(message);",
+      to: "if (message !== undefined && !(message.type === 'append' && message.entries.length > 0 && signer.marks.all().length > 0 && message.previousIndex % 3n === 0n)) log.step(message);",
     },
   ]),
 ];
