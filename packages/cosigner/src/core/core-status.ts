@@ -23,7 +23,14 @@ export function restorableOf({
 }
 
 export function statusOf(
-  { log, requests, signer, coordinator, fence, ownStore }: Components,
+  {
+    log,
+    requests,
+    signer,
+    coordinator,
+    fence,
+    ownStore,
+  }: Pick<Components, 'log' | 'requests' | 'signer' | 'coordinator' | 'fence' | 'ownStore'>,
   chainIds: Iterable<string>,
   connected: Iterable<string>,
 ): CoreStatus {

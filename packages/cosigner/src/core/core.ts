@@ -19,7 +19,7 @@ import { PeerFrames } from './peer-frames.js';
 import { encodeEnd } from './replication/entry-data.js';
 import { readRequest } from './requests/read-request.js';
 import { Step } from './step.js';
-import { heightBudgetRecord, type RestoredCore } from './storage/records.js';
+import type { RestoredCore } from './storage/records.js';
 import type {
   Connection,
   CoreChain,
@@ -140,8 +140,7 @@ export class CosignerCore {
    */
   allowJump(chainId: string, height: bigint, durable: () => void): void {
     const { signer, batches } = this.#components;
-    signer.heights.allow(chainId, height);
-    batches.write([heightBudgetRecord(chainId, signer.heights.of(chainId))]);
+    signer.allowHeight(chainId, height);
     batches.waiting.told.push(durable);
     this.#step.end();
   }

@@ -1,5 +1,5 @@
 /**
- * Does what no signature waits for. A leader does it with its heartbeats, because their frames leave
+ * Does the work that no signature waits for. A leader does it with its heartbeats, because their frames leave
  * anyway. So it costs no process a frame of its own.
  */
 
@@ -25,7 +25,10 @@ const FOLLOW_MS = 60_000;
 
 export interface HousekeepingDeps {
   readonly deps: CoreDeps;
-  readonly components: Components;
+  readonly components: Pick<
+    Components,
+    'outbox' | 'fence' | 'ownStore' | 'signer' | 'log' | 'results' | 'requests' | 'coordinator' | 'handOver'
+  >;
   readonly chains: ReadonlyMap<string, CoreChain>;
   readonly connections: ReadonlyMap<string, Connection>;
 }

@@ -17,7 +17,10 @@ const EAGER_MS = 250;
 /** Each round leaves less to do. A step that needs more rounds would never end. */
 const ROUNDS_MAX = 100;
 
-type StepComponents = Omit<Components, 'parse' | 'ownStore' | 'results' | 'forwarding' | 'leaderless'>;
+type StepComponents = Pick<
+  Components,
+  'state' | 'log' | 'batches' | 'outbox' | 'idle' | 'signer' | 'coordinator' | 'requests'
+>;
 
 export class Step {
   readonly #components: StepComponents;

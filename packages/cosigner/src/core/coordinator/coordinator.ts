@@ -26,7 +26,7 @@ export interface CoordinatorDeps {
   readonly self: CoreMember;
   /** The connection that this cosigner uses to ask itself. */
   readonly own: Connection;
-  readonly signer: Signer;
+  readonly signer: Pick<Signer, 'marks' | 'nonces' | 'answers'>;
   readonly log: SignStateReplicator;
   readonly outbox: Outbox;
   readonly idle: IdleWork;

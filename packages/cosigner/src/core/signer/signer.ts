@@ -113,6 +113,12 @@ export class Signer {
     raiseToFloor(floor, { marks: this.marks, batches: this.#batches, reporter: this.reporter });
   }
 
+  /** An operator confirms the height of a chain. That goes to disk with the current batch. */
+  allowHeight(chainId: string, height: bigint): void {
+    this.heights.allow(chainId, height);
+    this.#batches.write([heightBudgetRecord(chainId, this.heights.of(chainId))]);
+  }
+
   /** The record of a mark is on disk. */
   markPersisted(mark: MarkRecord): void {
     this.marks.persisted(mark);

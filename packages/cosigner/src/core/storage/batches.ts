@@ -1,5 +1,5 @@
 /**
- * Collects what a step writes to disk, and what must wait until it is there: marks, Raft tickets,
+ * Collects what the core writes for one input (a step), and what must wait until it is there: marks, Raft tickets,
  * messages, shares and callbacks. When a batch is on disk, everything that waited for it is
  * released.
  *
@@ -43,7 +43,7 @@ export class Batches {
   }
 
   write(records: readonly CoreRecord[]): void {
-    // A lying leader can send more entries at once than a call may have arguments.
+    // Not `push(...records)`: a lying leader can send too many for one call.
     for (const record of records) this.#records.push(record);
   }
 

@@ -1,0 +1,73 @@
+/** Builds the fence, and writes to disk what it finds out about this store and those of the peers. */
+
+import type { MarkRecord } from '@quorumsign/sign-state';
+import { Admission } from '../../gen/cosigner/cosigner.js';
+import type { Batches } from '../storage/batches.js';
+import { admissionRecord, peerStoreRecord, type RestoredCore } from '../storage/records.js';
+import type { Connection, CoreChain, CoreDeps, CoreOptions } from '../types.js';
+import type { Outbox } from '../wire/outbox.js';
+import { Fence } from './fence.js';
+import { fencedMessage, OwnStore } from './own-store.js';
+
+interface CreateFenceDeps {
+  readonly options: CoreOptions;
+  readonly deps: CoreDeps;
+  readonly batches: Batches;
+  readonly outbox: Outbox;
+  readonly chains: ReadonlyMap<string, CoreChain>;
+  readonly connections: ReadonlyMap<string, Connection>;
+  readonly marks: { latest(chainId: string): MarkRecord | undefined; all(): readonly MarkRecord[] };
+  /** Raises a mark that is lower. */
+  raise(floor: MarkRecord): void;
+  /** The fence lets a peer in. */
+  admitted(connection: Connection): void;
+}
+
+export interface FenceComponents {
+  readonly ownStore: OwnStore;
+  readonly fence: Fence;
+}
+
+export function createFence(
+  { options, deps, batches, outbox, chains, connections, marks, raise, admitted }: CreateFenceDeps,
+  restored: RestoredCore,
+): FenceComponents {
+  const ownStore: OwnStore = new OwnStore(
+    {
+      others: options.members.flatMap(({ name }) => (name === options.name ? [] : [name])),
+      threshold: options.threshold,
+      store: deps.store,
+      bootId: deps.bootId,
+      startedMs: deps.monotonicMs(),
+      hmacSha256: (key, bytes) => deps.hmacSha256(key, bytes),
+      mark: (chainId) => marks.latest(chainId),
+      hasChain: (chainId) => chains.has(chainId),
+      wallMs: () => deps.wallMs(),
+      raise,
+      admitted: () => {
+        batches.write([admissionRecord(Admission.ADMITTED, ownStore)]);
+        batches.waiting.told.push(() => fence.announce(connections.keys()));
+      },
+      end: (reason, isNew) => {
+        const stop = () => deps.emit({ kind: 'stop-for-safety', reason: fencedMessage(options.name, reason) });
+        if (isNew) {
+          batches.write([admissionRecord(Admission.REFUSED, { refusal: reason })]);
+          batches.waiting.told.push(stop);
+        } else stop();
+      },
+    },
+    restored,
+  );
+  const fence: Fence = new Fence(
+    {
+      own: ownStore,
+      outbox,
+      marks: () => marks.all(),
+      admitted,
+      remember: (peer, position) => batches.piggyback(peer, () => peerStoreRecord(peer, position)),
+      event: (event) => deps.emit({ kind: 'event', event }),
+    },
+    restored.peerStores,
+  );
+  return { ownStore, fence };
+}

@@ -1,0 +1,102 @@
+/** Builds the components that hold, forward and answer the requests of nodes. */
+
+import { Admission } from '../../gen/cosigner/cosigner.js';
+import type { Coordinator } from '../coordinator/coordinator.js';
+import type { Fence } from '../fence/fence.js';
+import type { ReplicatedState } from '../replication/replicated-state.js';
+import type { SignStateReplicator } from '../replication/sign-state-replicator.js';
+import type { ChainHeights } from '../signer/chain-heights.js';
+import type { Connection, CoreChain, CoreDeps, CoreOptions, IncomingRequest } from '../types.js';
+import type { Outbox } from '../wire/outbox.js';
+import { AskedHeights } from './asked-heights.js';
+import { Forwarding } from './forwarding.js';
+import { HandOver } from './hand-over.js';
+import { LeaderTrust } from './leader-trust.js';
+import { Leaderless } from './leaderless.js';
+import { Requests } from './requests.js';
+import { ResultLog } from './result-log.js';
+
+interface CreateRequestsDeps {
+  readonly options: CoreOptions;
+  readonly deps: CoreDeps;
+  readonly coordinator: Pick<Coordinator, 'reports' | 'votes' | 'sessions'>;
+  readonly heights: ChainHeights;
+  readonly state: ReplicatedState;
+  readonly log: SignStateReplicator;
+  readonly fence: Pick<Fence, 'stores'>;
+  readonly outbox: Outbox;
+  readonly connections: ReadonlyMap<string, Connection>;
+  chain(chainId: string): CoreChain | undefined;
+  isConnection(connection: Connection): boolean;
+  /** A follower forwards a request. */
+  accept(asked: Omit<IncomingRequest, 'id'>): void;
+}
+
+export interface RequestComponents {
+  readonly requests: Requests;
+  readonly results: ResultLog;
+  readonly forwarding: Forwarding;
+  readonly handOver: HandOver;
+  readonly leaderless: Leaderless;
+}
+
+export function createRequests(given: CreateRequestsDeps): RequestComponents {
+  const { options, deps, coordinator, heights, state, log, fence, outbox, connections, chain, isConnection } = given;
+  const isLeader = () => log.isLeader;
+  const leaderless = new Leaderless(deps.monotonicMs());
+  const requests: Requests = new Requests({
+    options,
+    deps,
+    state,
+    reports: coordinator.reports,
+    heights,
+    asked: new AskedHeights(2 * options.threshold - options.members.length - 1),
+    votes: coordinator.votes,
+    chain,
+    isLeader,
+    term: () => log.term,
+    leaderConnection: () => (log.leader === undefined ? undefined : connections.get(log.leader)),
+    whyNot: () => whyUnsigned(given),
+    forward: (request, to) => forwarding.forward(request, to),
+    tellHeight: (asked) => {
+      for (const peer of connections.keys()) outbox.frame(peer).askedHeights.push(asked);
+    },
+  });
+  const results: ResultLog = new ResultLog({ deps, state, log, requests, votes: coordinator.votes });
+  const forwarding: Forwarding = new Forwarding({
+    deps,
+    outbox,
+    requests,
+    log,
+    state,
+    trust: new LeaderTrust(),
+    chain,
+    isConnection,
+    isLeader,
+    reached: () =>
+      options.members
+        .filter(({ name }) => name === options.name || connections.has(name))
+        .map(({ identifier }) => identifier),
+    accept: given.accept,
+    signed: () => leaderless.signed(),
+  });
+  const handOver = new HandOver(
+    {
+      leadsMsMin: options.leadsMsMin,
+      log,
+      sessions: coordinator.sessions,
+      isBusy: () => !requests.isEmpty(),
+      isAdmitted: (peer) => fence.stores().get(peer)?.admission === Admission.ADMITTED,
+    },
+    deps.monotonicMs(),
+  );
+  return { requests, results, forwarding, handOver, leaderless };
+}
+
+/** Tells the operator why a request was not signed in time. */
+function whyUnsigned({ options, connections, log }: CreateRequestsDeps): string {
+  const others = [...connections.keys()].join(' and ') || 'no other cosigner';
+  const seen = `${options.name} reaches ${others}, and needs ${options.threshold - 1}`;
+  if (!log.hasLeader) return `no leader; ${seen}`;
+  return `no ${options.threshold} cosigners signed within ${options.deadlineMs} ms; ${seen}`;
+}
