@@ -14,6 +14,9 @@ const ABSURD = 1_000_000_000_000n;
 const FIRST_BATCH = 4096;
 const PACKETS_LOST = 0.02;
 const HOUR_MS = 3_600_000;
+/** A certificate of `cluster create` is valid for two years. */
+const EXPIRED_MS = 3 * 365 * 24 * HOUR_MS;
+const LAG_HEIGHTS = 10;
 
 const each = (act) => (machines, names) => Promise.all(names.map((name) => act(machines, name)));
 const signal = (what) => each(async ({ cluster }, name) => cluster.processes.get(name)?.kill(what));
@@ -88,12 +91,21 @@ export const FAULTS = {
       for (const other of others(machines, name)) machines.links.hold(name, other);
     }),
   ),
+  'cut-one': network(
+    each(async (machines, name) => {
+      const followers = others(machines, name);
+      const other = followers[Math.floor(machines.random() * followers.length)];
+      machines.links.hold(name, other);
+      machines.links.hold(other, name);
+    }),
+  ),
   reset: network(async ({ links }) => links.reset()),
   loss: network(async ({ links }) => {
     links.loss = PACKETS_LOST;
   }),
 
   'disk-full': brokenDisk({ writeError: 'ENOSPC' }),
+  'disk-read-only': brokenDisk({ writeError: 'EROFS' }),
   'disk-fails': brokenDisk({ writeError: 'EIO' }),
   'disk-slow': disk({ writeMs: 300 }),
   'write-torn': brokenDisk({ tears: true }),
@@ -153,6 +165,17 @@ export const FAULTS = {
       if (kind === 'signed') throw new Error(`expected height ${ABSURD} to be refused, it was signed`);
     },
   },
+  lag: {
+    async strike(machines) {
+      const { validator, height: first } = machines.asker;
+      await machines.votes(2 * LAG_HEIGHTS);
+      // The judge has the votes of these heights, so it sees any that is signed again.
+      for (let height = first; height < first + BigInt(LAG_HEIGHTS); height++) {
+        await validator.voteAt(1, 'precommit', height, blockOf(`late ${height}`));
+        await machines.votes(2);
+      }
+    },
+  },
   flood: {
     async strike({ asker }) {
       asker.startFlood();
@@ -172,6 +195,19 @@ export const FAULTS = {
       await cluster.must(name, 'certs', 'renew', '--ca', join(cluster.out, 'ca'));
       await cluster.must(name, 'config', 'reload');
     }),
+  },
+  expired: {
+    needs: 'build',
+    strike: each(async (machines, name) => {
+      const { cluster } = machines;
+      await cluster.kill(name);
+      machines.control(name, { clockMs: EXPIRED_MS });
+      const child = cluster.start(name);
+      await cluster.until(async () => child.ended !== undefined, `${name} to refuse its expired certificate`);
+      const last = cluster.log(name).trimEnd().split('\n').at(-1);
+      if (!/expired/i.test(last)) throw new Error(`expected ${name} to name its expired certificate, found: ${last}`);
+    }),
+    heal: control({}),
   },
   refresh: {
     async strike({ cluster }) {

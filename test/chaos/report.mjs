@@ -34,7 +34,12 @@ export async function writeReport({ kills, rounds, random, seed, told }) {
       const alike = scenarios.filter((each) => needsOf(each) === needs);
       const { outcomes: some, votes, faults, stores, usage } = await runOnCluster(alike, { ...options, ...more });
       outcomes.push(...some);
-      notes.push(...stores.map((each) => `**${each}**`), latencies(votes), usageText(usage));
+      notes.push(
+        ...stores.map((each) => `**${each}**`),
+        latencies(votes),
+        usageText('start', usage.before),
+        usageText('end', usage.after),
+      );
       const [{ name, event }] = alike;
       if (more.isPlotted) writePlot(name, event, votes, faults);
     }
@@ -100,11 +105,11 @@ function latencies(votes) {
   return `${votes.length} votes; one took ${percentile(took, 0.5).toFixed(1)} ms (p50), ${percentile(took, 0.99).toFixed(0)} ms (p99).`;
 }
 
-function usageText(usage) {
+function usageText(when, usage) {
   if (usage.length === 0) return '';
   const memory = usage.map(({ mebibytes }) => mebibytes);
   const files = usage.map(({ files: open }) => open);
-  return `At the end a cosigner had ${Math.min(...memory)} to ${Math.max(...memory)} MiB of memory and ${Math.min(...files)} to ${Math.max(...files)} open files.`;
+  return `At the ${when} a cosigner had ${Math.min(...memory)} to ${Math.max(...memory)} MiB of memory and ${Math.min(...files)} to ${Math.max(...files)} open files.`;
 }
 
 function render(tables, seed) {

@@ -24,7 +24,7 @@ export const needsOf = ({ fault, whom }) => FAULTS[fault].needs ?? (whom === 'al
  *
  * @param options `size`: threshold and members; `apartMs`: a round trip between two cosigners; `bug`: what the test
  *   build does all the time; `isMachineBusy`: see `Validator`; the rest: see `runAll`
- * @returns what `runAll` returns; `stores`: what is wrong with the stores, in words; `usage`: see `Machines`
+ * @returns what `runAll` returns; `stores`: what is wrong with the stores, in words; `usage`, before and after: see `Machines`
  */
 export async function runOnCluster(scenarios, options) {
   const {
@@ -43,10 +43,11 @@ export async function runOnCluster(scenarios, options) {
   try {
     machines = await Machines.start({ names, threshold, needs, apartMs, asker, nodes, chainId: CHAIN, random });
     if (bug !== undefined) for (const name of names) machines.control(name, bug);
+    const before = machines.usage();
     const result = await runAll(scenarios, machines, asker, options);
     // The logs are kept then.
     machines.cluster.hasFailed = !result.outcomes.every(isGood);
-    const usage = machines.usage();
+    const usage = { before, after: machines.usage() };
     await asker.stop();
     const { last } = asker.checker;
     const stores = await machines.judgeStores({ ...last, step: STEPS.indexOf(last.step) + 1 });

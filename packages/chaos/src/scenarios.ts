@@ -39,6 +39,13 @@ export const SCENARIOS: readonly Scenario[] = [
     whom: 'leader',
     forMs: 3000,
   },
+  {
+    name: 'partial-partition',
+    event: 'the leader and one follower do not reach each other for 3 s',
+    fault: 'cut-one',
+    whom: 'leader',
+    forMs: 3000,
+  },
   { name: 'connections-reset', event: 'all connections are reset', fault: 'reset', whom: 'nobody', forMs: 0 },
   {
     name: 'lossy-network',
@@ -49,6 +56,13 @@ export const SCENARIOS: readonly Scenario[] = [
   },
   // Disks and clocks
   { name: 'disk-full', event: "the leader's disk is full", fault: 'disk-full', whom: 'leader', forMs: 1000 },
+  {
+    name: 'disk-read-only',
+    event: "the leader's disk becomes read-only",
+    fault: 'disk-read-only',
+    whom: 'leader',
+    forMs: 1000,
+  },
   { name: 'disk-fails', event: "the leader's disk fails", fault: 'disk-fails', whom: 'leader', forMs: 1000 },
   {
     name: 'disk-slow',
@@ -108,6 +122,13 @@ export const SCENARIOS: readonly Scenario[] = [
     whom: 'nobody',
     forMs: 0,
   },
+  {
+    name: 'node-lags',
+    event: 'one sentry is ten heights behind, and asks for other blocks there',
+    fault: 'lag',
+    whom: 'nobody',
+    forMs: 0,
+  },
   { name: 'node-floods', event: 'a node asks without a pause', fault: 'flood', whom: 'nobody', forMs: 2000 },
   { name: 'node-restarts', event: 'a sentry restarts', fault: 'node-restarts', whom: 'nobody', forMs: 500 },
   // The life of a cluster
@@ -123,6 +144,13 @@ export const SCENARIOS: readonly Scenario[] = [
     name: 'certificate-renewed',
     event: 'a cosigner gets a new certificate',
     fault: 'certificate',
+    whom: 'follower',
+    forMs: 0,
+  },
+  {
+    name: 'certificate-expired',
+    event: 'a follower restarts on a day when its certificate has expired',
+    fault: 'expired',
     whom: 'follower',
     forMs: 0,
   },
