@@ -31,7 +31,7 @@ const RIGHT = [
 /** Must be refuted. */
 const WRONG = [
   { name: 'epochs: t - 1 closings', ...ONE_LIAR, closings: 2 },
-  { name: 'epochs: whoever passes a closing on invents it', ...ONE_LIAR, counting: 'invented' },
+  { name: 'epochs: a cosigner that passes a closing on invents it', ...ONE_LIAR, counting: 'invented' },
   { name: 'epochs: a closing is taken back', ...ONE_LIAR, reopening: true },
   { name: 'epochs: one dies, only t\u2032 hold their shares', ...IN_THE_END, ...REPLACED, holders: 2 },
   { name: 'epochs: one dies, each member decides alone', ...IN_THE_END, agreeing: false },

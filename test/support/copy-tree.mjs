@@ -1,4 +1,4 @@
-// Copies the tree, so that a script can plant bugs in the copy. What was installed is linked.
+// Copies the tree, so that a script can plant bugs in the copy. Installed packages are linked.
 
 import { cpSync, lstatSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';

@@ -51,7 +51,7 @@ networkPolicy:
   peers: []
   # Nodes that dial their signer (grpc):
   nodes: []
-  # What reads /metrics and /status:
+  # The clients that read /metrics and /status:
   monitoring: []
 
 # For the Prometheus operator.
@@ -67,7 +67,7 @@ grafanaDashboard:
   enabled: false
   labels: { grafana_dashboard: "1" }
 
-# cert-manager can make the certificates between the cosigners, instead of the cluster's own authority. Whoever controls the issuer
+# cert-manager can make the certificates between the cosigners, instead of the cluster's own authority. An attacker who controls the issuer
 # can then speak as any cosigner.
 certManager:
   # Such as { name: quorumsign, kind: Issuer }. Its authority must serve this cluster alone.

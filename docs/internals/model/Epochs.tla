@@ -10,7 +10,7 @@ EXTENDS Naturals, FiniteSets, TLC
 
 CONSTANTS
   OldHonest, OldLiars, OldThreshold,      \* the epoch that ends
-  NewHonest, NewLiars, NewThreshold,      \* the epoch that begins; who stays is in both
+  NewHonest, NewLiars, NewThreshold,      \* the epoch that begins; a member that stays is in both
   Bytes,           \* byte strings that compete for the HRS; none: nobody signs
   Deaths,          \* so many may die
   Holders,         \* so many new members hold their shares before the old epoch ends
@@ -95,13 +95,13 @@ Close(c) ==
   /\ closed' = closed \cup {c}
   /\ UNCHANGED <<dead, holds, ended, out, closing, begun, mark, oldShares, newShares>>
 
-(* Who dies before this takes its closing with it. *)
+(* A member that dies before this takes its closing with it. *)
 Tell(c) ==
   /\ c \in closed \cap Up /\ closing[c] = Untold
   /\ closing' = [closing EXCEPT ![c] = mark[c]]
   /\ UNCHANGED <<dead, holds, ended, out, closed, begun, mark, oldShares, newShares>>
 
-(* What may count as the closing of an old member. A liar states whatever helps. *)
+(* The statements that may count as the closing of an old member. A liar states whatever helps. *)
 Statements(c) ==
   IF c \in OldLiars \/ Counting = "invented" THEN Marks
   ELSE IF closing[c] = Untold THEN {} ELSE {closing[c]}
@@ -148,7 +148,7 @@ FairSpec ==
   /\ \A c \in Honest : WF_vars(Hold(c)) /\ WF_vars(Close(c)) /\ WF_vars(Tell(c)) /\ WF_vars(Begin(c))
 
 --------------------------------------------------------------------------------
-(* What must hold. *)
+(* The properties that must hold. *)
 
 OldSigned(b) == Cardinality({c \in OldHonest : b \in oldShares[c]}) + Cardinality(OldLiars) >= OldThreshold
 NewSigned(b) == Cardinality({c \in NewHonest : b \in newShares[c]}) + Cardinality(NewLiars) >= NewThreshold

@@ -67,7 +67,7 @@ Init ==
 --------------------------------------------------------------------------------
 (* Terms and reports. *)
 
-(* Whoever enters a term is done with the older ones: it leads them no more, what it was told there is gone, and a    *)
+(* A cosigner that enters a term is done with the older ones: it leads them no more, their reports are gone, and a    *)
 (* share that waits will not leave.                                                                                   *)
 LeavesOffice(c) ==
   /\ leader' = [k \in Terms |-> IF leader[k] = c THEN Past ELSE leader[k]]
@@ -101,7 +101,7 @@ Join(c, k) ==
 (* What the leader of a term knows; of itself it knows without being told. *)
 Known(k, c) == IF c = leader[k] THEN mark[c] ELSE heard[k][c]
 
-(* Every vote comes with a report, so who was heard by a majority may be elected. *)
+(* Every vote comes with a report, so a cosigner that was heard by a majority may be elected. *)
 Elected(k) ==
   /\ leader[k] \in Honest
   /\ Cardinality({c \in Honest : Known(k, c) # Silent}) + Cardinality(Liars) >= Majority
@@ -204,7 +204,7 @@ Fair ==
 FairSpec == Spec /\ Fair
 
 --------------------------------------------------------------------------------
-(* What must hold. *)
+(* The properties that must hold. *)
 
 Shares(message) == Cardinality({c \in Honest : message \in released[c]}) + Cardinality(Liars)
 
@@ -213,7 +213,7 @@ NoDoubleSign ==
   \A h \in Hrss : \A v, w \in Bytes :
     v # w => ~(Shares([hrs |-> h, bytes |-> v]) >= Threshold /\ Shares([hrs |-> h, bytes |-> w]) >= Threshold)
 
-(* What S rests on: no cosigner releases two shares at one HRS. *)
+(* S rests on this: no cosigner releases two shares at one HRS. *)
 OneShare ==
   \A c \in Honest : \A m, n \in released[c] : m.hrs = n.hrs => m = n
 

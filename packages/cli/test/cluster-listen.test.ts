@@ -144,7 +144,7 @@ describe('cluster create --listen', () => {
       'plain text on an address that others reach',
       APART,
       LISTEN,
-      /--listen grpc:\/\/0\.0\.0\.0:26658: expected --tls one-way or --tls mutual .*found no --tls; in plain text whoever reaches the port gets signatures/,
+      /--listen grpc:\/\/0\.0\.0\.0:26658: expected --tls one-way or --tls mutual .*found no --tls; in plain text any client that reaches the port gets signatures/,
     ],
     ['plain text on a name that may be anything', APART, ['--listen', 'grpc://signer.example:1'], /found no --tls/],
     ['a listen without grpc://', APART, ['--listen', '127.0.0.1:1'], /--listen: expected grpc:\/\/HOST:PORT/],

@@ -249,7 +249,7 @@ describe('keys export never leaves two signers, nor none', () => {
     expect(await sharesLeft()).toBe(0);
   });
 
-  it('what was signed can be read later too', async () => {
+  it('the last signed state can be read later too', async () => {
     await alone({ one: seeded() });
     expect(await exportKeys('--yes')).toBe(0);
     expect(await command('state', 'export', 'one', '--to', 'tmkms'), context.err).toBe(0);

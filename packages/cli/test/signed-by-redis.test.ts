@@ -31,7 +31,7 @@ async function heightsOf(answer: Promise<readonly Signed[]>, stored: readonly bi
   return [...found.values()].map(({ height }) => height);
 }
 
-describe('what Redis says was signed', () => {
+describe('the signed messages in Redis', () => {
   it('counts if it is above the store, and signed with the key of the validator', async () => {
     expect(await heightsOf(Promise.resolve([entry(vote(100n))]), [99n])).toEqual([100n]);
     expect(await heightsOf(Promise.resolve([entry(vote(100n))]), [100n])).toEqual([]);

@@ -11,7 +11,7 @@ export type Reported = Pick<StatusJson, 'cosigner' | 'ready' | 'unready' | 'role
   })[];
 };
 
-/** What became of asking another cosigner. */
+/** Another cosigner's status, or the reason why it gave none. */
 export interface Answered {
   readonly name: string;
   readonly status?: Reported | undefined;
@@ -48,7 +48,7 @@ export interface ClusterView {
   readonly verdict: Line;
   readonly cosigners: readonly Line[];
   readonly chains: readonly ChainView[];
-  /** By cosigner: what will hurt if nobody acts. */
+  /** The warnings of each cosigner. */
   readonly warnings: readonly Line[];
   /** Of all cosigners, oldest first. */
   readonly signatures: ConsoleRecent['signatures'];

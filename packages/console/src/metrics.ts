@@ -36,7 +36,7 @@ export interface MetricsOptions {
   readonly processMetrics?: boolean;
 }
 
-/** The methods that take one object can be passed to the cosigner as its observer. */
+/** The metrics of one cosigner. `createObserver` in `packages/cli/src/history/observer.ts` passes the cosigner's events to these methods. */
 export interface Metrics {
   signed(event: { readonly chainId: string; readonly step: string; readonly latencyMs: number }): void;
   denied(event: { readonly chainId: string }): void;
@@ -132,7 +132,7 @@ function createStatusMetrics(registry: Registry): (status: ConsoleStatus) => voi
   const round = gauge('quorumsign_mark_round', 'Round of the mark', 'chain');
   const nonces = gauge('quorumsign_nonces', 'Nonce pairs in the pool', 'chain');
   const node = gauge('quorumsign_node_connected', '1 while the node is connected', 'chain', 'node');
-  const warnings = gauge('quorumsign_warnings', 'What will hurt if nobody acts: see quorumsign status', 'kind');
+  const warnings = gauge('quorumsign_warnings', 'Problems that an operator must fix: see quorumsign status', 'kind');
   const failures = new Counter({
     name: 'quorumsign_node_failures_total',
     help: 'Connections with the node that failed or were lost, by cause',

@@ -42,7 +42,7 @@ export function renderStatusPage(status: ConsoleStatus, others: readonly Answere
     '<!doctype html><html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width,initial-scale=1">',
     `<title>${escapeHtml(verdict.name)}</title><style>${STYLE}</style></head><body><main>`,
     `<h1>${escapeHtml(verdict.name)}</h1><p class="${classOf(verdict)}">${escapeHtml(verdict.words)}</p>`,
-    section('What will hurt if nobody acts', list(view.warnings)),
+    section('Warnings', list(view.warnings)),
     section('Cosigners', list(view.cosigners)),
     ...view.chains.map(chainSection),
     section('Last signatures', plot(view)),

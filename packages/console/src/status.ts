@@ -1,5 +1,5 @@
 /**
- * What a cosigner reports about itself and the cluster, and the same as JSON for scripts. Operators
+ * The status that a cosigner reports about itself and the cluster, and the same as JSON for scripts. Operators
  * rely on the names in the JSON: names may be added, but never renamed. Heights are decimal
  * strings, as in CometBFT's own files.
  */
@@ -37,14 +37,14 @@ export interface ConsoleChain {
   readonly nodes: readonly ConsoleNode[];
 }
 
-/** What will hurt if nobody acts, and what to do, in words. */
+/** A problem that an operator must fix, and its remedy, in words. */
 export interface ConsoleWarning {
   /** From a closed set. */
   readonly kind: string;
   readonly text: string;
 }
 
-/** What one cosigner has seen last, oldest first. `at` is ISO 8601. */
+/** The signatures and leaders that one cosigner has seen last, oldest first. `at` is ISO 8601. */
 export interface ConsoleRecent {
   readonly signatures: readonly {
     readonly at: string;

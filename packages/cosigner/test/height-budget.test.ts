@@ -227,7 +227,7 @@ describe('an operator', () => {
     expect(signer.follow(10_000, 500, far)).toBe(10_000);
   });
 
-  it('who raises the floor says that the chain has passed it', () => {
+  it('an operator who raises the floor says that the chain has passed it', () => {
     const signer = new Signer();
     signer.follow(100, 6000);
     signer.heights.raised(CHAIN, 9000n);

@@ -9,7 +9,7 @@ import type { Sodium } from './sodium.js';
 
 export const PROOF_BYTES = POINT_BYTES + SCALAR_BYTES;
 
-/** What keeps the hashes for one purpose apart from all others. */
+/** The labels that keep the hashes for one purpose apart from all others. */
 export interface ProofLabels {
   readonly nonce: Uint8Array;
   readonly challenge: Uint8Array;

@@ -63,7 +63,7 @@ export interface Verified {
   readonly entries: number;
   /** Undefined for an empty history. */
   readonly since: string | undefined;
-  /** What was changed or removed, in words. */
+  /** Describes the changed or removed lines. */
   readonly problems: readonly string[];
 }
 

@@ -24,7 +24,7 @@ const [BEFORE, AFTER] = ['@', '@held'];
 export interface HeldShare {
   readonly group: GroupPublic;
   readonly share: SigningShare;
-  /** SHA-256 of what the cosigners told each other. */
+  /** The SHA-256 of the key generation's context and of all cosigners' commitments and proofs. */
   readonly transcript: Uint8Array;
 }
 

@@ -11,7 +11,7 @@ import { KeystoreError } from './errors.js';
 import { type FileForm, formOf, wrongForm } from './foreign-files.js';
 import { CHECK_THE_PATH, readKeyFile } from './private-file.js';
 
-/** What stands before the 32 bytes of a public key: protobuf, and amino in files that Horcrux 2 wrote. */
+/** The prefix that stands before the 32 bytes of a public key: protobuf, and amino in files that Horcrux 2 wrote. */
 const KEY_PREFIXES = ['0a20', '1624de6420'];
 const INT64_MAX = 2n ** 63n - 1n;
 

@@ -35,7 +35,7 @@ export function renderSignerState(mark: MarkRecord | undefined, form: StateForm)
 
 function tmkmsState(mark: MarkRecord | undefined): object {
   if (mark === undefined) return { height: '0', round: '0', step: 0, block_id: null };
-  // Without its bytes, a message cannot be told from another one at its place. So the whole height is over.
+  // Without its bytes, a message cannot be distinguished from another one at its HRS. So the whole height is over.
   const { height, round, step, signBytes } =
     mark.signBytes === undefined ? floorMark(mark.height, mark.chainId, mark.timeMs) : mark;
   return { height: `${height}`, round: `${round}`, step: STEP_NUMBER[step] - 1, block_id: blockId(signBytes) };

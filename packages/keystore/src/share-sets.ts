@@ -45,7 +45,7 @@ const epochSchema = fields({
   recoveredFrom: z.array(fields({ epoch: wholeNumber(1), name: shortText(0, 16) })).optional(),
 });
 
-/** What names an epoch: its number, and the first 8 bytes of its change's id in hexadecimal. */
+/** The name of an epoch: its number, and the first 8 bytes of its change's id in hexadecimal. */
 export interface EpochName {
   readonly number: number;
   /** Empty: the first epoch. */
@@ -89,7 +89,7 @@ export async function listEpochs(directory: string): Promise<EpochDescription[]>
 }
 
 /**
- * Writes the shares of an epoch. What was there of this epoch before is replaced.
+ * Writes the shares of an epoch. They replace any earlier files of this epoch.
  *
  * @throws KeystoreError `KEY_FILE_UNUSABLE`
  */
@@ -106,7 +106,7 @@ export async function writeShareSet(
 }
 
 /**
- * Copies shares, as they are, to another epoch. What that has already stays.
+ * Copies shares, as they are, to another epoch. That epoch keeps the shares that it already has.
  *
  * @param from - epochs with the same shares, but perhaps of other chains
  * @throws KeystoreError
@@ -161,7 +161,7 @@ export async function removeUnfinishedShareSets(directory: string): Promise<void
  * Removes the shares that an epoch has of these chains, and of further chains with the same keys. Shares of
  * other keys stay: they may have been copied there for a chain that is not in use yet.
  *
- * The next start goes on if this is interrupted. So what describes a secret goes after it.
+ * The next start goes on if this is interrupted. So a secret is removed before the file that describes it.
  *
  * @throws KeystoreError `KEY_FILE_UNUSABLE`
  */

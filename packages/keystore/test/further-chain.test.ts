@@ -36,7 +36,7 @@ it('a share is written for a further chain id, locked as the home locks its shar
   expect((await readShare(options, frost)).exportBytes()).toEqual(share.exportBytes());
 });
 
-it('what a crash left of it is no obstacle, but the public part of another key is', async () => {
+it('files that a crash left of it are no obstacle, but the public part of another key is', async () => {
   const { group, share } = deal();
   await writeShare({ directory, chainId: 'hub-3' }, group, share);
   await writeFurtherShare({ directory, ...further }, frost);

@@ -80,7 +80,7 @@ it('a share that is held is removed when its epoch is over', async () => {
   expect(await readdir(directory)).toEqual(['2-0123456789abcdef', '@two@held']);
 });
 
-it('what is left of a removed share does not stop a start', async () => {
+it('the remains of a removed share do not stop a start', async () => {
   await holdShare({ directory, chainId }, madeKey());
   await rm(join(heldShareFolder(directory, chainId), 'new%2F1.share'));
   await mkdir(heldShareFolder(directory, 'empty'), { mode: 0o700 });

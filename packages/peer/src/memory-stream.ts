@@ -1,5 +1,5 @@
 /**
- * A pair of packet streams without a socket. What one end writes arrives at the other end, in
+ * A pair of packet streams without a socket. The data that one end writes arrives at the other end, in
  * order, after the network's delay. Like TCP, a stream delivers everything or breaks. A packet that
  * is lost for good breaks it.
  */

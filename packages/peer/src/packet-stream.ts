@@ -20,7 +20,7 @@ export interface PacketStream {
    * before the reset is read.
    */
   lookForReset(): void;
-  /** Nothing more will be written. What is queued is still sent. */
+  /** Nothing more will be written. The data that is queued is still sent. */
   end(): void;
   /** Closes the socket now. */
   destroy(): void;

@@ -1,5 +1,5 @@
 /**
- * Questions on one connection, in both directions. They are not part of signing. So whoever is asked
+ * Questions on one connection, in both directions. They are not part of signing. So a cosigner that is asked
  * too much leaves questions unanswered, and the asker has a time limit.
  */
 

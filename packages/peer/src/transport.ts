@@ -86,7 +86,7 @@ export interface PeerTransport {
    * After `stop`, it has no effect.
    *
    * - A new peer is dialled or accepted at once.
-   * - A peer that is no longer in the list is told so, and disconnected. From now on it is refused.
+   * - A peer that is no longer in the list is notified, and disconnected. From now on it is refused.
    * - A new address is for the next dial, and an open connection stays. If there is none, the new
    *   address is dialled at once.
    * - Other peers notice nothing.

@@ -13,7 +13,7 @@ export interface RawPeer {
   printed(text: string): Promise<string>;
   signal(signal: 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'): void;
   /**
-   * Makes the process stop reading, send a frame, and hang. What the caller sends in `unread` stays
+   * Makes the process stop reading, send a frame, and hang. The data that the caller sends in `unread` stays
    * unread.
    */
   speakWithoutReading(unread: () => void): Promise<void>;
@@ -60,7 +60,7 @@ export function startRawPeer(role: 'listen' | 'dial', name: string, port: number
       child.stdin.write('speak without reading\n');
       await printed('not reading');
       unread();
-      // What was sent reaches the kernel at the end of this turn.
+      // The data that was sent reaches the kernel at the end of this turn.
       await new Promise(setImmediate);
       await new Promise(setImmediate);
       child.stdin.write('.');

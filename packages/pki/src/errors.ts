@@ -1,5 +1,5 @@
 /**
- * What can be wrong with a certificate, a key or their files. Every failure of this package is a
+ * The possible problems with a certificate, a key or their files. Every failure of this package is a
  * `PkiError`. Its `code` is stable, because operators search for it. Its message says what was
  * expected, what was found, and what to do. It never contains key material.
  */

@@ -1,5 +1,5 @@
 /**
- * What can be wrong with the files between a node and this signer. Operators make these
+ * The possible problems with the files between a node and this signer. Operators make these
  * certificates with any tool, and the keys can be of any common kind.
  *
  * The codes belong to {@link PkiError}, like those for the cluster's own files. They are in a file

@@ -44,7 +44,7 @@ export interface AcceptedServerCertificate {
   readonly path: readonly X509Certificate[];
   /** The earliest end of validity on the path. */
   readonly notAfter: Date;
-  /** What could not be checked, in words. */
+  /** The properties that could not be checked, in words. */
   readonly remarks: readonly string[];
 }
 

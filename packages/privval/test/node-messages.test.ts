@@ -23,7 +23,7 @@ const EXAMPLE: TestVote = {
   extension: Buffer.from('extension'),
 };
 
-describe('what the test node writes', () => {
+describe('the messages that the test node writes', () => {
   const options = {
     chainId: '',
     validatorAddress: sha256('validator_address').subarray(0, 20),

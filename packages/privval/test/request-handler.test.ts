@@ -67,7 +67,7 @@ async function replyTo(request: NodeRequest, context: RequestContext): Promise<N
   return handled.reply;
 }
 
-describe('what is signed', () => {
+describe('a request that is signed', () => {
   it.each([
     ['a prevote', { type: 1 }],
     ['a precommit', {}],
@@ -143,7 +143,7 @@ describe('vote extensions', () => {
   });
 });
 
-describe('what is refused in-band, without asking the backend', () => {
+describe('a request that is refused in-band, without asking the backend', () => {
   it.each([
     ['a vote of unknown type', askVote({ type: 0 }), 'vote type must be 1'],
     ['a vote of type proposal', askVote({ type: 32 }), 'vote type must be 1'],

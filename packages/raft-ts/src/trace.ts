@@ -29,7 +29,7 @@ type WithoutData<M> = M extends { readonly entries: readonly Entry[] }
     ? Omit<M, 'snapshot'> & { readonly snapshot: { readonly index: bigint; readonly term: bigint } }
     : M;
 
-/** What happened. {@link TraceEvent} adds the member. */
+/** An event. {@link TraceEvent} adds the member. */
 export type TraceEventBody =
   /** The member starts with the state on its disk. */
   | {

@@ -75,7 +75,7 @@ describe('§3.7, followers that crash', () => {
   });
 });
 
-describe('§3.8, what is on disk', () => {
+describe('§3.8, the state on disk', () => {
   it('§3.8: a new term or vote is in the next write, even if there is nothing else to write', () => {
     const solo = new Solo();
     solo.receive('vote', 'b', 4n);

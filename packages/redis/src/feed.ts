@@ -43,7 +43,7 @@ export class HistoryFeed {
   #sending: Promise<void> = Promise.resolve();
   #cancelTimer: (() => void) | undefined;
   #cancelLook: () => void;
-  /** Undefined before the first answer: the thread before this one may have told of a problem. */
+  /** Undefined before the first answer: the thread before this one may have reported a problem. */
   #isFailing: boolean | undefined;
   #isClosed = false;
 

@@ -1,10 +1,10 @@
-/** Draws changes of epoch for a plan from its seed, and faults that happen during these changes. */
+/** Chooses random changes of epoch for a simulation plan, and faults during these changes. To "draw" is to choose with the plan's seeded generator. */
 
 import type { EpochOfPlan } from './epochs.js';
 import type { ChangePlan, Fault, Plan, Resharing } from './plan.js';
 import type { Random } from './random.js';
 
-/** Members and threshold of the new epoch. */
+/** The sizes that a new epoch can have. 2-of-3 is listed twice, so it is drawn twice as often. */
 const SIZES: readonly (readonly [members: number, threshold: number])[] = [
   [2, 2],
   [3, 2],
@@ -19,11 +19,11 @@ const CEREMONY_MS = 300;
 const FAULTS_MAX = 3;
 
 /**
- * @returns undefined if the first epoch has more faulty cosigners than any other size can tolerate
+ * Draws the first change of a plan. Returns undefined if no size in `SIZES` tolerates the plan's faulty cosigners.
  */
 export function drawChange(plan: Omit<Plan, 'change' | 'isFirstStart'>, random: Random): ChangePlan | undefined {
   const { faulty, durationMs, members } = plan;
-  const resharing = drawResharing(plan, { faulty: faulty.length, named: members.length }, random);
+  const resharing = drawResharing(plan, { faultyCount: faulty.length, namesUsed: members.length }, random);
   if (resharing === undefined) return undefined;
   return {
     atMs: random.between(50, 0.8 * durationMs),
@@ -34,35 +34,35 @@ export function drawChange(plan: Omit<Plan, 'change' | 'isFirstStart'>, random: 
   };
 }
 
-/** Draws a second change after half of the changes that are not withdrawn. */
+/** Draws a second change that follows the first, with a chance of one half. A withdrawn change gets none. */
 export function drawFollowing(
   { members, faulty }: Pick<Plan, 'members' | 'faulty'>,
   change: ChangePlan,
   random: Random,
 ): Resharing | undefined {
   if (change.withdrawAfterMs !== undefined || random.chance(0.5)) return undefined;
-  const named = new Set([...members, ...change.members]).size;
-  return drawResharing(change, { faulty: faulty.length, named }, random);
+  const namesUsed = new Set([...members, ...change.members]).size;
+  return drawResharing(change, { faultyCount: faulty.length, namesUsed }, random);
 }
 
 /**
- * Draws the next epoch from the current members.
+ * Draws the members, the threshold and the dealers of the next epoch.
  *
- * @param named - number of cosigners that have names
+ * @param namesUsed - how many of the names c1, c2, … are taken; new members get the next ones
  */
 function drawResharing(
   { members, threshold }: EpochOfPlan,
-  { faulty, named }: { readonly faulty: number; readonly named: number },
+  { faultyCount, namesUsed }: { readonly faultyCount: number; readonly namesUsed: number },
   random: Random,
 ): Resharing | undefined {
-  const fitting = SIZES.filter(([n, t]) => 2 * t - n - 1 >= faulty);
-  if (fitting.length === 0) return undefined;
+  const safeSizes = SIZES.filter(([n, t]) => 2 * t - n - 1 >= faultyCount);
+  if (safeSizes.length === 0) return undefined;
   const isRefresh = random.chance(0.3);
-  const [n, t] = isRefresh ? [members.length, threshold] : random.pick(fitting);
-  const stay = random.chance(0.2) ? 0 : Math.min(n, members.length - random.below(3));
-  const staying = isRefresh ? members : random.some(members, stay);
+  const [n, t] = isRefresh ? [members.length, threshold] : random.pick(safeSizes);
+  const stayingCount = random.chance(0.2) ? 0 : Math.min(n, members.length - random.below(3));
+  const staying = isRefresh ? members : random.some(members, stayingCount);
   const kept = members.filter((name) => staying.includes(name));
-  const newcomers = Array.from({ length: n - kept.length }, (_, at) => `c${named + at + 1}`);
+  const newcomers = Array.from({ length: n - kept.length }, (_, at) => `c${namesUsed + at + 1}`);
   const dealers = random.some(members, random.chance(0.6) ? threshold : members.length);
   return {
     members: [...kept, ...newcomers],
@@ -80,14 +80,14 @@ export function drawDealersAfter(
   random: Random,
 ): readonly string[] | undefined {
   if (withdrawAfterMs === undefined || random.chance(0.4)) return undefined;
-  const some = random.some(members, random.chance(0.6) ? threshold : members.length);
-  const others = members.filter((name) => some.includes(name));
-  // With the same dealers it would be the same change, and that one is over for good.
-  return others.join() === dealers.join() ? undefined : others;
+  const drawn = random.some(members, random.chance(0.6) ? threshold : members.length);
+  const nextDealers = members.filter((name) => drawn.includes(name));
+  // The same dealers would give the same change, and a withdrawn change cannot run again.
+  return nextDealers.join() === dealers.join() ? undefined : nextDealers;
 }
 
 /**
- * Draws the faulty ones among the new members. In half of the schedules there are as many as the
+ * Draws which new members are faulty. In half of the schedules none is. In the others, as many are faulty as the
  * new epoch can still tolerate.
  */
 export function drawFaultyNewcomers(
@@ -108,27 +108,33 @@ export function drawFaultsOfChange(
   random: Random,
 ): Fault[] {
   const parties = [...new Set([...members, ...dealers])];
-  const when = () => Math.min(durationMs, atMs + random.between(-10, CEREMONY_MS));
+  const drawAtMs = () => Math.min(durationMs, atMs + random.between(-10, CEREMONY_MS));
   return Array.from({ length: random.below(FAULTS_MAX + 1) }, (): Fault => {
     const name = random.pick(parties);
     switch (random.below(5)) {
       case 0:
-        return { atMs: when(), kind: 'kill', name, afterEffects: random.below(30), forMs: random.between(10, 1500) };
+        return {
+          atMs: drawAtMs(),
+          kind: 'kill',
+          name,
+          afterEffects: random.below(30),
+          forMs: random.between(10, 1500),
+        };
       case 1:
         return {
-          atMs: when(),
+          atMs: drawAtMs(),
           kind: 'power-loss',
           name,
           afterEffects: random.below(30),
           forMs: random.between(100, 2000),
         };
       case 2:
-        return { atMs: when(), kind: 'isolate', name, forMs: random.between(200, 3000) };
+        return { atMs: drawAtMs(), kind: 'isolate', name, forMs: random.between(200, 3000) };
       case 3:
-        return { atMs: when(), kind: 'pause', name, forMs: random.between(50, 2500) };
+        return { atMs: drawAtMs(), kind: 'pause', name, forMs: random.between(50, 2500) };
       default:
         return {
-          atMs: when(),
+          atMs: drawAtMs(),
           kind: 'slow-disk',
           name,
           byMs: random.between(5, 600),

@@ -90,7 +90,7 @@ export class Operators {
   }
 
   /**
-   * Whether every cosigner that was told of a change is done with it: in the next epoch, or out of
+   * Whether every cosigner that was informed of a change is done with it: in the next epoch, or out of
    * the change for good.
    */
   get isOver(): boolean {

@@ -113,7 +113,7 @@ export class Replacements {
       this.#gone.add(name);
     }
     const planned = planChange(
-      // Who deals is up to chance. With the same dealers, a change could fail again and again.
+      // The dealers are chosen at random. With the same dealers, a change could fail again and again.
       { cluster: CLUSTER, shareSet, present: random.some(present, shareSet.threshold), addressOf },
       { remove: [], add: [], renew: [...this.#lost], threshold: undefined },
       random.bytes(16),

@@ -59,7 +59,7 @@ export type WorldEvent =
   /** The store wrote over a block that it had synced. */
   | { readonly kind: 'rewritten'; readonly cosigner: string; readonly place: string }
   /**
-   * An operator or a lying disk replaced a newer state with an older one. What was known of this
+   * An operator or a lying disk replaced a newer state with an older one. Earlier knowledge of this
    * disk is void.
    */
   | { readonly kind: 'rolled-back'; readonly cosigner: string }

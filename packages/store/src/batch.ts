@@ -41,7 +41,7 @@ export interface Batch {
   readonly records: readonly LogRecord[];
 }
 
-/** What is found at an offset where a batch could begin. */
+/** The content that is found at an offset where a batch could begin. */
 export type BatchVerdict =
   | { readonly kind: 'intact'; readonly batch: Batch }
   | { readonly kind: 'broken'; readonly found: string };

@@ -33,13 +33,13 @@ export interface Position {
   readonly batches: bigint;
 }
 
-/** What opening found. */
+/** The contents that opening found. */
 export interface Recovered {
   /** The records of the newest complete snapshot and all later ones, in order. */
   readonly records: readonly LogRecord[];
   readonly position: Position;
   /**
-   * What was cut from the end of the log, as a text for the operator; undefined if the log ended
+   * The data that was cut from the end of the log, as a text for the operator; undefined if the log ended
    * cleanly.
    */
   readonly tornTail: string | undefined;

@@ -18,12 +18,12 @@ import { recoveredPosition, recoverLog } from './recovery.js';
 /** In a busy store, one reading in a hundred collides with the writer. */
 const READINGS_MAX = 20;
 
-/** What can be read from a store without opening it. */
+/** The facts that can be read from a store without opening it. */
 export interface StoreInspection {
   readonly identity: StoreIdentity;
   readonly position: Position;
   readonly records: readonly LogRecord[];
-  /** What opening would cut, as a text; undefined if the log ends cleanly. */
+  /** The data that opening would cut, as a text; undefined if the log ends cleanly. */
   readonly tornTail: string | undefined;
 }
 

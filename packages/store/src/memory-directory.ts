@@ -18,7 +18,7 @@ export interface DiskOperation {
 }
 
 /**
- * What happens to an operation. With `lose-power`, this operation and all later ones are not done
+ * The outcome of an operation. With `lose-power`, this operation and all later ones are not done
  * and never complete, until {@link MemoryDisk.losePower} says what survived.
  */
 export type GateVerdict = 'perform' | 'fail' | 'full' | 'lose-power';

@@ -14,7 +14,7 @@ const REFUSALS_ARE_FINAL = [
   },
   {
     file: SESSIONS,
-    from: '      // Nobody is left to ask. Who refused may have had a reason that is gone; a lie costs one more session.\n      task.excluded.clear();',
+    from: '      // Nobody is left to ask. A member that refused may have had a reason that is gone; a lie costs one more session.\n      task.excluded.clear();',
     to: '',
   },
 ];

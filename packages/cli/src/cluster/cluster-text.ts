@@ -1,4 +1,4 @@
-/** The view of the cluster as text, with colours on a terminal. */
+/** Formats the view of the cluster as text, with colours on a terminal. */
 
 import type { ClusterView, Line } from '@quorumsign/console';
 import { formatHrs } from '@quorumsign/sign-state';
@@ -11,7 +11,7 @@ const PLAIN = '\u001b[0m';
 export function clusterText({ verdict, cosigners, chains, warnings }: ClusterView, hasColours: boolean): string {
   const width = Math.max(...cosigners.map(({ name }) => name.length));
   const line = ({ name, isFine, words }: Line, indent = '', pad = 0) => {
-    // What others say must not control the terminal. So the colours come last.
+    // Text from a peer must not control the terminal. So remove control characters first, and then add the colours.
     const text = oneLine(`${indent}${name.padEnd(pad)}  ${words}`);
     return hasColours ? `${isFine ? GREEN : RED}${text}${PLAIN}` : text;
   };
@@ -24,9 +24,7 @@ export function clusterText({ verdict, cosigners, chains, warnings }: ClusterVie
       oneLine(`${chainId}  ${signed === undefined ? 'nothing signed yet' : formatHrs(signed)}  ${address ?? keyWords}`),
       ...nodes.map((each) => line(each, '  ')),
     ]),
-    ...(warnings.length === 0
-      ? []
-      : ['', 'What will hurt if nobody acts:', ...warnings.map((each) => line(each, '  '))]),
+    ...(warnings.length === 0 ? [] : ['', 'Warnings:', ...warnings.map((each) => line(each, '  '))]),
   ].join('\n');
 }
 

@@ -1,4 +1,4 @@
-/** What the cosigners tell each other of themselves, for operators. The other side may lie, so each answer is checked. */
+/** Cosigners exchange their status, so that an operator sees the whole cluster. The other side may lie, so each answer is checked. */
 
 import { type Answered, type ConsoleStatus, renderStatus } from '@quorumsign/console';
 import type { Cosigner, OthersAnswer } from '@quorumsign/cosigner';
@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { answerQuestion } from '../history/questions.js';
 import { reportedSchema } from './reported.js';
 
-/** One that hangs must not keep operators from seeing the others. */
+/** The wait is short, so that a hanging cosigner does not hold back the status of the others. */
 const ANSWER_MS_MAX = 1000;
 
 const statusQuestionSchema = z.object({ status: z.literal(true) });
@@ -14,14 +14,14 @@ const statusAnswerSchema = z.object({ now: z.iso.datetime(), status: reportedSch
 
 /** Another cosigner, with the difference between its clock and this one. */
 export interface Other extends Answered {
-  /** Positive if its clock is ahead; undefined if there is no answer. */
+  /** It is positive if the other cosigner's clock is ahead, and undefined if that cosigner did not answer. */
   readonly clockMs?: number | undefined;
 }
 
 /**
  * Answers another cosigner.
  *
- * @param own - its status, the folder of its history, and its clock
+ * @param own - this cosigner's status, the folder of its history, and its clock
  * @throws Error for a question that it does not know
  */
 export async function answerOther(
@@ -33,7 +33,7 @@ export async function answerOther(
   return Buffer.from(JSON.stringify({ now: own.now().toISOString(), status: renderStatus(own.status()) }));
 }
 
-/** Asks all others how they are. Those that have left the epoch are only there if they still answer. */
+/** Asks all other cosigners for their status. A cosigner that has left the epoch is listed only if it still answers. */
 export async function askOthers(cosigner: Pick<Cosigner, 'askOthers' | 'status'>, now: () => Date): Promise<Other[]> {
   const askedMs = now().getTime();
   const answers = await cosigner.askOthers(Buffer.from(JSON.stringify({ status: true })), ANSWER_MS_MAX);
@@ -45,14 +45,14 @@ export async function askOthers(cosigner: Pick<Cosigner, 'askOthers' | 'status'>
     const told = parse(answer);
     if (told === undefined)
       return { name, status: undefined, problem: 'expected its status, found something else', clockMs: undefined };
-    // The answer was written at some moment in between.
+    // The peer read its clock at an unknown moment of the round trip. Count only the difference beyond that uncertainty.
     const differenceMs = Date.parse(told.now) - askedMs - halfMs;
     const clockMs = Math.sign(differenceMs) * Math.max(0, Math.abs(differenceMs) - halfMs);
     return { name, status: told.status, problem: undefined, clockMs };
   });
 }
 
-/** The same answer for everybody who asks within a while. Many pages may be open. */
+/** Caches the result of `ask` for `ms`, because many status pages may be open at once. */
 export function sharedFor<T>(ms: number, now: () => Date, ask: () => Promise<T>): () => Promise<T> {
   let last: { readonly atMs: number; readonly answer: Promise<T> } | undefined;
   return () => {

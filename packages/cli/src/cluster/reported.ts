@@ -1,6 +1,6 @@
 /**
- * The status of a cosigner as another process reads it: a command, or another cosigner. The other one may lie, so
- * everything has a limit, and what is not known is left out.
+ * The status of a cosigner as another process reads it: a command, or another cosigner. The sender may lie, so
+ * texts and lists have size limits, and unknown fields are dropped.
  */
 
 import { z } from 'zod';
@@ -45,7 +45,7 @@ const recent = z.object({
   leaders: z.array(z.object({ at: z.iso.datetime(), leader: text })).max(LIST_MAX),
 });
 
-/** Older versions do not say everything. */
+/** Some fields have defaults, because older versions do not send them. */
 export const reportedSchema = z.object({
   cluster: text,
   cosigner: text,
@@ -69,7 +69,7 @@ export const reportedSchema = z.object({
 
 export type Reported = z.output<typeof reportedSchema>;
 
-/** A cosigner's own status, and what it heard of the others. */
+/** A cosigner's own status, and the status that each other cosigner reported to it. */
 export const clusterSchema = reportedSchema.extend({
   others: z.array(
     z.object({

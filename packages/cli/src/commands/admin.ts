@@ -22,7 +22,7 @@ async function readStatus(options: GlobalOptions): Promise<Reported> {
   return reportedSchema.parse(await ask(options, { method: 'GET', path: '/status' }));
 }
 
-/** What the running cosigner and the others say. One of an older version knows only itself. */
+/** The status of the running cosigner and of the others. A cosigner of an older version reports only its own. */
 export async function readCluster(options: GlobalOptions): Promise<Cluster> {
   try {
     return clusterSchema.parse(await ask(options, { method: 'POST', path: '/cluster', body: {} }));

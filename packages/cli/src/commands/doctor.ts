@@ -88,7 +88,7 @@ async function gradeRunning(options: GlobalOptions): Promise<Finding[] | undefin
   ];
 }
 
-/** What can be seen from here before the first start. */
+/** The checks that can run on this machine before the first start. */
 async function gradeStopped({ cosigner, cosigners, peers, chains }: Config): Promise<Finding[]> {
   const others = cosigners.filter(({ name }) => name !== cosigner);
   const nodes = chains.flatMap((chain) => chain.nodes).flatMap((node) => (node.kind === 'dial' ? [node.address] : []));

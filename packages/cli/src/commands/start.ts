@@ -30,7 +30,7 @@ import { createReloader } from './reload.js';
 const READY_POLL_MS = 50;
 /** How often mounted files are looked at. Kubernetes itself takes up to a minute to bring new ones. */
 const MOUNTED_POLL_MS = 5000;
-/** What the other cosigners say of themselves is asked at most so often. */
+/** This cosigner asks the others for their status at most once in this time. */
 const OTHERS_MS = 900;
 /** Only a timer keeps a process up that has nothing to do. */
 const PAUSED_POLL_MS = 60_000;

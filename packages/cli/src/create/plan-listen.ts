@@ -45,7 +45,7 @@ export function planListen(
     if (problem !== undefined) throw usageError(`--listen: ${problem}`);
     if (tls.mode === 'none' && !isLoopback(parseGrpcListen(value)?.host ?? '')) {
       throw usageError(
-        `--listen ${value}: expected --tls one-way or --tls mutual with --tls-certificate and --tls-key, found no --tls; in plain text whoever reaches the port gets signatures, so only a loopback address may do without`,
+        `--listen ${value}: expected --tls one-way or --tls mutual with --tls-certificate and --tls-key, found no --tls; in plain text any client that reaches the port gets signatures, so only a loopback address may do without`,
       );
     }
     return { name, node: { kind: 'listen' as const, listen: value, tls } };

@@ -38,7 +38,7 @@ export async function readShards(
   }
 }
 
-/** What is wrong with one shard, beside those before it. */
+/** The problem with one shard, beside those before it. */
 function problemOf(shard: ReadShard, plan: ClusterPlan, before: readonly ReadShard[]): string | undefined {
   const { chainId, threshold, cosigners } = plan;
   if (shard.chainId !== chainId) return `expected a shard of chain ${chainId}, found one of ${shard.chainId}`;

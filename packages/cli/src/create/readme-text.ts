@@ -60,7 +60,7 @@ Floor ${source === 'shards' ? 'comes with each share, out of the state of Horcru
    NEVER restore store/ or copy it back. An old store has forgotten what was signed since. A cosigner that lost its store gets a new
    one while the others sign: quorumsign members change --renew.
 
-3. Keep ca/ offline, and keep it: whoever has it can speak as any cosigner, and every certificate is renewed with it within two
+3. Keep ca/ offline, and keep it: a person who has it can speak as any cosigner, and every certificate is renewed with it within two
    years (quorumsign certs renew).
 
 ${steps.map((step, at) => `${at + 4}. ${step}\n`).join('\n')}`;
@@ -115,7 +115,7 @@ function secretsText({ plan: { cosigners, threshold }, sharesEncrypted }: Readme
    Each needs the passphrase too, as a Secret of its own:
    kubectl create secret generic NAME-passphrase -n signer --from-file=passphrase=FILE`
     : '';
-  return `Apply the Secrets of each cosigner. Whoever can read ${threshold} of them has the key. So the cosigners are safest in clusters with
+  return `Apply the Secrets of each cosigner. A person who can read ${threshold} of them has the key. So the cosigners are safest in clusters with
    different administrators:
 ${cosigners.map(({ name }) => `   kubectl apply --server-side -n signer -f ${name}.yaml`).join('\n')}
    Step 2 says where these files go then.${passphrases}`;

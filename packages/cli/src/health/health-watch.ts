@@ -1,4 +1,4 @@
-/** Looks every minute for what will hurt if nobody acts. The log says it when it begins and when it is over. */
+/** Checks every minute for problems that an operator must fix, such as a disk that is nearly full. It logs each warning when it appears and when it clears. */
 
 import type { ConsoleStatus } from '@quorumsign/console';
 import type { Logger } from '@quorumsign/runtime';
@@ -17,8 +17,8 @@ import {
   type Warning,
 } from './warnings.js';
 
-const LOOK_MS = 60_000;
-/** Digits change from look to look. The warning stays the same. */
+const CHECK_INTERVAL_MS = 60_000;
+/** The numbers in a warning change between checks. So warnings are compared without their digits. */
 const NUMBERS = /[0-9]+/g;
 
 export interface HealthWatchDeps {
@@ -27,7 +27,7 @@ export interface HealthWatchDeps {
   readonly context: Pick<CommandContext, 'now' | 'every'>;
 }
 
-/** What is asked about the running cosigner. */
+/** The checks read the state of the running cosigner through these functions. */
 export interface Watched {
   status(): ConsoleStatus;
   others(): Promise<readonly Other[]>;
@@ -36,11 +36,11 @@ export interface Watched {
 
 export class HealthWatch {
   readonly #deps: HealthWatchDeps;
-  /** By chain and node. */
-  readonly #asked = new Map<string, Asked>();
+  /** The time of each node's last request and its highest height, by chain and node. */
+  readonly #lastRequests = new Map<string, Asked>();
   #warnings: readonly Warning[] = [];
   #cancel: (() => void) | undefined;
-  #isLooking = false;
+  #isChecking = false;
 
   constructor(deps: HealthWatchDeps) {
     this.#deps = deps;
@@ -51,36 +51,36 @@ export class HealthWatch {
   }
 
   start(watched: Watched): void {
-    this.#cancel = this.#deps.context.every(LOOK_MS, () => void this.#look(watched));
-    void this.#look(watched);
+    this.#cancel = this.#deps.context.every(CHECK_INTERVAL_MS, () => void this.#check(watched));
+    void this.#check(watched);
   }
 
   stop(): void {
     this.#cancel?.();
   }
 
-  /** A node has asked for a height. */
+  /** Records that a node has requested a signature at a height. */
   asked(chainId: string, node: string, height: bigint): void {
     const key = keyOf(chainId, node);
-    const before = this.#asked.get(key)?.height ?? 0n;
+    const before = this.#lastRequests.get(key)?.height ?? 0n;
     const atMs = this.#deps.context.now().getTime();
-    this.#asked.set(key, { height: height > before ? height : before, atMs });
+    this.#lastRequests.set(key, { height: height > before ? height : before, atMs });
   }
 
-  async #look(watched: Watched): Promise<void> {
-    if (this.#isLooking) return;
-    this.#isLooking = true;
+  async #check(watched: Watched): Promise<void> {
+    if (this.#isChecking) return;
+    this.#isChecking = true;
     try {
-      this.#change(await this.#find(watched));
+      this.#setWarnings(await this.#findWarnings(watched));
     } catch (error) {
       // The configuration may be half written at this moment.
       this.#deps.logger.info({ reason: String(error) }, 'the health of this cosigner cannot be checked now');
     } finally {
-      this.#isLooking = false;
+      this.#isChecking = false;
     }
   }
 
-  async #find(watched: Watched): Promise<Warning[]> {
+  async #findWarnings(watched: Watched): Promise<Warning[]> {
     const { home, context } = this.#deps;
     const now = context.now();
     const found = watched.status();
@@ -88,14 +88,14 @@ export class HealthWatch {
       ...(await certificateWarnings(home, await loadConfig(home), now)),
       ...(await diskWarnings(home)),
       ...clockWarnings(await watched.others()),
-      ...nodeWarnings(found, (chainId, node) => this.#asked.get(keyOf(chainId, node)), now.getTime()),
+      ...nodeWarnings(found, (chainId, node) => this.#lastRequests.get(keyOf(chainId, node)), now.getTime()),
       ...peerWarnings(found),
       ...nonceWarnings(found),
       ...redisWarnings(watched.redisProblem()),
     ];
   }
 
-  #change(next: readonly Warning[]): void {
+  #setWarnings(next: readonly Warning[]): void {
     const added = next.filter((each) => !this.#warnings.some((old) => isSame(old, each)));
     const over = this.#warnings.filter((old) => !next.some((each) => isSame(old, each)));
     for (const { kind, text } of added) this.#deps.logger.warn({ kind }, text);

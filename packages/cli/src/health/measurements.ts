@@ -1,4 +1,4 @@
-/** What `doctor` measures itself: how long the disk and the way to other machines take. */
+/** Measures for `doctor` how long a disk sync and a connection to another machine take. */
 
 import { randomUUID } from 'node:crypto';
 import { open, rm } from 'node:fs/promises';

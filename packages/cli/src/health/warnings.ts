@@ -1,4 +1,4 @@
-/** What will hurt if nobody acts. Each check says it in a sentence, with the remedy. */
+/** Checks for problems that an operator must fix. Each warning names the problem and the remedy. */
 
 import { statfs } from 'node:fs/promises';
 import type { ConsoleStatus } from '@quorumsign/console';
@@ -17,10 +17,10 @@ export interface Warning {
 
 const FREE_MB_MIN = 200;
 const CLOCK_MS_MAX = 5000;
-/** A node that votes asks several times in a block. */
+/** A node counts as silent after this time. A node that votes sends several requests for each block. */
 const SILENT_MS = 300_000;
 
-/** Certificates between cosigners, and of servers for nodes: those that end soon, and those that a start would refuse. */
+/** Warns of certificates that expire soon or that a start would refuse. It checks those for peers and those for nodes. */
 export async function certificateWarnings(home: string, config: Config, now: Date): Promise<Warning[]> {
   const { cluster, cosigner, chains } = config;
   const found = await Promise.all([
@@ -30,7 +30,7 @@ export async function certificateWarnings(home: string, config: Config, now: Dat
   return found.flat().map((text) => ({ kind: 'certificate', text }));
 }
 
-/** A cosigner stops when its disk is full. */
+/** Warns of low disk space, because a cosigner stops when its disk is full. */
 export async function diskWarnings(home: string): Promise<Warning[]> {
   const { bavail, bsize } = await statfs(home);
   const freeMb = Math.floor((bavail * bsize) / 1e6);
@@ -38,7 +38,7 @@ export async function diskWarnings(home: string): Promise<Warning[]> {
   return [{ kind: 'disk', text: `${home} has ${freeMb} MB left; a cosigner stops when its disk is full: make room` }];
 }
 
-/** Certificates and the pace of a chain depend on the clock. */
+/** Warns if this clock differs from a peer's. The checks of certificates and of a chain's pace depend on the clock. */
 export function clockWarnings(others: readonly Other[]): Warning[] {
   const off = others.filter(({ clockMs }) => Math.abs(clockMs ?? 0) > CLOCK_MS_MAX);
   const words = off.map(({ name, clockMs = 0 }) => {
@@ -51,7 +51,7 @@ export function clockWarnings(others: readonly Other[]): Warning[] {
   ];
 }
 
-/** Peers that are refused. */
+/** Warns of peers that the fence refuses. */
 export function peerWarnings({ peers }: Pick<ConsoleStatus, 'peers'>): Warning[] {
   return peers
     .filter(({ fenced }) => fenced === true)
@@ -61,7 +61,7 @@ export function peerWarnings({ peers }: Pick<ConsoleStatus, 'peers'>): Warning[]
     }));
 }
 
-/** Chains without prepared nonces while there is a leader: each vote takes a round trip more. */
+/** Warns of chains that have no prepared nonces although the cosigner is ready. Each vote then takes one more round trip. */
 export function nonceWarnings({ chains, ready }: Pick<ConsoleStatus, 'chains' | 'ready'>): Warning[] {
   return chains
     .filter(({ nonces, publicKey }) => ready && publicKey !== undefined && nonces === 0)
@@ -71,7 +71,7 @@ export function nonceWarnings({ chains, ready }: Pick<ConsoleStatus, 'chains' | 
     }));
 }
 
-/** @param problem - undefined: Redis gets the history, or there is none */
+/** Warns if Redis does not get the history. @param problem - undefined if Redis works or is not configured */
 export function redisWarnings(problem: string | undefined): Warning[] {
   if (problem === undefined) return [];
   return [{ kind: 'redis', text: `Redis gets no history: ${problem}. Signing goes on; see audit.redis` }];
@@ -83,7 +83,7 @@ export interface Asked {
   readonly atMs: number;
 }
 
-/** Nodes that are connected here and ask for nothing, while the cluster signs for others. */
+/** Warns of connected nodes that have stopped sending requests while the cluster signs higher heights. */
 export function nodeWarnings(
   { chains }: Pick<ConsoleStatus, 'chains'>,
   askedBy: (chainId: string, node: string) => Asked | undefined,

@@ -1,4 +1,4 @@
-/** Passes what a cosigner observes to the metrics, to the history, and to the watch over its nodes. */
+/** Passes the events of a cosigner to the metrics, the history and the health checks. */
 
 import type { Metrics } from '@quorumsign/console';
 import type { CosignerObserver, ObservedRequest } from '@quorumsign/cosigner';

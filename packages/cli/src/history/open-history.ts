@@ -1,4 +1,4 @@
-/** The history of a running cosigner: the files in its home, and the Redis that gets them, if there is one. */
+/** Opens the history of a running cosigner. Events go to files in its home, and from there to Redis if one is configured. */
 
 import type { ConsoleRecent } from '@quorumsign/console';
 import { foldRecords, type KeyShareSet } from '@quorumsign/cosigner';
@@ -17,14 +17,14 @@ const CLOSE_MS_MAX = 500;
 export interface OpenHistory {
   add(event: HistoryEvent): void;
   recent(): ConsoleRecent;
-  /** By chain: what Redis remembers above the marks in the store. */
+  /** Returns, by chain id, the signed message in Redis if it is above the mark in the store. */
   signedAbove(store: DurableLog, shareSet: KeyShareSet | undefined): Promise<Map<string, MarkRecord>>;
-  /** Why Redis does not get the history; undefined: it does, or there is none. */
+  /** Returns the reason why Redis does not get the history. It is undefined if Redis works or is not configured. */
   redisProblem(): string | undefined;
   close(): Promise<void>;
 }
 
-/** Nothing that is wrong with Redis keeps a cosigner from signing. */
+/** Opens the history. A failure of Redis never keeps the cosigner from signing. */
 export async function openHistory(
   home: string,
   config: Config,
@@ -33,7 +33,7 @@ export async function openHistory(
 ): Promise<OpenHistory> {
   const { history: directory } = homePaths(home);
   const { megabytes, redis: settings } = config.audit;
-  // Most clusters do without, and the client takes 30 MB of memory.
+  // Load the client only if needed. Most clusters have no Redis, and the client takes 30 MB of memory.
   const redis = settings && (await import('./redis.js'));
   let problem: string | undefined;
   const thread =

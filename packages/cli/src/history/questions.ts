@@ -1,5 +1,5 @@
 /**
- * What cosigners ask each other for an operator: the history of a height. Questions and answers are
+ * Cosigners ask each other for the history of a height when an operator runs `explain`. Questions and answers are
  * JSON. The other side may lie, so both are checked.
  */
 
@@ -7,27 +7,27 @@ import type { Cosigner, OthersAnswer } from '@quorumsign/cosigner';
 import { findHeight, type HistoryEntry, historyEntrySchema, isRequest, type Span } from '@quorumsign/history';
 import { z } from 'zod';
 
-/** What happened shortly before the first request and after the last one belongs to the story. */
+/** The story includes the events shortly before the first request and shortly after the last one. */
 const BEFORE_MS = 3000;
 const AFTER_MS = 3000;
-/** Of all cosigners together. */
+/** The entries of all cosigners together may take this many bytes. */
 const TOLD_BYTES_MAX = 900_000;
 
 const heightQuestionSchema = z.object({
   chain: z.string(),
   height: z.string().regex(/^[0-9]{1,19}$/),
-  /** Where the asker has seen requests. */
+  /** The time span in which the asking cosigner has found requests. */
   from: z.iso.datetime().optional(),
   to: z.iso.datetime().optional(),
 });
 const questionSchema = z.object({ history: heightQuestionSchema });
 const answerSchema = z.object({ entries: z.array(historyEntrySchema) });
 
-/** What one cosigner knows of a height. */
+/** One cosigner's history entries for a height. */
 export const toldSchema = z.object({
   cosigner: z.string(),
   entries: z.array(historyEntrySchema),
-  /** Why it said nothing. */
+  /** The reason why the cosigner reported no entries. */
   problem: z.string().optional(),
 });
 export type Told = z.output<typeof toldSchema>;
@@ -36,7 +36,7 @@ export type Told = z.output<typeof toldSchema>;
 export const heightSchema = heightQuestionSchema.pick({ chain: true, height: true });
 export type Height = z.output<typeof heightSchema>;
 
-/** Answers another cosigner. @param directory - of the history. @throws Error for any other question */
+/** Answers another cosigner. @param directory - the folder of the history. @throws Error for any other question */
 export async function answerQuestion(directory: string, question: unknown): Promise<Uint8Array> {
   const { chain, height, from, to } = questionSchema.parse(question).history;
   const span = from === undefined || to === undefined ? undefined : { from: new Date(from), to: new Date(to) };
@@ -45,7 +45,7 @@ export async function answerQuestion(directory: string, question: unknown): Prom
 }
 
 /**
- * Asks all cosigners twice: first for the requests, and then for what else happened at that time. Not every
+ * Asks all cosigners twice: first for the requests, and then for the other events at that time. Not every
  * cosigner has a node that asked.
  *
  * @param own - name and history of this cosigner
@@ -70,7 +70,7 @@ export async function askForHeight(
   return all.map((each) => ({ ...each, entries: firstOf(each.entries, TOLD_BYTES_MAX / all.length) }));
 }
 
-/** The admin socket takes a megabyte, and one cosigner must not use it up. */
+/** Keeps the first entries that fit. The admin socket carries one megabyte, and one cosigner must not use it up. */
 function firstOf(entries: readonly HistoryEntry[], bytesMax: number): HistoryEntry[] {
   let left = bytesMax;
   return entries.filter((entry) => {
@@ -79,7 +79,7 @@ function firstOf(entries: readonly HistoryEntry[], bytesMax: number): HistoryEnt
   });
 }
 
-/** When a height was asked for; if nobody asked, its neighbours. @returns undefined if there are no entries */
+/** Returns the time span around the requests for a height, or around all entries if there was no such request. It is undefined without entries. */
 export function spanOf(entries: readonly HistoryEntry[], height: string): Span | undefined {
   if (entries.length === 0) return undefined;
   const asked = entries.filter((entry) => isRequest(entry) && entry.height === height);
@@ -93,7 +93,7 @@ function readAnswer({ name, answer, problem }: OthersAnswer): Told {
   try {
     entries = answerSchema.safeParse(JSON.parse(Buffer.from(answer).toString('utf8'))).data?.entries;
   } catch {
-    // Not JSON.
+    // The answer is not JSON. The code below reports that.
   }
   return entries === undefined
     ? { cosigner: name, entries: [], problem: 'expected a history, found something else' }

@@ -1,4 +1,4 @@
-/** The Redis of `audit.redis`. It gets the history, and remembers what was signed. */
+/** Connects to the Redis of `audit.redis`. Redis gets the history, and keeps the highest signed message of each chain. */
 
 import { resolve } from 'node:path';
 import { createVerifier, type KeyShareSet } from '@quorumsign/cosigner';
@@ -65,11 +65,11 @@ export interface RememberedOptions {
 }
 
 /**
- * What was signed above the marks in the store, by chain. If the disks of all cosigners were set back, only Redis
- * knows it. Whoever can write there can hide a signature, but cannot make one: each is checked with the
- * validator's key. A store without a mark is new, perhaps because the chain begins again. Then nothing counts.
+ * Returns the signed messages in Redis that are above the marks in the store, by chain. If the disks of all cosigners were set back, only Redis
+ * knows them. An attacker who can write to Redis can hide a signature, but cannot make one: each is checked with the
+ * validator's key. A store without a mark is new, perhaps because the chain begins again. Redis is then ignored for that chain.
  *
- * @returns nothing if Redis does not answer soon
+ * @returns an empty map if Redis does not answer soon
  */
 export async function signedByRedis(
   thread: Pick<RedisThread, 'readSigned'>,
@@ -127,7 +127,7 @@ function readSigned(
   }
 }
 
-/** For a chain that begins again with the same id. @throws CliError `REFUSED` if Redis does not answer */
+/** Deletes the signed message in Redis, for a chain that begins again with the same id. @throws CliError `REFUSED` if Redis does not answer */
 export async function forgetInRedis(thread: RedisThread, chain: string, publicKey: Uint8Array): Promise<void> {
   try {
     await thread.forgetSigned([{ chain, key: Buffer.from(publicKey).toString('base64') }], FORGET_MS_MAX);

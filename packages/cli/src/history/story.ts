@@ -1,10 +1,10 @@
-/** Tells what happened at a height, from what the cosigners have seen. Pure. */
+/** Explains the events at a height from the histories of the cosigners. The functions are pure. */
 
 import { type HistoryEntry, isRequest, type RequestEvent } from '@quorumsign/history';
 import { equalExceptTimestamp, parseSignBytes, SignBytesError } from '@quorumsign/sign-state';
 import type { Told } from './questions.js';
 
-/** A vote that is signed later than this after it was asked for may come too late. */
+/** A vote counts as late if signing it takes longer than this. */
 const LATE_MS = 1000;
 
 const LOST_LATER =
@@ -14,9 +14,9 @@ type Seen = HistoryEntry & { readonly cosigner: string };
 type Request = Seen & RequestEvent;
 
 export interface Story {
-  /** What became of each vote and proposal, and what to do. */
+  /** The outcome of each vote and proposal, with advice for the operator. */
   readonly verdicts: readonly string[];
-  /** What happened, in the order of the cosigners' clocks. */
+  /** One line for each event, ordered by the cosigners' clocks. */
   readonly lines: readonly string[];
 }
 
@@ -43,7 +43,7 @@ export function storyOf(height: bigint, told: readonly Told[]): Story {
   };
 }
 
-/** For a height at which the signer was quick. */
+/** Returns advice for a height at which every vote was signed in time. */
 function adviceFor(height: bigint, wanted: readonly Request[], seen: readonly Seen[]): string[] {
   const cause = causeOf(seen, Math.min(...wanted.map(startOf)), Math.max(...wanted.map(({ at }) => Date.parse(at))));
   const before = seen.filter(
@@ -73,7 +73,7 @@ function unasked(height: bigint, near: readonly Request[]): string {
   return `no node asked for height ${height}, but ${nodes} asked for its neighbours. So no vote was tried: the node was catching up, or the others had decided before. Look at its log`;
 }
 
-/** From the first request for a vote to its signature; infinite if there is none. */
+/** Returns the time from the first request for a vote to its signature. It is infinite if the vote was not signed. */
 function signedAfterMs(asked: readonly Request[]): number {
   const signed = asked.find(({ kind }) => kind === 'signed');
   return signed === undefined ? Number.POSITIVE_INFINITY : Date.parse(signed.at) - Math.min(...asked.map(startOf));
@@ -94,7 +94,7 @@ function verdictOf(asked: readonly Request[], seen: readonly Seen[]): string {
   const sinceMs = Math.min(...asked.map(startOf));
   const cause = causeOf(seen, sinceMs, Math.max(...asked.map(({ at }) => Date.parse(at))));
   const reasons = [...new Set(asked.flatMap(reasonOf))]
-    // Of two that begin in the same way, the longer one says all.
+    // Drop a reason that is only the beginning of a longer one.
     .filter((each, _, all) => !all.some((other) => other !== each && other.startsWith(each)))
     .join('; ');
   if (tookMs === Number.POSITIVE_INFINITY) return `${name}: NOT signed. ${reasons}.${cause}${disagree}`;
@@ -102,7 +102,7 @@ function verdictOf(asked: readonly Request[], seen: readonly Seen[]): string {
   return `${name}: signed late, ${(tookMs / 1000).toFixed(1)} s after the first node had asked.${until}${cause}${disagree}`;
 }
 
-/** Nodes that asked long after the first one. */
+/** Describes the nodes that asked long after the first one. */
 function lateNodes(asked: readonly Request[]): string {
   const sinceMs = Math.min(...asked.map(startOf));
   return [...new Set(asked.map(({ node }) => node))]
@@ -112,7 +112,7 @@ function lateNodes(asked: readonly Request[]): string {
     .join('');
 }
 
-/** What else happened at that time. */
+/** Describes the lost peers, refused peers and new leaders in a time span. */
 function causeOf(seen: readonly Seen[], fromMs: number, toMs: number): string {
   const around = seen.filter(({ at }) => Date.parse(at) >= fromMs - LATE_MS && Date.parse(at) <= toMs);
   const lost = new Set(
@@ -133,7 +133,7 @@ function causeOf(seen: readonly Seen[], fromMs: number, toMs: number): string {
   ].join('');
 }
 
-/** Why a request got no signature. */
+/** Returns the reason why a request got no signature. */
 function reasonOf(entry: Request): string[] {
   if (entry.kind === 'signed') return [];
   return ['reason' in entry ? entry.reason : 'the node had gone before it got an answer'];
@@ -159,7 +159,7 @@ function lineOf(entry: Seen): string {
   return `${entry.at.slice(11, 23)}  ${entry.cosigner.padEnd(10)}  ${wordsOf(entry)}`;
 }
 
-/** An entry in words, for people. */
+/** Describes a history entry for an operator. */
 export function wordsOf(entry: HistoryEntry): string {
   if (isRequest(entry)) {
     const what = `${entry.step} ${entry.chain} ${entry.height}/${entry.round} for ${entry.node}`;

@@ -23,7 +23,7 @@ export async function checkNodeTls(home: string, node: NodeConfig, now: Date): P
   if (tls.mode === 'none') {
     if (isLoopback(parseGrpcListen(listen)?.host ?? '')) return [];
     return [
-      `${listen}: plain text on an address that others reach; whoever connects gets signatures. Use tls: { mode: mutual }`,
+      `${listen}: plain text on an address that others reach; any client that connects gets signatures. Use tls: { mode: mutual }`,
     ];
   }
   await checkKeyPermissions(tls.keyFile);

@@ -17,7 +17,7 @@ const retirementSchema = z.strictObject({
   at: z.string(),
   /** Folder with the exported files. */
   to: z.string(),
-  /** What was exported, with the validators' addresses. */
+  /** The exported chains, with the validators' addresses. */
   chains: z.array(z.strictObject({ chainId: z.string(), address: z.string() })),
 });
 export type Retirement = z.infer<typeof retirementSchema>;

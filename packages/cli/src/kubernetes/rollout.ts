@@ -22,7 +22,7 @@ export interface RolloutOptions {
   tell(line: string): void;
 }
 
-/** What was looked for, or what is still missing, in words. */
+/** The result of a search, or a text that names the missing thing. */
 type Look<T> = { readonly found: T } | { readonly missing: string };
 
 /** @throws CliError `REFUSED` if a step takes too long. The other cosigners run on as they are */

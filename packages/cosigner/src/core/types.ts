@@ -1,4 +1,4 @@
-/** What goes into the cosigner core and what comes out: plain data, so that a shell or a simulator can drive it. */
+/** The inputs and outputs of the cosigner core: plain data, so that a shell or a simulator can drive it. */
 
 import type { Frost, GroupPublic, SigningShare } from '@quorumsign/frost';
 import type {
@@ -113,7 +113,7 @@ export interface CoreDeps {
 }
 
 /**
- * What a step of the core wants done. `Driver` performs the effects of a step in their order, when
+ * An action that a step of the core requests. `Driver` performs the effects of a step in their order, when
  * the step is over. The core itself holds back whatever must wait for a sync: it sends and answers
  * only what is durable.
  */
@@ -145,7 +145,7 @@ export type Effect =
   /** The shares of an epoch are no longer needed: destroy those of these chains. */
   | { readonly kind: 'destroy-share-set'; readonly epoch: Epoch; readonly chainIds: readonly string[] };
 
-/** What became of the frames of a step. */
+/** The outcome of sending the frames of a step. */
 export interface Sent {
   /** Whether any frame left. */
   readonly any: boolean;
@@ -250,7 +250,7 @@ export interface HeldRequest {
   forwardedTo: { readonly connection: Connection; readonly term: bigint } | undefined;
 }
 
-/** What an operator sees of the core. */
+/** The status of the core, for an operator. */
 export interface CoreStatus {
   readonly role: Role;
   readonly term: bigint;
@@ -258,7 +258,7 @@ export interface CoreStatus {
   readonly connected: readonly string[];
   /** Connected, and refused because their stores are older than they were. */
   readonly fenced: readonly string[];
-  /** Where this cosigner's store stands, as the others are told. */
+  /** Where this cosigner's store stands, as it is reported to the others. */
   readonly position: StorePosition;
   /** With a new store it takes no part until enough of the others were heard. */
   readonly isJoining: boolean;

@@ -1,4 +1,4 @@
-/** What the members of one run contribute to the key, as one of them sees it. */
+/** Holds one member's own contribution to the key, and collects the contributions of the others. */
 
 import type { DealtContribution, KeyGenerationPlan } from '@quorumsign/frost';
 import type { KeyContribution } from '../gen/cosigner/key-generation.js';
@@ -11,10 +11,10 @@ export class Contributions {
   readonly #generation: KeyGenerationPlan;
   readonly #holder: number;
   readonly #own: ReturnType<KeyGenerationDeps['frost']['contributeToKey']>;
-  /** By identifier, with the sub-shares of this member. */
+  /** The contributions so far, by the sender's identifier. Each contains the sub-share for this member. */
   readonly #given = new Map<number, DealtContribution>();
 
-  /** @param holder - this member */
+  /** @param holder - the identifier of this member */
   constructor(plan: RunPlan, holder: number, { frost, randomBytes }: Pick<KeyGenerationDeps, 'frost' | 'randomBytes'>) {
     const { epoch, threshold, context, members } = plan;
     this.#plan = plan;
@@ -25,14 +25,14 @@ export class Contributions {
     this.#given.set(holder, this.for(holder));
   }
 
-  /** What one member gets. Its sub-share is for it alone. */
+  /** Returns this member's contribution for one receiver. Only that receiver may see the sub-share in it. */
   for(identifier: number): KeyContribution {
     const { contribution, subShares } = this.#own;
     const subShare = subShares.get(identifier) ?? new Uint8Array();
     return { commitments: [...contribution.commitments], proof: contribution.proof, subShare: subShare.slice() };
   }
 
-  /** Only the first one of each member counts. @throws FrostError `CONTRIBUTION_INVALID` */
+  /** Checks and keeps a member's first contribution, and ignores later ones. @throws FrostError `CONTRIBUTION_INVALID` */
   take(identifier: number, given: DealtContribution): void {
     if (this.#given.has(identifier)) return;
     this.#frost.checkKeyContribution(this.#generation, identifier, this.#holder, given);
@@ -43,13 +43,13 @@ export class Contributions {
     return this.#given.size === this.#plan.members.length;
   }
 
-  /** @throws FrostError if members chose theirs after they had seen others */
+  /** Computes this member's share. @throws FrostError if the contributions add up to an invalid key or share */
   combine(sha256: KeyGenerationDeps['sha256']): GeneratedKey {
     const made = this.#frost.combineKeyContributions(this.#generation, this.#holder, this.#given);
     return { ...made, chainId: this.#plan.chainId, transcript: transcriptOf(this.#plan, this.#given, sha256) };
   }
 
-  /** Nobody needs the secrets any more. */
+  /** Overwrites the secret sub-shares with zeros. Call it when the run has ended. */
   wipe(): void {
     for (const subShare of this.#own.subShares.values()) subShare.fill(0);
     for (const { subShare } of this.#given.values()) subShare.fill(0);

@@ -1,8 +1,8 @@
 /**
  * A cosigner's part in the generation of keys that nobody ever has whole. It is a state machine: the
- * caller brings questions, answers and ticks, and performs what `KeyGenerationDeps` asks for.
+ * caller brings questions, answers and ticks, and provides the network and the disk through `KeyGenerationDeps`.
  *
- * The cosigner where the operator typed the command first asks all members what they have of the
+ * The cosigner where the operator typed the command first asks all members whether they have a share for the
  * chain, and for random bytes. Then it tells all to begin. From then on it is a member like any other
  * (`run.ts`). It only waits for the end.
  *
@@ -21,7 +21,7 @@ import type { GeneratedKey, KeyGenerationDeps, KeyOutcome, Situation } from './t
 
 export class KeyGeneration {
   readonly #deps: KeyGenerationDeps;
-  /** On disk and not in use, by chain. */
+  /** The shares that are on disk but not in use yet, by chain id. */
   readonly #held = new Map<string, GeneratedKey>();
   #prepared: { readonly chainId: string; readonly nonce: Uint8Array } | undefined;
   #run: KeyRun | undefined;
@@ -42,7 +42,7 @@ export class KeyGeneration {
   }
 
   /**
-   * An operator wants a key. All members must be there.
+   * Starts a key generation for an operator. All members must be reachable.
    *
    * @param done - called once, within a minute: with the key if all members use their shares of it
    */
@@ -113,7 +113,7 @@ export class KeyGeneration {
     return { nonce, transcript: key?.transcript ?? new Uint8Array(), isFinal: situation.inUse !== undefined };
   }
 
-  /** A share of an earlier epoch is worth nothing any more. */
+  /** Returns the held share of a chain, unless it belongs to another epoch. */
   #heldNow(chainId: string, { epoch }: Situation): GeneratedKey | undefined {
     const held = this.#held.get(chainId);
     return held?.group.epoch === epoch.number ? held : undefined;
@@ -138,13 +138,13 @@ export class KeyGeneration {
     for (const { name } of members)
       if (name !== this.#deps.name)
         this.#deps.ask(name, question, (answer, reason) => {
-          // Without a problem it has begun. What it has to say is asked for later.
+          // A member that reports no problem has begun. The run asks for its contribution later.
           const said = answer === undefined ? reason : decodeAnswer(answer).problem;
           if (said !== '') run?.end(`${name} did not begin: ${said}`);
         });
   }
 
-  /** @returns why this member does not take part */
+  /** Begins this member's run. @returns the reason if this member refuses, else undefined */
   #begin({ chainId, nonces, finishes }: KeyBegin, done: (outcome: KeyOutcome) => void): string | undefined {
     const prepared = this.#prepared;
     const situation = this.#deps.situation(chainId);

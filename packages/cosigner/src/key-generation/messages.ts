@@ -1,15 +1,15 @@
-/** Questions and answers of a key generation, between cosigners. */
+/** Encodes and decodes the questions and answers that cosigners exchange during a key generation. */
 
 import { decodeFromPeer, PeerInputError } from '../core/errors.js';
 import { KeyAnswer, KeyQuestion } from '../gen/cosigner/key-generation.js';
 
-/** All other questions between cosigners are JSON objects. */
-const JSON_OBJECT = 0x7b;
-/** Longest explanation of another cosigner that is shown. */
-const PROBLEM_MAX = 500;
+/** The byte `{`. All other questions between cosigners are JSON objects, so they begin with it. */
+const JSON_FIRST_BYTE = 0x7b;
+/** The problem text in a peer's answer is cut to this many characters. */
+const PROBLEM_CHARS_MAX = 500;
 
 export function isKeyQuestion(question: Uint8Array): boolean {
-  return question[0] !== JSON_OBJECT;
+  return question[0] !== JSON_FIRST_BYTE;
 }
 
 export function encodeQuestion(question: Partial<KeyQuestion>): Uint8Array {
@@ -25,11 +25,11 @@ export function encodeAnswer(answer: Partial<KeyAnswer>): Uint8Array {
   return KeyAnswer.encode({ problem: '', ready: undefined, progress: undefined, ...answer }).finish();
 }
 
-/** An answer that cannot be read is a problem of the one that gave it. */
+/** Decodes a peer's answer. For malformed bytes it returns an answer with `problem` set, and does not throw. */
 export function decodeAnswer(bytes: Uint8Array): KeyAnswer {
   try {
     const answer = decodeFromPeer(KeyAnswer, bytes);
-    return { ...answer, problem: answer.problem.slice(0, PROBLEM_MAX) };
+    return { ...answer, problem: answer.problem.slice(0, PROBLEM_CHARS_MAX) };
   } catch (error) {
     if (!(error instanceof PeerInputError)) throw error;
     return {

@@ -1,15 +1,15 @@
-/** What can be done with a chain, from what all members have of it. */
+/** Decides from the members' existing shares whether to generate a new key, finish an earlier run, or refuse. */
 
 import { equalBytes } from '@quorumsign/sign-state';
 import type { KeyReady } from '../gen/cosigner/key-generation.js';
 
 export type Decision =
   | { readonly kind: 'begins' }
-  /** All have their shares of one key already. Only the last step of an earlier run is left. */
+  /** All members have their shares of one key already. Only the last step of an earlier run is left. */
   | { readonly kind: 'finishes' }
   | { readonly kind: 'refused'; readonly problem: string };
 
-/** @param ready - of all members, by name */
+/** @param ready - each member's answer to the `prepare` question, by name */
 export function decide(chainId: string, ready: ReadonlyMap<string, KeyReady>): Decision {
   const all = [...ready];
   const [first] =

@@ -1,4 +1,4 @@
-/** What defines one run of a key generation. All members must compute the same. */
+/** Computes the parameters of one run of a key generation. All members must get the same result. */
 
 import type { KeyContribution } from '@quorumsign/frost';
 import { concat } from '../core/bytes.js';
@@ -13,11 +13,11 @@ export interface RunPlan {
   readonly threshold: number;
   /** Number of the epoch. */
   readonly epoch: number;
-  /** By identifier, ascending. */
+  /** The members, in ascending order of their identifiers. */
   readonly members: readonly Member[];
-  /** All have their shares from an earlier run, and nobody contributes. */
+  /** Whether this run only finishes an earlier one. All members then have their shares already, and none contributes. */
   readonly finishes: boolean;
-  /** 64 bytes. Names this run and no other, because each member has put random bytes into it. */
+  /** A 64-byte hash that identifies the run. It is unique, because it includes random bytes from every member. */
   readonly context: Uint8Array;
 }
 
@@ -25,7 +25,7 @@ export function byIdentifier(members: readonly Member[]): Member[] {
   return [...members].sort((a, b) => a.identifier - b.identifier);
 }
 
-/** @param nonces - of the members, by their identifiers */
+/** @param nonces - the random bytes of each member, in ascending order of the identifiers */
 export function planRun(
   { cluster, epoch, threshold, members: all }: Situation,
   { chainId, nonces, finishes }: { chainId: string; nonces: readonly Uint8Array[]; finishes: boolean },
@@ -44,15 +44,15 @@ export function planRun(
   return { chainId, threshold, epoch: epoch.number, members, finishes, context: sha512(concat(LABEL, context)) };
 }
 
-/** SHA-256 of the context and of what each member has shown to all, in the order of the members. */
+/** Returns the SHA-256 of the context and of each member's commitments and proof, in the order of the members. */
 export function transcriptOf(
   { members, context }: RunPlan,
   contributions: ReadonlyMap<number, KeyContribution>,
   sha256: KeyGenerationDeps['sha256'],
 ): Uint8Array {
-  const shown = members.flatMap(({ identifier }) => {
+  const publicValues = members.flatMap(({ identifier }) => {
     const { commitments = [], proof = new Uint8Array() } = contributions.get(identifier) ?? {};
     return [...commitments, proof];
   });
-  return sha256(concat(context, ...shown));
+  return sha256(concat(context, ...publicValues));
 }

@@ -3,8 +3,8 @@
  *
  * 1. The members ask each other for their contributions, again and again.
  * 2. A member that has all of them makes its share, puts it on its disk, and only then tells the
- *    others the transcript: the hash of everything that it was told.
- * 3. A member that was told its own transcript by all others uses its share. So all members have
+ *    others the transcript: the hash of all members' commitments and proofs.
+ * 3. A member uses its share once all others have reported the same transcript as its own. So all members have
  *    their shares of this key on disk before anybody uses one.
  *
  * Anything else ends the run. A share on disk then stays there, not in use. The next run finishes with
@@ -19,11 +19,11 @@ import { decodeAnswer, encodeQuestion } from './messages.js';
 import type { RunPlan } from './run-plan.js';
 import type { GeneratedKey, KeyGenerationDeps, KeyOutcome, Member } from './types.js';
 
-/** Between two ticks, in which a member asks each other one at most once. */
+/** The time between two ticks. At each tick a member asks the others for their progress. */
 export const TICK_MS = 500;
-/** A run takes about two seconds. */
+/** A run fails after this many ticks. A normal run takes about two seconds. */
 export const RUN_TICKS_MAX = 60;
-/** So often in a row another member may not answer, or not know of the run yet. */
+/** A run fails when a member gives no answer, or does not know the run, this many times in a row. */
 export const FAILURES_MAX = 6;
 
 type Step = 'contributes' | 'writes' | 'holds' | 'finishes' | 'uses';
@@ -33,7 +33,7 @@ export interface RunOptions {
   /** The share of an earlier run, if this one finishes it. */
   readonly key: Pick<GeneratedKey, 'group' | 'transcript'> | undefined;
   readonly isInUse: boolean;
-  /** Takes the end of the run as this member sees it: when all use their shares, or the first problem. */
+  /** The run calls this once: when all members use their shares, or at the first problem. */
   readonly ended: (outcome: KeyOutcome) => void;
 }
 
@@ -48,15 +48,15 @@ export class KeyRun {
   readonly #ended: RunOptions['ended'];
   readonly #others: readonly Member[];
   readonly #contributions: Contributions | undefined;
-  /** On disk. */
+  /** The public data of this member's share. It is set once the share is on disk. */
   #key: RunOptions['key'];
   #step: Step;
   #problem: string | undefined;
   #hasEnded = false;
   #ticks = 0;
-  /** Transcripts that the others have told. */
+  /** The transcripts that the other members have reported, by name. */
   readonly #told = new Map<string, Uint8Array>();
-  /** Others that use their shares. */
+  /** The names of the other members that already use their shares. */
   readonly #using = new Set<string>();
   readonly #asked = new Set<string>();
   readonly #failures = new Map<string, number>();
@@ -78,7 +78,7 @@ export class KeyRun {
     return this.#step === 'uses' || this.#problem !== undefined;
   }
 
-  /** It waits for others, if only to see that all use their shares. */
+  /** Whether the run still needs ticks. A member that uses its share still waits until all others use theirs. */
   get isRunning(): boolean {
     return !this.#hasEnded;
   }
@@ -97,14 +97,14 @@ export class KeyRun {
     this.end(`not done after ${(RUN_TICKS_MAX * TICK_MS) / 1000} s; look at the log of ${names}`);
   }
 
-  /** What another member is told. */
+  /** Reports this member's progress to another member. */
   answer(name: string): Partial<KeyAnswer> {
     const member = this.#others.find((each) => each.name === name);
     if (member === undefined) return { problem: `expected a member of this epoch, found ${name}` };
     if (this.#problem !== undefined && this.#step !== 'uses') return { problem: this.#problem };
     return {
       progress: {
-        // Those that have it do not need it again. Who has ended has wiped it.
+        // This member wipes its contribution when its run ends, so it cannot send it afterwards.
         contribution: this.#hasEnded ? undefined : this.#contributions?.for(member.identifier),
         transcript: this.#key?.transcript ?? new Uint8Array(),
         isFinal: this.#step === 'uses',
@@ -138,12 +138,12 @@ export class KeyRun {
     }
   }
 
-  /** Another member has answered, or has not. */
+  /** Handles another member's answer, or the lack of one. */
   #hear(name: string, answer: Uint8Array | undefined, reason: string): void {
     const { problem, progress } = answer === undefined ? { problem: '', progress: undefined } : decodeAnswer(answer);
     if (problem !== '') this.end(`${name} says: ${problem}`);
     else if (progress === undefined)
-      // It may not know of the run yet. If it was started again, it has forgotten it.
+      // The member may not know of the run yet, or it has restarted and forgotten the run.
       this.#missed(name, answer === undefined ? reason : 'it takes no part; was it started again?');
     else {
       this.#failures.delete(name);
@@ -172,7 +172,7 @@ export class KeyRun {
     }
   }
 
-  /** Makes the share from all contributions. The others are told when it is on disk. */
+  /** Makes the share from all contributions. This member reports the transcript only when the share is on disk. */
   #make(contributions: Contributions): void {
     const key = contributions.combine((bytes) => this.#deps.sha256(bytes));
     this.#step = 'writes';
@@ -184,7 +184,7 @@ export class KeyRun {
     });
   }
 
-  /** Uses the share if all others were told the same as this member. */
+  /** Uses the share if all other members have reported the same transcript as this member's. */
   #compare(): void {
     const own = this.#key;
     if (this.#hasEnded || own === undefined || this.#step === 'finishes') return;
@@ -207,7 +207,7 @@ export class KeyRun {
     });
   }
 
-  /** The others may be further by now too. */
+  /** Continues after a disk write without waiting for a tick. The others may have made progress meanwhile. */
   #goOn(): void {
     this.#compare();
     if (!this.#hasEnded) this.#look();

@@ -1,4 +1,4 @@
-/** What goes into a key generation and what it needs. */
+/** The inputs, results and dependencies of a key generation. */
 
 import type { GroupPublic, KeyGenerator, RandomBytes, SigningShare } from '@quorumsign/frost';
 import type { Epoch } from '../core/epoch.js';
@@ -14,11 +14,11 @@ export interface GeneratedKey {
   readonly chainId: string;
   readonly group: GroupPublic;
   readonly share: SigningShare;
-  /** SHA-256 of everything that the members told each other; 32 bytes. */
+  /** The SHA-256 of the run's context and of all members' commitments and proofs; 32 bytes. */
   readonly transcript: Uint8Array;
 }
 
-/** The epoch, and what this cosigner has of a chain. */
+/** The current epoch, and the state of one chain's key on this cosigner. */
 export interface Situation {
   readonly cluster: string;
   readonly epoch: Epoch;
@@ -30,7 +30,7 @@ export interface Situation {
   readonly inUse: Pick<GeneratedKey, 'group' | 'transcript'> | undefined;
 }
 
-/** Public key, 32 bytes; or why there is none, for the operator. */
+/** The 32-byte public key, or a text that tells the operator why no key was made. */
 export type KeyOutcome = { readonly publicKey: Uint8Array } | { readonly problem: string };
 
 /** All functions return at once. Callbacks are called later, and once. */
@@ -47,10 +47,10 @@ export interface KeyGenerationDeps {
    * @param answered - takes the answer; or undefined and the reason
    */
   ask(peer: string, question: Uint8Array, answered: (answer: Uint8Array | undefined, reason: string) => void): void;
-  /** Puts a share on disk, apart from those in use. @param done - takes the problem if that failed */
+  /** Stores a share separately from the shares in use. @param done - gets the problem if the write failed */
   hold(key: GeneratedKey, done: (problem: string | undefined) => void): void;
-  /** Puts a share that is held among those in use, on disk first. From then on it is not held. */
+  /** Stores a held share with the shares in use, and then starts to sign with it. */
   use(key: GeneratedKey, done: (problem: string | undefined) => void): void;
-  /** This member's part in a run is over, wherever the command was typed. For the log. */
+  /** Reports the end of this member's run for the log, whichever cosigner started the run. */
   ended(chainId: string, outcome: KeyOutcome): void;
 }

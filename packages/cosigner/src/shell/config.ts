@@ -24,7 +24,7 @@ export interface CosignerConfig {
   readonly cosigner: string;
   /** The members of the first epoch. A change of epoch names those of each later one. */
   readonly members: readonly EpochMember[];
-  /** By member: the address to dial instead of the one that its epoch has, `host:port`. */
+  /** Maps a member's name to the `host:port` to dial. It overrides the address in the epoch. */
   readonly addresses: ReadonlyMap<string, string>;
   /** `host:port` on which this cosigner listens for the others. */
   readonly peerListen: string;
@@ -35,13 +35,13 @@ export interface CosignerConfig {
     readonly rawBytes: RawBytesPolicy;
     /** Whether vote extensions are signed. */
     readonly signExtensions: SignExtensions;
-    /** Nothing at or below it is ever signed. Undefined: only the marks in the store count. */
+    /** The cosigner signs nothing at or below this mark. If it is undefined, only the marks in the store count. */
     readonly floor: MarkRecord | undefined;
     readonly nodes: readonly NodeEndpoint[];
-    /** All cosigners may make its key together, if it has none. */
+    /** Whether the cosigners may generate a key together, if the chain has none. */
     readonly generatesKey: boolean;
   }[];
-  /** Interval of scheduled refreshes of the shares; undefined: none. */
+  /** The interval between scheduled refreshes of the shares. It is undefined if there is no schedule. */
   readonly refreshMs: number | undefined;
   readonly heartbeatMs: number;
   readonly electionMs: number;

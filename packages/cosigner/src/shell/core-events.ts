@@ -1,4 +1,4 @@
-/** Writes what happens to the log, and passes it to the observer. */
+/** Logs the events of the core, and passes them to the observer. */
 
 import { RepeatLog, Repeats } from '@quorumsign/port-guard';
 import type { Logger } from '@quorumsign/runtime';
@@ -8,14 +8,14 @@ import type { CosignerObserver } from './config.js';
 export interface CoreEventsDeps {
   readonly logger: Logger;
   readonly observer: CosignerObserver;
-  /** Never goes back. */
+  /** Reads a monotonic clock. */
   nowMs(): number;
 }
 
 export class CoreEvents {
   readonly #logger: Logger;
   readonly #observer: CosignerObserver;
-  /** For events that a peer can cause with every frame. */
+  /** Limits repeated log lines, because a peer can cause some events with every frame. */
   readonly #fromPeers: RepeatLog;
 
   constructor({ logger, observer, nowMs }: CoreEventsDeps) {
@@ -28,7 +28,7 @@ export class CoreEvents {
     this.#observer.peerChanged({ peer, state: 'connected', reason: '' });
   }
 
-  /** The transport has logged it. */
+  /** Informs only the observer. The transport has already logged the loss. */
   peerLost(peer: string, reason: string): void {
     this.#observer.peerChanged({ peer, state: 'lost', reason });
   }

@@ -1,6 +1,6 @@
 /**
  * Runs the core on this machine. It gives the core the clock, the random numbers and the store. It
- * writes what the core wants persisted, and calls for its curve work. The caller sends the frames
+ * writes the core's records, and schedules its curve arithmetic. The caller sends the frames
  * and looks after the nodes.
  *
  * A failed write is fatal, and so is an impossible state of the core: nothing leaves a process whose
@@ -23,7 +23,7 @@ import { hashes } from './hashes.js';
 
 /** Unit of the core's time limits. */
 export const TICK_MS = 10;
-/** How often this looks whether somebody removed the store under the running cosigner. */
+/** The host checks at this interval that the store's files have not been removed. */
 const PLACE_CHECK_MS = 1000;
 
 export interface CoreHostDeps {
@@ -37,7 +37,7 @@ export interface CoreHostDeps {
   send(peer: string, frame: Uint8Array): boolean;
   /** Performs the effects that concern peers, nodes and the operator. */
   perform(effect: OutsideEffect): void;
-  /** Called once. No input runs after it. */
+  /** The host calls this at most once, and runs no input afterwards. */
   fatal(error: unknown): void;
 }
 
@@ -69,9 +69,9 @@ export class CoreHost {
     this.#ticker?.plan();
   }
 
-  /** Runs an input at once. @returns its result; after a fatal error `ended`, and nothing has run */
+  /** Runs an input at once and returns its result. After a fatal error it runs nothing and returns `ended`. */
   ask<T>(run: (core: EpochedCore) => T, ended: T): T {
-    // Nobody asks in the middle of an input, so this one has run when `input` returns; or it never will.
+    // No caller uses `ask` inside another input. So `input` runs this one before it returns, or never.
     let result = ended;
     this.input((core) => {
       result = run(core);
@@ -135,7 +135,7 @@ export class CoreHost {
       () => this.input((core) => core.persisted(ticket)),
       (error: unknown) => this.#fail(error),
     );
-    // An input of its own: then the memory is exactly what was appended, and nothing more.
+    // The snapshot is a separate input. Between inputs, the core's state matches the appended records exactly.
     if (log.snapshotDue()) this.input((core) => this.#snapshot(core));
   }
 
@@ -151,11 +151,11 @@ export class CoreHost {
     );
   }
 
-  /** After what was sent has left: the curve work then overlaps with the peers' and with the disk. */
+  /** Runs the curve arithmetic after the frames have left. It then overlaps with the work of the peers and the disk. */
   #scheduleCompute(): void {
     if (this.#computeAsked) return;
     this.#computeAsked = true;
-    // Two turns: HTTP/2 writes its frames in the first.
+    // Wait two turns of the event loop, because HTTP/2 writes its frames in the first.
     setImmediate(() =>
       setImmediate(() => {
         this.#computeAsked = false;

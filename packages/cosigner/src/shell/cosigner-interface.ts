@@ -1,4 +1,4 @@
-/** What a cosigner offers to its process, and what it needs from it. */
+/** The interface between a cosigner and the process that runs it. */
 
 import type { Logger } from '@quorumsign/runtime';
 import type { MarkRecord } from '@quorumsign/sign-state';
@@ -15,19 +15,19 @@ import type { FatalReason } from './errors.js';
 import type { ShareFiles } from './share-keeper.js';
 
 export interface Cosigner {
-  /** Resolves when it can take requests. */
+  /** Resolves when the cosigner can take requests. */
   start(): Promise<void>;
-  /** Hands leadership over, drains, closes. */
+  /** Hands leadership over, waits briefly for running requests, and closes the connections and the store. */
   stop(): Promise<void>;
   status(): CosignerStatus;
   /** @returns undefined when the hand-over has begun, else why not */
   transferLeadership(to?: string): string | undefined;
   /**
-   * Takes over what can change while running: chains and their limits, floors and policies, nodes, certificates.
+   * Applies the settings that can change without a restart: chains and their limits, floors and policies, nodes, certificates.
    *
    * @param added - the keys and shares of chains that are new in the configuration
    * @returns what changed, in words
-   * @throws Error naming what needs a restart (then nothing was changed); PrivvalError for a server that cannot start
+   * @throws Error naming each setting that needs a restart (then nothing was changed); PrivvalError for a server that cannot start
    */
   reload(config: CosignerConfig, added: readonly SharedChain[]): Promise<string[]>;
   /**
@@ -37,22 +37,22 @@ export interface Cosigner {
    * @throws Error for a chain that this cosigner does not sign for, or while it is in no epoch
    */
   allowJump(chainId: string, height: bigint): Promise<void>;
-  /** An operator proposes a change of epoch, and the others hear of it. @throws Error with the reason why there is none */
+  /** An operator proposes a change of epoch, and the others hear of it. @throws Error with the reason if that fails */
   proposeChange(wanted: WantedChange): NamedChange;
   /**
    * An operator authorises a change of epoch on this cosigner.
    *
    * @returns resolves when that is on disk
-   * @throws Error with the reason why not
+   * @throws Error with the reason if the cosigner refuses
    */
   authoriseChange(change: EpochChange): Promise<void>;
-  /** An operator withdraws this cosigner from the current change. Otherwise as {@link authoriseChange}. */
+  /** An operator withdraws this cosigner from the current change. It resolves and throws like {@link authoriseChange}. */
   withdrawFromChange(): Promise<void>;
   /**
    * All cosigners make a key together, for a chain with `key: generate`. Takes some seconds.
    *
-   * @returns the public key, 32 bytes, when all have their shares of it in use. Also if they had them already
-   * @throws Error with the reason why there is none
+   * @returns the public key, 32 bytes, once all cosigners use their shares. A repeated call returns the same key
+   * @throws Error with the reason if that fails
    */
   generateKey(chainId: string): Promise<Uint8Array>;
   /** The epoch, its members, and the change that is under way. */
@@ -60,8 +60,8 @@ export interface Cosigner {
   /**
    * Asks all other cosigners something about themselves, see `CosignerDeps.answer`.
    *
-   * @param msMax - longest wait for each; default 4,000
-   * @returns for each its answer, or why there is none
+   * @param msMax - the longest wait for each cosigner; default 4,000
+   * @returns each cosigner's answer, or the reason why it gave none
    */
   askOthers(question: Uint8Array, msMax?: number): Promise<readonly OthersAnswer[]>;
   /** Resolves when the process must end. */
@@ -77,21 +77,21 @@ export interface OthersAnswer {
 export interface CosignerDeps {
   readonly logger: Logger;
   readonly observer: CosignerObserver;
-  /** Takes what Raft does, as lines of its trace. */
+  /** Receives each line of the Raft trace. */
   readonly raftTrace?: ((line: string) => void) | undefined;
-  /** The store of the configuration where the caller has opened it already. From then on it is the cosigner's. */
+  /** The store, if the caller has already opened it. The cosigner then owns it and closes it. */
   readonly store?: DurableLog;
   /**
-   * By chain: a message that others remember, with the right signature. This cosigner signs nothing below it, whatever its
+   * For each chain, a signed message from outside the store (Redis). The caller has verified it. This cosigner signs nothing below it, whatever its
    * own store says.
    */
   readonly signed?: ReadonlyMap<string, MarkRecord>;
   /** One set for each epoch of which this home has shares. */
   readonly shareSets: readonly KeyShareSet[];
   readonly shareFiles: ShareFiles;
-  /** Shares on disk of keys that all cosigners were making together when the process ended. */
+  /** The shares that an unfinished key generation left on disk. */
   readonly heldKeys?: readonly GeneratedKey[];
-  /** Answers a question of another cosigner, which may lie. Missing, or rejected: there is no answer. */
+  /** Answers a question of another cosigner, which may lie. The peer gets no answer if this function is missing or rejects. */
   readonly answer?: (question: Uint8Array) => Promise<Uint8Array>;
   /** The change that has admitted this cosigner. Its operator has authorised it by starting this home. */
   readonly admittedBy?: EpochChange | undefined;

@@ -1,16 +1,16 @@
-/** What a cosigner shows of itself. */
+/** The status that a cosigner reports to its operator. */
 
 import type { MarkRecord } from '@quorumsign/sign-state';
 import type { EndpointStatus } from './node-endpoints.js';
 
 export interface CosignerStatus {
   readonly ready: boolean;
-  /** Has a new store and has not heard all others yet. */
+  /** Whether this cosigner has a new store and still waits to hear from the other members. */
   readonly joining: boolean;
   readonly role: string;
   readonly leader: string | undefined;
   readonly term: bigint;
-  /** Number of the epoch; 0: this cosigner is in none. */
+  /** The number of the epoch. It is 0 while this cosigner is in no epoch. */
   readonly epoch: number;
   readonly threshold: number;
   /** 2t − n − 1: how many cosigners may lie, be cloned or rolled back without a double signature. */
@@ -20,7 +20,7 @@ export interface CosignerStatus {
     readonly connected: boolean;
     readonly rttMs: number | undefined;
     readonly lastError?: string | undefined;
-    /** Connected, and refused because it came back on an older disk. */
+    /** Whether the peer is connected but refused, because it came back on an older disk. */
     readonly fenced: boolean;
   }[];
   readonly chains: readonly {

@@ -1,7 +1,7 @@
 /**
- * One cosigner from its start to its stop: the core with its store, the peers and the nodes, put together. It decides nothing
- * about signatures: what comes from peers and nodes becomes inputs of the core, and what the core wants becomes frames and
- * answers, in the order of its calls.
+ * Runs one cosigner from start to stop. It connects the core to the store, the peers and the nodes. It decides nothing
+ * about signatures. It turns messages of peers and nodes into inputs of the core. It turns the core's effects into frames and
+ * answers, in the order in which the core emits them.
  */
 
 import { type Frost, type KeyGenerator, loadFrost } from '@quorumsign/frost';
@@ -32,10 +32,10 @@ import { ScheduledRefresh } from './scheduled-refresh.js';
 import { ShareKeeper } from './share-keeper.js';
 import { warmVerifier } from './warm-up.js';
 
-/** For the hand-over of leadership and for requests under way, at a stop. */
+/** A stop waits at most this long for the hand-over of leadership and for running requests. */
 const STOP_MS_MAX = 1500;
 
-/** Opens the store (its lock, its recovery) and puts a cosigner together. @throws StoreError, FrostError */
+/** Locks and recovers the store, and creates a cosigner. @throws StoreError, FrostError */
 export async function createCosigner(config: CosignerConfig, deps: CosignerDeps): Promise<Cosigner> {
   const frost = await loadFrost();
   for (const shareSet of deps.shareSets) checkShareSet(shareSet, frost);
@@ -136,7 +136,7 @@ class CosignerShell implements Cosigner {
       wallMs: () => Date.now(),
       cosigner: this,
       propose: () => {
-        // Where this cosigner alone dials another one is not for the others.
+        // Propose the epoch's addresses. This cosigner's own overrides may not work for the others.
         const addresses = new Map(this.epochStatus().members.map(({ name, address }) => [name, address]));
         return this.#propose(NOTHING_ELSE, (name) => addresses.get(name) ?? '', true);
       },
@@ -151,7 +151,7 @@ class CosignerShell implements Cosigner {
   }
 
   async start(): Promise<void> {
-    // The core says whom to reach, and learns the floors, before it meets anybody.
+    // The core must name its peers and learn the floors before any peer or node connects.
     for (const chain of this.#config.chains) {
       this.#setChain(chain);
       const signed = this.#signed.get(chain.chainId);
@@ -256,7 +256,7 @@ class CosignerShell implements Cosigner {
     const before = this.#config;
     const changes = chainChanges(before, config);
     const fresh = newChains(before, config, added);
-    // A new chain's nodes may ask as soon as they are met. Without nodes it does nothing.
+    // Add new chains to the core first, because their nodes may send requests as soon as they connect.
     for (const chain of fresh) this.#setChain(chain);
     this.#config = config;
     try {
@@ -345,12 +345,12 @@ class CosignerShell implements Cosigner {
     });
   }
 
-  /** Without a key there is nothing to sign for nodes, and they would wait for this cosigner. */
+  /** Connects only the nodes of chains that have a key. Other nodes would wait for this cosigner in vain. */
   #meetNodes(): Promise<string[]> {
     return this.#nodes.set(this.#config.chains.filter(({ chainId }) => this.#core.publicKey(chainId) !== undefined));
   }
 
-  /** An operator's command. @returns resolves when it is on disk */
+  /** Runs an operator's command. The promise resolves when the command's record is on disk. */
   #command(run: (core: EpochedCore, durable: () => void) => string | undefined): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#core.input((core) => {
@@ -360,7 +360,7 @@ class CosignerShell implements Cosigner {
     });
   }
 
-  /** @throws Error with the reason why not; then nothing was changed */
+  /** Passes a chain's settings to the core. @throws Error if the core refuses them; nothing is changed then */
   #setChain(chain: Chain & Partial<SharedChain>): void {
     const { chainId, generatesKey, share, floor } = chain;
     const awaitsKey = generatesKey && share === undefined && this.#core.publicKey(chainId) === undefined;
@@ -371,7 +371,7 @@ class CosignerShell implements Cosigner {
     if (problem !== undefined) throw new Error(problem);
   }
 
-  /** Since the start was done. */
+  /** Returns the time since `start` finished, or undefined before that. */
   #upMs(): number | undefined {
     return this.#startedMs && performance.now() - this.#startedMs;
   }

@@ -1,6 +1,6 @@
 /**
  * Makes keys together with the other cosigners, for chains with `key: generate`. It gives the protocol
- * (`key-generation/`) its clock, the peers and the disk. A new share goes to the core as one that was
+ * (`key-generation/`) its clock, the peers and the disk. The core gets a new share in the same way as a share
  * added by a reload.
  */
 
@@ -16,7 +16,7 @@ import type { CoreHost } from './core-host.js';
 import { hashes } from './hashes.js';
 import type { ShareFiles } from './share-keeper.js';
 
-/** For each question. The others answer at once. */
+/** A peer has this long to answer one question. A healthy peer answers at once. */
 const ASK_MS_MAX = 2000;
 
 export interface KeyMakerDeps {
@@ -24,18 +24,18 @@ export interface KeyMakerDeps {
   readonly logger: Logger;
   readonly core: Pick<CoreHost, 'status' | 'sharedChain'>;
   readonly files: Pick<ShareFiles, 'hold' | 'use'>;
-  /** On disk since an earlier run. */
+  /** The shares that an earlier run left on disk and that are not in use yet. */
   readonly held: readonly GeneratedKey[];
   config(): CosignerConfig;
   ask(peer: string, question: Uint8Array, msMax: number): Promise<Uint8Array>;
-  /** Signs for a chain from now on. @throws Error with the reason why not */
+  /** Makes the cosigner sign for a chain from now on. @throws Error if the core refuses the chain */
   add(chain: CosignerConfig['chains'][number] & SharedChain): void;
 }
 
 export class KeyMaker {
   readonly #deps: KeyMakerDeps;
   readonly #generation: KeyGeneration;
-  /** On disk among those in use. A change of epoch may keep the core from taking one of them before the next start. */
+  /** The new shares that are already stored with the epoch's shares, by chain id. During a change of epoch, the core may refuse one until the next start. */
   readonly #written = new Map<string, GeneratedKey>();
   #timer: NodeJS.Timeout | undefined;
   #isStopped = false;
@@ -91,7 +91,7 @@ export class KeyMaker {
     clearTimeout(this.#timer);
   }
 
-  /** Only while a key is being made. */
+  /** Schedules the next tick, but only while a key generation runs. */
   #tickLater(): void {
     if (this.#timer !== undefined || this.#isStopped || !this.#generation.isRunning) return;
     this.#timer = setTimeout(() => {
@@ -125,7 +125,7 @@ export class KeyMaker {
     const chain = this.#deps.config().chains.find(({ chainId }) => chainId === key.chainId);
     if (chain === undefined) throw new Error(`chain ${key.chainId} is gone from quorumsign.yaml`);
     const { epoch, change } = this.#deps.core.status();
-    // The core would refuse it when it is among those in use already.
+    // Check this before the write. Otherwise the core would refuse a share that is already stored as in use.
     if (change !== undefined || epoch.number !== key.group.epoch) throw new Error('a change of epoch has begun');
     await this.#deps.files.use(key, epoch);
     this.#written.set(key.chainId, key);

@@ -65,7 +65,7 @@ interface Running {
 
 export class NodeEndpoints {
   readonly #deps: NodeEndpointsDeps;
-  /** By a key that contains every setting that the endpoint depends on. */
+  /** The running endpoints. The key contains every setting that the endpoint depends on. */
   readonly #running = new Map<string, Running>();
   readonly #spread = new NodeSpread();
   #cancelSpread: (() => void) | undefined;
@@ -78,7 +78,7 @@ export class NodeEndpoints {
    * Starts and stops endpoints until they match the configuration of the chains. If one cannot
    * start, the endpoints from before run again.
    *
-   * @returns what was started and stopped, in words
+   * @returns one line of text for each endpoint that was started or stopped
    * @throws PrivvalError if a server cannot start
    */
   async set(chains: readonly Chain[]): Promise<string[]> {

@@ -132,7 +132,7 @@ export class NodeRequests {
   }
 }
 
-/** A request, as it is observed later. */
+/** The details of a request that the observer gets when the request ends. */
 interface Asked extends Omit<ObservedRequest, 'latencyMs'> {
   /** The step, or the kind of raw bytes. */
   stepOf(): string;

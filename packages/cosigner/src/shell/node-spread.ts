@@ -57,7 +57,7 @@ export class NodeSpread {
     nodes: readonly Node[],
     { nowMs, peers }: { readonly nowMs: number; readonly peers: readonly string[] },
   ): Node | undefined {
-    // Who took the node may have died, and run again.
+    // A peer has connected. It may have taken the node and then restarted, so allow a new try.
     if (peers.some((peer) => !this.#peers.includes(peer))) this.#lastGivenMs.clear();
     this.#peers = peers;
     const sinceMs = nowMs - (this.#lastGivenMs.get(chainId) ?? Number.NEGATIVE_INFINITY);

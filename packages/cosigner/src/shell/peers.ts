@@ -1,4 +1,4 @@
-/** The other cosigners: which there are, where they are dialled, and the transport to them. */
+/** Keeps the list of the other cosigners, their addresses, and the transport to them. */
 
 import { randomBytes } from 'node:crypto';
 import { createGrpcTransport, type GrpcPeerTransport, type PeerAddress } from '@quorumsign/peer';
@@ -7,7 +7,7 @@ import type { EpochMember } from '../gen/cosigner/cosigner.js';
 import type { CosignerConfig } from './config.js';
 import type { OthersAnswer } from './cosigner-interface.js';
 
-/** Some seconds: a history may have to be searched. */
+/** A peer has several seconds to answer, because it may have to search its history. */
 export const ANSWER_MS_MAX = 4000;
 
 type Addresses = Pick<CosignerConfig, 'cosigner' | 'members' | 'addresses'>;
@@ -15,7 +15,7 @@ type Addresses = Pick<CosignerConfig, 'cosigner' | 'members' | 'addresses'>;
 export class Peers {
   readonly transport: GrpcPeerTransport;
   #config: Addresses;
-  /** As the core names them; empty: the members of the first epoch. */
+  /** The cosigners that the core wants to reach. While this is empty, the members of the first epoch are used. */
   #parties: readonly EpochMember[] = [];
 
   constructor(config: CosignerConfig, logger: Logger) {
@@ -35,7 +35,7 @@ export class Peers {
     );
   }
 
-  /** The core wants to reach these from now on. */
+  /** Sets the cosigners that the transport connects to. */
   reach(parties: readonly EpochMember[]): void {
     this.#parties = parties;
     this.transport.setPeers(this.#all());
@@ -66,7 +66,7 @@ export class Peers {
     );
   }
 
-  /** Where a cosigner is dialled, this one included. */
+  /** Returns the address at which a cosigner is dialled. The name may be this cosigner's own. */
   addressOf(name: string): string {
     return this.#config.addresses.get(name) ?? this.#known.find((member) => member.name === name)?.address ?? '';
   }

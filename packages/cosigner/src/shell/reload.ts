@@ -37,7 +37,7 @@ export function reloadProblems(
   return problems;
 }
 
-/** What changed in the chains, in words. Changes of their nodes are not included. */
+/** Describes the changes to the chains in words. Changes of their nodes are not included. */
 export function chainChanges(before: CosignerConfig, after: CosignerConfig): string[] {
   return after.chains.flatMap(({ chainId, limits, floor }) => {
     const old = before.chains.find((each) => each.chainId === chainId);

@@ -4,8 +4,8 @@
  * nothing else.
  *
  * The leader proposes the change when the epoch is old enough and all members are connected. The others
- * see the proposal, and take part. A change that does not get far is given up, so that it is in nobody's
- * way.
+ * see the proposal, and take part. A cosigner withdraws from a change that stalls, so that it does not block other
+ * changes.
  */
 
 import type { Logger } from '@quorumsign/runtime';
@@ -14,11 +14,11 @@ import type { EpochedStatus } from '../core/epochs/epoched-types.js';
 import type { EpochChange } from '../gen/cosigner/cosigner.js';
 
 const LOOK_MS = 1000;
-/** Clocks differ. So a cosigner takes part from this part of the interval on. */
+/** Clocks differ. So a cosigner accepts a proposal once this fraction of the interval has passed. */
 const EARLY = 0.9;
-/** A change that has not closed the old epoch by then is given up. */
+/** A cosigner withdraws from a change that has not closed the old epoch within this time. */
 const PATIENCE_MS = 60_000;
-/** Time after that until the next try, at first. It doubles each time, up to a tenth of the interval. */
+/** The pause after the first failed change. It doubles with each failure, up to a tenth of the interval. */
 const REST_MS = 600_000;
 
 export interface ScheduledRefreshDeps {
@@ -31,19 +31,19 @@ export interface ScheduledRefreshDeps {
     authoriseChange(change: EpochChange): Promise<void>;
     withdrawFromChange(): Promise<void>;
   };
-  /** @throws Error with the reason why there is none */
+  /** Proposes a refresh. @throws Error if the core refuses to propose it */
   propose(): NamedChange;
 }
 
 export class ScheduledRefresh {
   readonly #deps: ScheduledRefreshDeps;
-  /** Undefined: there is no schedule. */
+  /** The interval between refreshes. It is undefined if there is no schedule. */
   #everyMs: number | undefined;
   #timer: NodeJS.Timeout | undefined;
   #isLooking = false;
-  /** The scheduled change that is under way, since when, and who has ever taken part in it. */
+  /** The running scheduled change, the time when it was first seen, and the cosigners that have taken part in it. */
   #followed: { readonly id: string; readonly sinceMs: number; readonly tookPart: Set<string> } | undefined;
-  /** The scheduled changes from this epoch that came to nothing. */
+  /** The scheduled changes that failed in this epoch. */
   #failed: { readonly epoch: string; readonly ids: Set<string> } = { epoch: '', ids: new Set() };
   #restUntilMs = Number.NEGATIVE_INFINITY;
 
@@ -64,7 +64,7 @@ export class ScheduledRefresh {
     clearInterval(this.#timer);
   }
 
-  /** Does what is due now. */
+  /** Proposes a refresh, joins one or withdraws from one, if that is due. */
   async look(): Promise<void> {
     if (this.#isLooking) return;
     this.#isLooking = true;
@@ -88,7 +88,7 @@ export class ScheduledRefresh {
     }
   }
 
-  /** A scheduled change is not under way any more. If it has begun the next epoch, this is without effect. */
+  /** Records that a scheduled change has ended, and starts the pause. After a success, the pause ends before the next refresh is due. */
   #rest(id: string): void {
     this.#followed = undefined;
     this.#failed.ids.add(id);

@@ -6,25 +6,25 @@ import type { KeyShareSet } from '../core/types.js';
 import type { EpochChange, EpochMember } from '../gen/cosigner/cosigner.js';
 import type { GeneratedKey } from '../key-generation/types.js';
 
-/** Time until shares that could not be written are written again. */
+/** The keeper waits this long before it retries a failed write. */
 const AGAIN_MS = 5000;
 
 /** The shares of a cosigner on its disk. */
 export interface ShareFiles {
-  /** @param members - of the epoch, with their addresses */
+  /** Writes the shares of an epoch. @param members - the epoch's members, with their addresses */
   write(shareSet: KeyShareSet, members: readonly EpochMember[]): Promise<void>;
   /** Removes the shares that an epoch has of these chains. */
   remove(epoch: Epoch, chainIds: readonly string[]): Promise<void>;
-  /** Writes a share apart from those in use, instead of one that was there for the same chain. */
+  /** Stores a new share separately from the shares in use. It replaces any held share of the same chain. */
   hold(key: GeneratedKey): Promise<void>;
-  /** Writes a share that is held among those of the epoch. */
+  /** Stores a held share with the epoch's shares, which puts it in use. */
   use(key: GeneratedKey, epoch: Epoch): Promise<void>;
 }
 
 export interface ShareKeeperDeps {
   readonly files: ShareFiles;
   readonly logger: Logger;
-  /** The shares of an epoch are on disk. */
+  /** The keeper calls this when the shares of an epoch are on disk. */
   kept(epochName: string): void;
 }
 
@@ -69,12 +69,12 @@ export class ShareKeeper {
       );
   }
 
-  /** Resolves when everything that was to be removed has been. */
+  /** Resolves when all removals requested so far have ended. */
   removed(): Promise<void> {
     return this.#removals;
   }
 
-  /** Resolves when nothing is being removed any more. */
+  /** Cancels the retry of a write, and waits for running removals. */
   async stop(): Promise<void> {
     this.#wanted = undefined;
     clearTimeout(this.#timer);

@@ -1,6 +1,6 @@
 /**
- * A whole cluster in memory, at start, with a key of its own making: JavaScript and WebAssembly are compiled before the first
- * vote, and a follower has led before the day it must. Nothing of the cosigner's own is used: no share, disk, or network.
+ * Signs votes in an in-memory cluster with a throwaway key when the cosigner starts. So the engine compiles the JavaScript and WebAssembly before the first
+ * real vote, including the code that only a leader runs. The warm-up uses no real share, no disk and no network.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -18,9 +18,9 @@ import { hashes } from './hashes.js';
 import { createVerifier } from './verifier.js';
 
 const CHAIN = 'warm-up';
-/** One height each. The budget of heights allows no more at once. */
+/** Each vote has its own height. The height budget allows no more heights in so short a time. */
 const VOTES = 100;
-/** A slow machine starts all the same, less warm. */
+/** The warm-up ends after this time, even if a slow machine has not signed all votes. */
 const WARM_UP_MS_MAX = 2000;
 const TICK_MS = 10;
 const ELECTION_MS = 300;
@@ -30,7 +30,7 @@ export interface WarmUpOptions {
   readonly threshold: number;
   readonly members: number;
   readonly verify: CoreDeps['verify'];
-  /** Milliseconds, for the bound alone: the cluster has a clock of its own. */
+  /** Reads the real clock, only for the time limit. The in-memory cluster has a simulated clock. */
   readonly nowMs: () => number;
 }
 
@@ -100,7 +100,7 @@ class WarmUpCluster {
     }
   }
 
-  /** One vote, asked of each cosigner in turn. @returns false when it was not signed within the bound */
+  /** Asks one cosigner to sign a vote. The cosigners take turns by height. @returns whether it signed within the step limit */
   sign(height: bigint): boolean {
     const name = this.#names[Number(height) % this.#names.length] ?? '';
     const hash = new Uint8Array(32).fill(Number(height & 0xffn));
@@ -118,7 +118,7 @@ class WarmUpCluster {
   }
 
   destroy(): void {
-    // What was prepared of the others' nonces lies in the memory of the arithmetic, which all share.
+    // Disconnecting frees the prepared nonce commitments. They use memory of the curve arithmetic, which the real cosigner shares.
     for (const [name, driver] of this.#drivers) {
       for (const peer of this.#names) {
         if (peer !== name) driver.run((core) => core.peerDisconnected({ peer, connectionId: linkOf(name, peer) }));
@@ -149,7 +149,7 @@ class WarmUpCluster {
     this.#queue.push(() => this.#drivers.get(name)?.run(run));
   }
 
-  /** What is due, or else time goes on. */
+  /** Runs the next queued input. If there is none, it advances the clock by one tick. */
   #step(): void {
     const next = this.#queue.shift();
     if (next !== undefined) {
@@ -169,7 +169,7 @@ function linkOf(a: string, b: string): string {
   return a < b ? `${a}-${b}` : `${b}-${a}`;
 }
 
-/** Native verification; it, and all that a vote passes through, has been compiled when this returns. */
+/** Runs the warm-up, and returns the native signature verifier that the warm-up used. */
 export function warmVerifier(
   latest: KeyShareSet | undefined,
   frost: Frost,

@@ -368,7 +368,7 @@ describe('a crash', () => {
       const isOver = areDone(cluster, ALL);
       for (const name of ALL) cluster.kill(name);
       for (const name of ALL) cluster.start(name);
-      // What was not on disk yet, the operator has not heard confirmed, and types again.
+      // The operator got no confirmation for a command that was not on disk yet, and types it again.
       for (const name of ALL) {
         if (cluster.core(name).status().epoch.number < 2 && cluster.core(name).status().change === undefined)
           cluster.authorise(change, [name]);
@@ -380,7 +380,7 @@ describe('a crash', () => {
     }
   });
 
-  it('in which a member loses its store: what it was dealt before is not dealt to the new one', () => {
+  it('in which a member loses its store: its earlier sub-shares are not dealt to the new one', () => {
     const { cluster, change } = onTheWay();
     cluster.authorise(change, ALL);
     const dealt = () => foldRecords(cluster.member('a').disk).changes.changes.at(-1)?.dealt ?? [];
@@ -457,7 +457,7 @@ describe('shares that a crash kept from being destroyed', () => {
 });
 
 describe('two epochs', () => {
-  it('have no connection with one another: who is behind takes no part', () => {
+  it('have no connection with one another: a cosigner that is behind takes no part', () => {
     const { cluster, change } = onTheWay();
     cluster.kill('c');
     const [d] = ['d'];

@@ -24,7 +24,7 @@ it('a member with an altered log follows the others when these have begun the ne
   expect(cluster.epochs()).toEqual([1, 1, 1, 1]);
   expect(cluster.vote('a', 2n)).toBe('signed');
   const end = endWith(cluster, first);
-  // The second change. d leads, and puts the end with the first one into c's log. What a and b say of the end is late at c.
+  // The second change. d leads, and puts the end with the first one into c's log. The reports of a and b about the end are late at c.
   const core = cluster.core('c');
   const take = core.frameReceived.bind(core);
   const late = new Set<string>();

@@ -25,7 +25,7 @@ function asked(asks: PendingRequests, nextId: () => number, early?: string) {
   return { id, answers, settle: (core: CosignerCore, outcome: string) => settles.get(core)?.(outcome) };
 }
 
-describe('what a node waits for while the key passes on', () => {
+describe('a request that a node waits for while the key passes on', () => {
   it('is answered by the next core, not by one that was left', () => {
     const asks = new PendingRequests();
     const [old, next] = [coreWithIds(5), coreWithIds(70)];

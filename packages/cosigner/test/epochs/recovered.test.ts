@@ -56,7 +56,7 @@ it('a cosigner with its old store signs nothing with those that were recovered',
   expect(joining(cluster, 'a')).toBe(true);
 });
 
-it('who was lost and comes back with its old store ends, and says that the others were recovered', () => {
+it('a cosigner that was lost and comes back with its old store ends, and says that the others were recovered', () => {
   const cluster = stopped();
   for (const name of ['a', 'b']) cluster.recover(name, 20n, ['c']);
   cluster.run(1000);
@@ -68,7 +68,7 @@ it('who was lost and comes back with its old store ends, and says that the other
   expect(cluster.vote('a', 21n)).toBe('signed');
 });
 
-it('who was lost and is recovered later is refused: the others took part without it', () => {
+it('a cosigner that was lost and is recovered later is refused: the others took part without it', () => {
   const cluster = stopped();
   for (const name of ['a', 'b']) cluster.recover(name, 20n, ['c']);
   cluster.run(1000);

@@ -7,7 +7,7 @@ const has = (cluster: EpochCluster, name: string, what: string) =>
   cluster.member(name).events.some((event) => event.kind === 'epoch' && event.what === what);
 
 /**
- * What comes to c on a connection waits from the first closing on, and in its order. What waits when the
+ * Frames to c wait in order from the first closing on. A frame that waits when the
  * connection ends is lost.
  */
 function slowLinksOf(cluster: EpochCluster, to: string) {

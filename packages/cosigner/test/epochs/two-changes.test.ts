@@ -33,7 +33,7 @@ for (const lie of LIES)
     cluster.run(3000);
     expect(cluster.epochs()).toEqual([1, 1, 1, 1, 0]);
     expect(cluster.vote('a', 2n)).toBe('signed');
-    // What d knows of the first change: each member has told everybody that it holds its shares.
+    // d knows this of the first change: each member has told everybody that it holds its shares.
     const deps = { frost, ...hashes };
     const end = endWith(cluster, first);
     const share = sharesOf('d', 1)?.chains[0]?.share;
@@ -44,7 +44,7 @@ for (const lie of LIES)
       { identifier: 4, position, peerStores: new Map(), marks: [], results: [], share },
       deps,
     );
-    // Another change, in which e takes c's place. What a and b tell c is late for a moment.
+    // Another change, in which e takes c's place. The frames from a and b to c are late for a moment.
     const core = cluster.core('c');
     const take = core.frameReceived.bind(core);
     const late: (() => void)[] = [];

@@ -112,7 +112,7 @@ class GrpcNodeServer implements NodeServer {
     if (tls.mode === 'none' && !isLoopback(address.host)) {
       logger.warn(
         { listen: door.address() },
-        'NODES ARE SERVED WITHOUT TLS: whoever reaches this port gets signatures of this validator. Set tls.mode mutual, or keep the port on a loopback address',
+        'NODES ARE SERVED WITHOUT TLS: any client that reaches this port gets signatures of this validator. Set tls.mode mutual, or keep the port on a loopback address',
       );
     }
     logger.info({ listen: door.address(), mode: tls.mode }, 'serving nodes over gRPC');

@@ -8,7 +8,7 @@ export interface KnownEntry {
 }
 
 /**
- * What is committed at an index. Fields are undefined if the trace does not show them, because the
+ * The entry that is committed at an index. Fields are undefined if the trace does not show them, because the
  * entry was compacted before.
  */
 export interface Committed {
@@ -25,7 +25,7 @@ export class ClusterModel {
   /** By index and term. */
   readonly entries = new Map<string, KnownEntry>();
   /**
-   * What leaders have committed. The position in the array is the index. Index 0 is a placeholder.
+   * The entries that leaders have committed. The position in the array is the index. Index 0 is a placeholder.
    */
   readonly committed: Committed[] = [{ term: 0n, entry: undefined, committedIn: 0n }];
   /** Ascending by index, beginning with the first configuration. */

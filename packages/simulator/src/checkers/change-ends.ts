@@ -1,7 +1,7 @@
 /**
  * After all faults are over, every change of epoch must end. Either its members are in the new
  * epoch, or all cosigners are out of the change and the old epoch goes on. Only cosigners that were
- * told of the change count. And whoever has lost its store is replaced.
+ * informed of the change count. And a cosigner that has lost its store is replaced.
  *
  * An epoch begins when one member more than the threshold has its new share. So the cluster can do
  * without one machine from the first moment. If two are lost before the other members have their

@@ -114,7 +114,7 @@ export class Liveness implements Checker {
     if (this.#mayBeBlocked) return;
     const { members, threshold } = this.#asked;
     const useful = members.filter((name) => this.#up.has(name) && !this.#forgetful.has(name));
-    // A liar may have told a new machine about a height that the chain has not reached. It signs
+    // A liar may have reported to a new machine a height that the chain has not reached. It signs
     // nothing until the chain is there.
     const signers = useful.filter((name) => this.#plan.liars.length === 0 || !this.#replaced.has(name));
     for (const { isNew, cosigner, text } of this.#open.values()) {

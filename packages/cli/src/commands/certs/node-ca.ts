@@ -41,6 +41,6 @@ export async function certsNodeCa(flags: NodeCaFlags, options: GlobalOptions, co
   printAnswer(context, options, {
     json: { certificate, key, subject, fingerprint, notAfter },
     text: `${certificate}  the authority, until ${notAfter}: root-ca-file of nodes, clientCa of cosigners
-${key}  its key: keep it offline; whoever has it can make certificates for nodes`,
+${key}  its key: keep it offline; a person who has it can make certificates for nodes`,
   });
 }

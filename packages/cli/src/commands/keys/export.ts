@@ -58,7 +58,7 @@ async function exportFrom(
   for (const { chainId, address } of chains)
     await confirm(
       chainId,
-      `The whole key of ${chainId} (${address}) goes to ${out}, for tmkms. Whoever has that file can sign alone. This home never signs again, and its shares ` +
+      `The whole key of ${chainId} (${address}) goes to ${out}, for tmkms. A person who has that file can sign alone. This home never signs again, and its shares ` +
         'are destroyed. Their backups are still the key: destroy those, too.',
       options,
       context,

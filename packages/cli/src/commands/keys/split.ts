@@ -95,7 +95,7 @@ function readme(chainId: string, entry: string, keyWasImported: boolean, helm: b
   const stopOldSigner = `Stop the old signer, and make sure that it never starts again. If it has signed since --state or --floor was taken from it,
    give a higher floor below: a height above all that any node shows.`;
   const destroyOldKey =
-    'When the cluster signs, destroy the old key and every copy of it: whoever holds one can still sign twice.';
+    'When the cluster signs, destroy the old key and every copy of it: a person who holds one can still sign twice.';
   const steps = [
     ...(keyWasImported ? [stopOldSigner] : []),
     ...(helm

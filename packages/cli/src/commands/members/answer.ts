@@ -1,4 +1,4 @@
-/** What a running cosigner does for the commands `members …`, over its admin socket. */
+/** The work that a running cosigner does for the commands `members …`, over its admin socket. */
 
 import type { Cosigner, EpochedStatus } from '@quorumsign/cosigner';
 import { z } from 'zod';
@@ -29,7 +29,7 @@ const partySchema = z.object({
 });
 
 export const membersSchema = z.object({
-  /** Who answers. */
+  /** The cosigner that answers. */
   cosigner: z.string(),
   /** Number of the current epoch; 0: this cosigner is in none. */
   epoch: z.number(),

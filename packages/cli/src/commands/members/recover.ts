@@ -73,7 +73,7 @@ export async function membersRecover(
       options,
       context,
     );
-  // Whoever is still in one of these is told that it is over. The first is where the shares come from.
+  // A cosigner that is still in one of these epochs learns from its peers that the epoch is over. The first is where the shares come from.
   const over = [from.epoch, ...from.copies, ...all.map((each) => each.epoch), ...(before ? [before.epoch] : [])];
   const recoveredFrom = over.filter(
     ({ number, name }, at) => number > 0 && name !== epoch.name && over.findIndex((each) => each.name === name) === at,
@@ -107,7 +107,7 @@ export async function membersRecover(
   });
 }
 
-/** What must be the same on all machines, as text. */
+/** The values that must be the same on all machines, as text. */
 function termsOf({
   cluster,
   floors,
@@ -154,7 +154,7 @@ function readFloors(floors: readonly string[], { chainIds }: ShareSet, now: Date
   });
 }
 
-/** What the old store has signed counts too. Its floors do not: one of them may have been a typing mistake. */
+/** The marks of the old store count too. Its floors do not: one of them may have been a typing mistake. */
 function withOlder(floors: readonly MarkRecord[], older: readonly MarkRecord[]): MarkRecord[] {
   const marks = new Map(older.filter(({ signBytes }) => signBytes !== undefined).map((mark) => [mark.chainId, mark]));
   for (const floor of floors) {

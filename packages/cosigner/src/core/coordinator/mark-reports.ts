@@ -155,7 +155,7 @@ export class MarkReports {
     return members;
   }
 
-  /** What is known of a chain: this cosigner's own mark, and those of everyone who reported in this term. */
+  /** The known marks of a chain: this cosigner's own mark, and those of everyone who reported in this term. */
   #marksOf(chainId: string): [string, KnownMark | undefined][] {
     const own = this.#own.latest(chainId);
     const found: [string, KnownMark | undefined][] = [

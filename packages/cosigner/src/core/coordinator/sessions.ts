@@ -99,7 +99,7 @@ export class Sessions {
 
   peerLost(member: CoreMember): void {
     this.#deps.pool.drop(member.identifier);
-    this.#ranking.forget(member.name); // What comes back is another process, or another way.
+    this.#ranking.forget(member.name); // The member comes back as a new process, or over another route.
     for (const task of [...this.#tasks.values()]) {
       for (const session of [...task.sessions.values()]) {
         if (session.signerSet.includes(member.identifier)) this.#drop(task, session);
@@ -181,7 +181,7 @@ export class Sessions {
     const best = sets[0];
     task.lastSessionMs = deps.monotonicMs();
     if (best === undefined) {
-      // Nobody is left to ask. Who refused may have had a reason that is gone; a lie costs one more session.
+      // Nobody is left to ask. A member that refused may have had a reason that is gone; a lie costs one more session.
       task.excluded.clear();
       return;
     }

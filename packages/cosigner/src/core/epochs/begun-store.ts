@@ -7,8 +7,8 @@ import type { HeightBudget, RestoredStore } from '../storage/records.js';
 import type { NextEpoch } from './ceremony-deps.js';
 
 /**
- * The log begins anew. The marks stay, or rise to those with which the epoch begins. What was heard
- * of the stores of the others is remembered: only the store that a member began with can take part.
+ * The log begins anew. The marks stay, or rise to those with which the epoch begins. The reported positions
+ * of the stores of the others are remembered: only the store that a member began with can take part.
  *
  * @param self - this cosigner's name, and its clock
  */

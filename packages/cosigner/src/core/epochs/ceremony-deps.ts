@@ -1,4 +1,4 @@
-/** What a ceremony gets from the cosigner around it. */
+/** The dependencies that a ceremony gets from the cosigner around it. */
 
 import type { Frost } from '@quorumsign/frost';
 import type { MarkRecord } from '@quorumsign/sign-state';
@@ -29,13 +29,13 @@ export interface CeremonyDeps {
   readonly results: () => readonly Result[];
   /** Where this cosigner's store stands; undefined while the cosigner takes no part. */
   position(): StorePosition | undefined;
-  /** What the fence of the current epoch remembers. */
+  /** The store positions that the fence of the current epoch remembers. */
   readonly peerStores: () => ReadonlyMap<string, StorePosition>;
   /** The change for which the current epoch is closed; empty: it is open. */
   closedFor(): string;
   /** Whether this store is known to be the newest. An older one would close with old marks. */
   mayClose(): boolean;
-  /** Who leads the current epoch, as far as this cosigner knows. */
+  /** The leader of the current epoch, as far as this cosigner knows. */
   leader(): string | undefined;
   /** If this cosigner leads, it proposes to the others that the epoch ends so. */
   proposeEnd(end: EpochEnd): void;
@@ -67,6 +67,6 @@ export interface NextEpoch {
   readonly record: ChangeRecord;
   readonly marks: readonly MarkRecord[];
   readonly results: readonly Result[];
-  /** What was heard of the stores of the others during the ceremony. */
+  /** The store positions that the others reported during the ceremony. */
   readonly peerStores: ReadonlyMap<string, StorePosition>;
 }

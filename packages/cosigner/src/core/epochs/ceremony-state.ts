@@ -1,4 +1,4 @@
-/** What the roles of a ceremony share about the one change that is under way. */
+/** The state that the roles of a ceremony share about the one change that is under way. */
 
 import { equalBytes } from '@quorumsign/sign-state';
 import type { CeremonyState, EpochMember, KnownChange, StorePosition } from '../../gen/cosigner/cosigner.js';
@@ -41,7 +41,7 @@ export function presentOf({ named, peers, holders, record }: CeremonyContext, se
 }
 
 /**
- * What the others have reported of themselves, each on its own connection. Only reports from a store
+ * The states that the others have reported of themselves, each on its own connection. Only reports from a store
  * that was never put back count: a cosigner on an older disk has forgotten what it promised.
  */
 export class PeerStates {

@@ -25,7 +25,7 @@ import { closingBytesMax, type NamedChange, OTHER_MARKS_MAX } from './epoch-chan
 /** Signatures that a closing has for each chain. They serve nodes that ask again. */
 const RESULTS_MAX = 4;
 
-/** What a member states when it closes the old epoch. */
+/** The facts that a member states when it closes the old epoch. */
 export interface ClosingMember {
   readonly identifier: number;
   readonly position: StorePosition;
@@ -39,7 +39,7 @@ export interface ClosingMember {
 export interface VerifiedClosing {
   readonly member: EpochMember;
   readonly position: StorePosition;
-  /** What the member remembers of the stores of the others, by name. */
+  /** The positions that the member remembers of the stores of the others, by name. */
   readonly remembered: ReadonlyMap<string, StorePosition>;
   /** By chain, also of those that the change does not pass on. */
   readonly marks: ReadonlyMap<string, MarkRecord>;
@@ -113,7 +113,7 @@ export class Closings {
    * @throws PeerInputError `CLOSING_REFUSED`, `FRAME_MALFORMED`, `MARK_REFUSED`
    */
   add(closing: Closing): boolean {
-    // What is kept of all members must fit into one record of the store.
+    // The data that is kept of all members must fit into one record of the store.
     const bytesMax = closingBytesMax(this.#named.change);
     if (closing.content.length > bytesMax)
       throw refused(`expected at most ${bytesMax} bytes, found ${closing.content.length}`);

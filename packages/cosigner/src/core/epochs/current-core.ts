@@ -42,7 +42,7 @@ export class CurrentCore {
   readonly #deps: CoreDeps;
   readonly #parts: CurrentCoreParts;
   readonly #position: OwnPosition;
-  /** What is on disk. While there is a core, the core knows its own part better. */
+  /** The state that is on disk. While there is a core, the core knows its own part better. */
   #restored: RestoredStore;
   #epoch: Epoch;
   #core: CosignerCore | undefined;
@@ -168,7 +168,7 @@ export class CurrentCore {
     const generation = ++this.#generation;
     const emit: CoreDeps['emit'] = (effect) => {
       if (effect.kind !== 'persist') this.#deps.emit(effect);
-      // What a core of an earlier epoch still writes would count for the next one.
+      // The records that a core of an earlier epoch still writes would count for the next one.
       else if (this.#generation === generation)
         writes.write(effect.records, () => {
           if (this.#core === core) core.persisted(effect.ticket);

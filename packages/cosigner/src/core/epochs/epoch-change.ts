@@ -103,7 +103,7 @@ function endBytesMax(change: EpochChange): number {
 }
 
 /**
- * What is wrong with a change in itself; undefined: nothing.
+ * Checks a change in itself. Returns the problem, or undefined if there is none.
  *
  * How many liars each epoch tolerates does not matter here: `2t − n − 1` may be 0.
  */

@@ -1,6 +1,6 @@
 /**
  * The cosigner over all its epochs. Each epoch has a core of its own, with its members and its log. The
- * ceremony passes the keys from one epoch to the next. What nodes wait for goes to the next core.
+ * ceremony passes the keys from one epoch to the next. Pending requests of nodes go to the next core.
  */
 
 import { equalBytes, type MarkRecord } from '@quorumsign/sign-state';
@@ -298,7 +298,7 @@ export class EpochedCore {
     };
   }
 
-  /** Whoever waits for an answer gets it when the step is over. */
+  /** A caller that waits for an answer gets it when the step is over. */
   #answer(answer: () => void): void {
     this.#deps.emit({ kind: 'answer', answer });
   }
@@ -390,7 +390,7 @@ export class EpochedCore {
   }
 
   /**
-   * What a peer sends and what cannot be read or believed is dropped, and reported. Any other error is
+   * Drops and reports a peer's input if it is malformed or invalid. Any other error is
    * a bug in this cosigner, and ends the process.
    */
   #ceremonyFrame(peer: string, bytes: Uint8Array): void {

@@ -1,4 +1,4 @@
-/** What goes into the cosigner over its epochs and what comes out, beyond what a core of one epoch has (`types.ts`). */
+/** The inputs and outputs of a cosigner across epochs. Those of one epoch's core are in `types.ts`. */
 
 import type { RawBytesPolicy } from '@quorumsign/sign-state';
 import type { EpochChange, EpochMember } from '../../gen/cosigner/cosigner.js';
@@ -10,9 +10,9 @@ import type { PartyProgress } from './progress.js';
 
 export interface EpochedOptions extends Omit<CoreOptions, 'epoch' | 'members' | 'threshold' | 'chains'> {
   readonly cluster: string;
-  /** What this cosigner has shares of: the epoch that its store is of, and others. */
+  /** The epochs that this cosigner has shares of: the epoch that its store is of, and others. */
   readonly shareSets: readonly KeyShareSet[];
-  /** What is signed of a chain beyond its key; chains without an entry are not signed for. */
+  /** The signing policy of each chain; chains without an entry are not signed for. */
   readonly policies: ReadonlyMap<string, ChainPolicy>;
 }
 

@@ -40,7 +40,7 @@ export class Follower {
     const end = this.#deps.end();
     if (end?.change === undefined || end.holders === undefined || this.#deps.closedFor() !== '') return;
     const underWay = this.#followed.underWay();
-    // What t members agree on counts more than this log. A lying leader may have altered it.
+    // The agreement of t members counts more than this log. A lying leader may have altered it.
     if (underWay !== undefined && !underWay.isBegun() && isDecided(underWay)) return;
     if (this.#inLog?.change !== end.change) this.#inLog = nameChange(end.change, this.#deps.sha256);
     const named = this.#inLog;

@@ -12,7 +12,7 @@ import { aboutChange } from './ceremony-frames.js';
 import { epochOf, nameChange } from './epoch-change.js';
 import { makeHolders } from './known-holders.js';
 
-/** Time after which a peer is told again. */
+/** The time after which the report to a peer is repeated. */
 const AGAIN_MS = 1000;
 
 export class FormerChanges {

@@ -1,6 +1,6 @@
 /**
- * What nodes have asked for, from one core to the next: while the key is passing to its next epoch there is none for a moment, and what waits
- * then is asked again of the next.
+ * Carries the requests of nodes from one core to the next. During a change of epoch there is no core for a moment. Requests that wait
+ * then are passed to the next core.
  */
 
 import type { CosignerCore } from '../core.js';

@@ -4,7 +4,7 @@ import type { EpochChange } from '../../gen/cosigner/cosigner.js';
 import { hexToBytes } from '../bytes.js';
 import type { KeyShareSet } from '../types.js';
 
-/** What an operator wants to be different. All names are of cosigners. */
+/** The change that an operator wants. All names are of cosigners. */
 export interface WantedChange {
   readonly remove: readonly string[];
   readonly add: readonly { readonly name: string /** `host:port` */; readonly address: string }[];
@@ -14,7 +14,7 @@ export interface WantedChange {
   readonly threshold: number | undefined;
 }
 
-/** The members of the next epoch, and who deals. */
+/** The members of the next epoch, and the dealers. */
 export interface NextMembers {
   readonly members: readonly string[];
   /** Of the members, those that get a new store. */
@@ -23,7 +23,7 @@ export interface NextMembers {
   readonly dealers: readonly string[];
 }
 
-/** What the cosigner that plans a change knows of its epoch. */
+/** The facts that the cosigner that plans a change knows of its epoch. */
 export interface CurrentEpoch {
   readonly cluster: string;
   readonly shareSet: KeyShareSet;
@@ -65,7 +65,7 @@ export function planChange(
       problem: `expected --threshold ${rangeOf(members.length)} for ${members.length} cosigners, found ${threshold}`,
     };
   const candidates = names.filter((name) => present.includes(name) && !wanted.renew.includes(name));
-  // Whoever stays deals first: its operator has to authorise the change in any case.
+  // A cosigner that stays deals first: its operator has to authorise the change in any case.
   const dealers = [
     ...candidates.filter((name) => members.includes(name)),
     ...candidates.filter((name) => !members.includes(name)),

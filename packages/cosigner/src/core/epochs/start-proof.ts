@@ -1,5 +1,5 @@
 /**
- * The proofs of how this epoch and earlier ones began. They are shown to whoever was away, or came
+ * The proofs of how this epoch and earlier ones began. They are shown to a cosigner that was away, or came
  * back on an older disk. Such a cosigner closes its epoch, and begins the next if it has its shares.
  */
 

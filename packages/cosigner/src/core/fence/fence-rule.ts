@@ -106,7 +106,7 @@ export function unheardOf(heard: ReadonlyMap<string, Heard>, awaited: readonly s
 }
 
 /**
- * What a peer reported at the start of a connection: whether it takes part itself, what it remembers
+ * A peer's report at the start of a connection: whether it takes part itself, what it remembers
  * of this cosigner's store, and its own marks.
  */
 export interface Heard {

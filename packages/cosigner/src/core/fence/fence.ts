@@ -5,7 +5,7 @@
  * peer has done so, this cosigner ignores everything else that it sends. A peer that comes back on
  * an older disk stays ignored.
  *
- * The fence is an additional protection, on top of the safety margin. What this cosigner remembers
+ * The fence is an additional protection, on top of the safety margin. The remembered store position
  * of a peer goes to disk with the next batch that is written anyway. So after a crash, it may have
  * forgotten the last positions that its peers reported.
  */
@@ -75,7 +75,7 @@ export class Fence {
   /** Reads what a frame says about the stores. @returns whether the rest of the frame counts */
   take(connection: Connection, { position, remembered }: Frame): boolean {
     const { peer } = connection;
-    // What the peer says may be the last that this cosigner has waited for.
+    // This peer's report may be the last one that this cosigner has waited for.
     const takesPart = !this.#deps.own.isJoining;
     if (position !== undefined && remembered !== undefined) {
       this.#unheard.delete(peer);
@@ -135,7 +135,7 @@ export class Fence {
     for (const peer of new Set([...connected, ...this.#outside.keys()])) this.#tell(peer);
   }
 
-  /** What this cosigner remembers of the stores of its peers. */
+  /** The store positions of its peers that this cosigner remembers. */
   stores(): ReadonlyMap<string, StorePosition> {
     return this.#stores;
   }
