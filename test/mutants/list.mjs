@@ -286,8 +286,8 @@ export const MUTANTS = [
   {
     rule: 'a member has one store, for good',
     file: 'packages/cosigner/src/core/fence/fence-rule.ts',
-    from: 'if (!equalBytes(known.store, told.store))',
-    to: 'if (!equalBytes(known.store, told.store) && told.admission === Admission.ADMITTED)',
+    from: 'if (!equalBytes(known.store, reported.store))',
+    to: 'if (!equalBytes(known.store, reported.store) && reported.admission === Admission.ADMITTED)',
     tests: ['packages/cosigner/test/fence-rule.test.ts'],
   },
   {

@@ -43,7 +43,7 @@ export async function changeMembers(cluster, { flags = [], added = [], renewed =
 /**
  * Gives all cosigners new shares. Returns when every one signs with its own.
  *
- * @param applied called when the operators have typed everything, and the passage begins
+ * @param applied called when the operators have typed everything, and the ceremony begins
  * @returns {Promise<number>} the number of the epoch
  */
 export async function refreshShares(cluster, applied = async () => {}) {

@@ -3,7 +3,7 @@
 import type { HistoryEntry, HistoryEvent } from '@quorumsign/history';
 import { encodeVoteSignBytes } from '@quorumsign/sign-state';
 import { describe, expect, it } from 'vitest';
-import type { Told } from '../src/history/questions.js';
+import type { HeightReport } from '../src/history/questions.js';
 import { storyOf } from '../src/history/story.js';
 
 const NOON = Date.parse('2026-01-01T12:00:00Z');
@@ -26,7 +26,7 @@ const signed = (...of: Parameters<typeof request>): HistoryEvent => ({
   ...request(...of),
   signature: '',
 });
-const by = (cosigner: string, ...entries: HistoryEntry[]): Told => ({ cosigner, entries });
+const by = (cosigner: string, ...entries: HistoryEntry[]): HeightReport => ({ cosigner, entries });
 
 describe('the story of a height', () => {
   it('that was signed in time sends the operator to the node', () => {
@@ -75,23 +75,26 @@ describe('the story of a height', () => {
 
   it('for which two nodes asked for different blocks says so', () => {
     const other: HistoryEvent = { kind: 'refused', ...request({ node: 'tcp://two:1', block: 2 }), reason: 'no' };
-    const told = [by('alpha', entry(0, signed())), by('beta', entry(0.2, other))];
-    expect(storyOf(12n, told).verdicts[0]).toContain('asked for different blocks');
+    const reports = [by('alpha', entry(0, signed())), by('beta', entry(0.2, other))];
+    expect(storyOf(12n, reports).verdicts[0]).toContain('asked for different blocks');
   });
 
   it('that nobody asked for says which node asked for its neighbours', () => {
-    const told = [by('alpha', entry(0, signed({ height: 11n })), entry(9, signed({ height: 13n })))];
-    expect(storyOf(12n, told).verdicts[0]).toMatch(/no node asked for height 12, but tcp:\/\/one:1 asked/);
+    const reports = [by('alpha', entry(0, signed({ height: 11n })), entry(9, signed({ height: 13n })))];
+    expect(storyOf(12n, reports).verdicts[0]).toMatch(/no node asked for height 12, but tcp:\/\/one:1 asked/);
   });
 
-  it('is told although another cosigner lies about what was asked', () => {
+  it('is reports although another cosigner lies about what was asked', () => {
     const event: HistoryEvent = { ...signed(), kind: 'abandoned', bytes: 'AAAA' } as HistoryEvent;
     const { verdicts } = storyOf(12n, [by('alpha', entry(0, signed())), by('liar', entry(0, event))]);
     expect(verdicts[0]).toContain('signed 5 ms after');
   });
 
-  it('names who told nothing', () => {
-    const told = [by('alpha', entry(0, signed())), { cosigner: 'beta', entries: [], problem: 'it is not connected' }];
-    expect(storyOf(12n, told).verdicts[1]).toBe('beta told nothing: it is not connected');
+  it('names the cosigner that reported nothing', () => {
+    const reports = [
+      by('alpha', entry(0, signed())),
+      { cosigner: 'beta', entries: [], problem: 'it is not connected' },
+    ];
+    expect(storyOf(12n, reports).verdicts[1]).toBe('beta told nothing: it is not connected');
   });
 });

@@ -62,21 +62,21 @@ export function noKeyYet(chainId: string): string {
 }
 
 export function viewCluster(own: StatusJson, others: readonly Answered[]): ClusterView {
-  const told: readonly Reported[] = [own, ...others.flatMap(({ status }) => status ?? [])];
+  const reports: readonly Reported[] = [own, ...others.flatMap(({ status }) => status ?? [])];
   const cosigners = [cosignerLine(own, undefined), ...others.map((other) => otherLine(other, own))];
   const present = cosigners.filter(({ isFine }) => isFine).length;
   return {
-    verdict: verdictOf(own, told, present),
+    verdict: verdictOf(own, reports, present),
     cosigners,
     chains: own.chains.map((chain) => ({
-      ...chainView(chain, told),
+      ...chainView(chain, reports),
       // In no epoch yet, it gets its keys from the others.
       keyWords: own.epoch === 0 ? 'no key yet' : noKeyYet(chain.chainId),
     })),
-    warnings: told.flatMap(({ cosigner, warnings }) =>
+    warnings: reports.flatMap(({ cosigner, warnings }) =>
       warnings.map(({ text }) => ({ name: cosigner, isFine: false, words: text })),
     ),
-    signatures: told
+    signatures: reports
       .flatMap(({ recent }) => recent.signatures)
       .sort((a, b) => (a.at < b.at ? -1 : Number(a.at > b.at)))
       .slice(-SIGNATURES_MAX),
@@ -88,9 +88,9 @@ export function viewCluster(own: StatusJson, others: readonly Answered[]): Clust
  * A cosigner is ready when it has a leader and enough others. So the cluster signs if this one is ready. Others may lie
  * about themselves.
  */
-function verdictOf(own: StatusJson, told: readonly Reported[], present: number): Line {
+function verdictOf(own: StatusJson, reports: readonly Reported[], present: number): Line {
   const { cluster: name, cosigner, threshold, peers, chains, ready, unready } = own;
-  const elsewhere = told.filter((each) => each !== own && each.ready).map((each) => each.cosigner);
+  const elsewhere = reports.filter((each) => each !== own && each.ready).map((each) => each.cosigner);
   if (!ready && elsewhere.length > 0) {
     const words = `${cosigner} does not take part: ${unready}. The cluster signs, says ${elsewhere.join(' and ')}`;
     return { name, isFine: false, words };
@@ -102,7 +102,7 @@ function verdictOf(own: StatusJson, told: readonly Reported[], present: number):
   }
   if (chains.every(({ address }) => address === null))
     return { name, isFine: false, words: 'NO KEY yet, so nothing is signed' };
-  const idle = chains.filter(({ chainId }) => !isServed(chainId, told)).map(({ chainId }) => chainId);
+  const idle = chains.filter(({ chainId }) => !isServed(chainId, reports)).map(({ chainId }) => chainId);
   if (idle.length > 0) return { name, isFine: false, words: `NO VOTES for ${idle.join(', ')}: no node is connected` };
   const words = `signs, with ${present} of ${peers.length + 1} cosigners`;
   return present > threshold
@@ -111,8 +111,8 @@ function verdictOf(own: StatusJson, told: readonly Reported[], present: number):
 }
 
 /** Whether any cosigner serves a node of the chain, or has none to serve. */
-function isServed(chainId: string, told: readonly Reported[]): boolean {
-  const nodes = told
+function isServed(chainId: string, reports: readonly Reported[]): boolean {
+  const nodes = reports
     .flatMap(({ chains }) => chains.filter((chain) => chain.chainId === chainId))
     .flatMap((chain) => chain.nodes);
   return nodes.length === 0 || nodes.some(({ connected }) => connected);
@@ -135,9 +135,9 @@ function cosignerLine({ cosigner, ready, unready, role }: Reported, rttMs: numbe
 
 function chainView(
   { chainId, address }: StatusJson['chains'][number],
-  told: readonly Reported[],
+  reports: readonly Reported[],
 ): Omit<ChainView, 'keyWords'> {
-  const seen = told.flatMap(({ cosigner, chains }) =>
+  const seen = reports.flatMap(({ cosigner, chains }) =>
     chains.filter((chain) => chain.chainId === chainId).map((chain) => ({ ...chain, cosigner })),
   );
   const [highest] = seen
@@ -148,7 +148,7 @@ function chainView(
   const nodes = new Map<string, SeenNode[]>();
   for (const { cosigner, nodes: list } of seen)
     for (const node of list) nodes.set(node.address, [...(nodes.get(node.address) ?? []), { ...node, cosigner }]);
-  const isUsed = isServed(chainId, told);
+  const isUsed = isServed(chainId, reports);
   return {
     chainId,
     address,

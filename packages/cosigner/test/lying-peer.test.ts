@@ -52,20 +52,23 @@ describe('a frame', () => {
         }));
         const marks = { term: 3n, complete: true, marks: [] };
         const frame = { ...emptyFrame(), forwardWithdrawn, shareReplies, marks };
-        const parts = splitFrame(frame, bytesMax, sizeOf);
-        const things = (part: Frame) => part.shareReplies.length + part.forwardWithdrawn.length + (part.marks ? 1 : 0);
-        for (const part of parts) expect(sizeOf(part) <= bytesMax || things(part) === 1).toBe(true);
-        expect(parts.flatMap((part) => part.shareReplies)).toEqual(shareReplies);
-        expect(parts.flatMap((part) => part.forwardWithdrawn)).toEqual(forwardWithdrawn);
-        expect(parts.flatMap((part) => part.marks ?? [])).toEqual([marks]);
+        const fragments = splitFrame(frame, bytesMax, sizeOf);
+        const things = (fragment: Frame) =>
+          fragment.shareReplies.length + fragment.forwardWithdrawn.length + (fragment.marks ? 1 : 0);
+        for (const fragment of fragments) expect(sizeOf(fragment) <= bytesMax || things(fragment) === 1).toBe(true);
+        expect(fragments.flatMap((fragment) => fragment.shareReplies)).toEqual(shareReplies);
+        expect(fragments.flatMap((fragment) => fragment.forwardWithdrawn)).toEqual(forwardWithdrawn);
+        expect(fragments.flatMap((fragment) => fragment.marks ?? [])).toEqual([marks]);
         // The marks come after the shares, because a receiver processes them in this order.
-        const at = (has: (part: Frame) => boolean) => parts.findLastIndex(has);
-        expect(at((part) => part.shareReplies.length > 0)).toBeLessThanOrEqual(at((part) => part.marks !== undefined));
+        const at = (has: (fragment: Frame) => boolean) => fragments.findLastIndex(has);
+        expect(at((fragment) => fragment.shareReplies.length > 0)).toBeLessThanOrEqual(
+          at((fragment) => fragment.marks !== undefined),
+        );
       }),
     );
   });
 
-  it('that is too large leaves in parts, and without an item that fits in no frame', () => {
+  it('that is too large leaves in fragments, and without an item that fits in no frame', () => {
     const outbox = new Outbox(new Uint8Array());
     const refusal = Refusal.BY_RULE;
     const reply = (session: bigint, bytes: number) => ({ session, shares: [], refused: 'x'.repeat(bytes), refusal });
@@ -86,7 +89,7 @@ describe('a frame', () => {
   });
 
   it.each([
-    ['too many empty share requests', Array(140_000).fill({ session: 1n, index: 0n, term: 0n, parts: [] }), []],
+    ['too many empty share requests', Array(140_000).fill({ session: 1n, index: 0n, term: 0n, messages: [] }), []],
     [
       'a forwarded request that names too many members',
       [],
@@ -194,7 +197,7 @@ describe('a leader', () => {
     }
     // An intent of the second chain that stays open, because everybody refuses its shares.
     cluster.tamper = (_from, _to, frame) => {
-      for (const request of frame.shareRequests) request.parts = [];
+      for (const request of frame.shareRequests) request.messages = [];
     };
     const open = cluster.vote({ height: 1n, chainId: 'chain-2' });
     const asked = cluster.begin(leader, open);

@@ -50,7 +50,7 @@ class Scene {
   readonly release: ShareRelease;
   wallMs = 1_000_000;
   rawBytes: RawBytesPolicy = {};
-  isSealed = false;
+  isClosed = false;
 
   constructor(marks: readonly MarkRecord[] = []) {
     this.marks = new Marks(marks);
@@ -78,7 +78,7 @@ class Scene {
       leader: () => this.leader,
       termAt: (index) => this.entries.get(index)?.term,
       intentAt: (index) => this.entries.get(index),
-      whyNoShares: () => (this.isSealed ? 'sealed' : undefined),
+      whyNoShares: () => (this.isClosed ? 'sealed' : undefined),
       wallMs: () => this.wallMs,
     });
   }
@@ -88,11 +88,11 @@ class Scene {
   }
 
   /**
-   * A request with fresh nonces of both signers. It has one part for each item of `extensions`;
+   * A request with fresh nonces of both signers. It has one message for each item of `extensions`;
    * undefined is the vote itself.
    */
   request(index: bigint, extensions: readonly (Uint8Array | undefined)[] = [undefined]): ShareRequest {
-    const parts = extensions.map((extension) => {
+    const messages = extensions.map((extension) => {
       const theirs = frost.generateNonces(leaderShare as never, random);
       const reservation = {
         chainId: CHAIN,
@@ -111,12 +111,12 @@ class Scene {
         ],
       };
     });
-    return { session: 1n, index, term: this.term, parts };
+    return { session: 1n, index, term: this.term, messages };
   }
 
   rawRequest(kind: string, rawBytes: Uint8Array, chainId = CHAIN): RawShareRequest {
-    const [part] = this.request(0n).parts;
-    return { session: 1n, chainId, kind, rawBytes, commitments: part?.commitments ?? [] };
+    const [message] = this.request(0n).messages;
+    return { session: 1n, chainId, kind, rawBytes, commitments: message?.commitments ?? [] };
   }
 
   ask(request: ShareRequest, from = FROM) {
@@ -229,8 +229,8 @@ describe('the first gate', () => {
       (at) => {
         at.intent(1n, vote(1n));
         const request = at.request(1n);
-        const other = at.request(1n).parts[0]?.commitments[1]?.commitment;
-        const own = request.parts[0]?.commitments[1];
+        const other = at.request(1n).messages[0]?.commitments[1]?.commitment;
+        const own = request.messages[0]?.commitments[1];
         if (own === undefined || other === undefined) throw new Error('no commitments');
         own.commitment = other;
         return at.ask(request);
@@ -244,9 +244,9 @@ describe('the first gate', () => {
         const first = at.request(1n);
         at.ask(first);
         const second = at.request(1n);
-        const [theirs] = second.parts[0]?.commitments ?? [];
+        const [theirs] = second.messages[0]?.commitments ?? [];
         if (theirs === undefined) throw new Error('no commitments');
-        theirs.commitment = first.parts[0]?.commitments[0]?.commitment ?? new Uint8Array();
+        theirs.commitment = first.messages[0]?.commitments[0]?.commitment ?? new Uint8Array();
         return at.ask(second);
       },
       /used before/,
@@ -312,7 +312,7 @@ describe('the first gate', () => {
   it('lets nothing through once the epoch is sealed, and uses up no nonce', () => {
     scene.intent(1n, vote(1n));
     const request = scene.request(1n);
-    scene.isSealed = true;
+    scene.isClosed = true;
     expect(scene.ask(request)).toMatchObject({ kind: 'refused', reason: expect.stringMatching(/sealed/) });
     expect(scene.nonces.size()).toBe(1);
     expect(scene.marks.latest(CHAIN)).toBeUndefined();
@@ -336,7 +336,7 @@ describe('the second gate', () => {
     scene.sync(pending);
     const answer = scene.release.release(pending);
     expect(answer.kind).toBe('shares');
-    if (answer.kind === 'shares') pending.parts[0]?.bound().verifyShare(2, answer.shares[0] as Uint8Array);
+    if (answer.kind === 'shares') pending.taken[0]?.bound().verifyShare(2, answer.shares[0] as Uint8Array);
   });
 
   const losses: [string, (at: Scene) => void, RegExp][] = [
@@ -361,7 +361,7 @@ describe('the second gate', () => {
     [
       'the epoch was sealed during the sync',
       (at) => {
-        at.isSealed = true;
+        at.isClosed = true;
       },
       /sealed/,
     ],
@@ -384,7 +384,7 @@ describe('the second gate', () => {
   it('releases no share if a commitment is not a point of prime order, and names its signer', () => {
     scene.intent(1n, vote(1n));
     const request = scene.request(1n);
-    const [theirs] = request.parts[0]?.commitments ?? [];
+    const [theirs] = request.messages[0]?.commitments ?? [];
     if (theirs === undefined) throw new Error('no commitments');
     theirs.commitment = new Uint8Array(64).fill(1);
     const pending = scene.ask(request);
@@ -401,7 +401,7 @@ describe('the second gate', () => {
     const pending = scene.ask(scene.request(1n));
     if ('kind' in pending) throw new Error(pending.reason);
     scene.sync(pending);
-    scene.isSealed = true;
+    scene.isClosed = true;
     expect(scene.release.release(pending)).toMatchObject({ kind: 'refused' });
     expect(() => scene.release.compute(pending)).not.toThrow();
   });
@@ -463,7 +463,7 @@ describe('raw bytes', () => {
 
   it('get no share once the epoch is sealed', () => {
     scene.rawBytes = all;
-    scene.isSealed = true;
+    scene.isClosed = true;
     expect(scene.release.releaseRaw(FROM, scene.rawRequest('second-extension', bitcoin))).toMatchObject({
       kind: 'refused',
       reason: expect.stringMatching(/sealed/),

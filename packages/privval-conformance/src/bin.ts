@@ -47,7 +47,7 @@ async function main(): Promise<number> {
     results = await runSuite(options, {
       listening: (bound) =>
         process.stderr.write(`listening at ${bound}; waiting up to ${wait} s for the signer to dial\n`),
-      told: (result) => output === 'text' && process.stdout.write(`${lineOf(result)}\n`),
+      report: (result) => output === 'text' && process.stdout.write(`${lineOf(result)}\n`),
       lost: ({ title }) =>
         process.stderr.write(
           `the signer did not come back after "${title}"; waiting up to ${wait} s for its restart\n`,

@@ -54,7 +54,7 @@ export interface SuiteOptions {
 export interface SuiteEvents {
   /** The signer can dial this address. */
   readonly listening?: (address: string) => void;
-  readonly told?: (result: Result) => void;
+  readonly report?: (result: Result) => void;
   /**
    * The signer did not come back by itself after a check. Its operator may start it again, as a
    * supervisor would.
@@ -116,7 +116,7 @@ export async function runSuite(options: SuiteOptions, events: SuiteEvents = {}):
           there = await presence.within(waitMs);
         }
         results.push(result);
-        events.told?.(result);
+        events.report?.(result);
       }
     }
     return results;

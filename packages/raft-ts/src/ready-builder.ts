@@ -17,13 +17,13 @@ export class ReadyBuilder {
   readonly #state: RaftState;
   #ticket = 0n;
   /** The hard state and soft state that the caller received last. */
-  #hardTold: HardState;
-  #softTold: SoftState;
+  #hardReported: HardState;
+  #softReported: SoftState;
 
   constructor(state: RaftState, hardState: HardState) {
     this.#state = state;
-    this.#hardTold = hardState;
-    this.#softTold = { role: 'follower', term: hardState.term, leader: undefined };
+    this.#hardReported = hardState;
+    this.#softReported = { role: 'follower', term: hardState.term, leader: undefined };
   }
 
   /** The newest ticket handed out. */
@@ -98,7 +98,7 @@ export class ReadyBuilder {
   }
 
   #hardStateMoved(): boolean {
-    return this.#state.term !== this.#hardTold.term || this.#state.vote !== this.#hardTold.vote;
+    return this.#state.term !== this.#hardReported.term || this.#state.vote !== this.#hardReported.vote;
   }
 
   /**
@@ -108,20 +108,20 @@ export class ReadyBuilder {
    */
   #takeHardState(writes: boolean): HardState | undefined {
     const { term, vote, commit } = this.#state;
-    if (!this.#hardStateMoved() && !(writes && commit !== this.#hardTold.commit)) return undefined;
-    this.#hardTold = { term, vote, commit };
-    return this.#hardTold;
+    if (!this.#hardStateMoved() && !(writes && commit !== this.#hardReported.commit)) return undefined;
+    this.#hardReported = { term, vote, commit };
+    return this.#hardReported;
   }
 
   #softStateMoved(): boolean {
     const { role, term, leader } = this.#state;
-    return role !== this.#softTold.role || term !== this.#softTold.term || leader !== this.#softTold.leader;
+    return role !== this.#softReported.role || term !== this.#softReported.term || leader !== this.#softReported.leader;
   }
 
   #takeSoftState(): SoftState | undefined {
     if (!this.#softStateMoved()) return undefined;
     const { role, term, leader } = this.#state;
-    this.#softTold = { role, term, leader };
-    return this.#softTold;
+    this.#softReported = { role, term, leader };
+    return this.#softReported;
   }
 }

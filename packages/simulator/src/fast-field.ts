@@ -65,22 +65,22 @@ export function hash(domain: string, ...parts: readonly Uint8Array[]): bigint {
  * All numbers pass through this buffer. A new view for each small array would cost more than all
  * the arithmetic.
  */
-const passage = new DataView(new ArrayBuffer(16));
+const scratch = new DataView(new ArrayBuffer(16));
 
 /** 32 bytes, little-endian. */
 export function encode(value: bigint): Uint8Array {
-  passage.setBigUint64(0, value & 0xffff_ffff_ffff_ffffn, true);
-  passage.setBigUint64(8, value >> 64n, true);
+  scratch.setBigUint64(0, value & 0xffff_ffff_ffff_ffffn, true);
+  scratch.setBigUint64(8, value >> 64n, true);
   const bytes = new Uint8Array(32);
-  for (let at = 0; at < 16; at++) bytes[at] = passage.getUint8(at);
+  for (let at = 0; at < 16; at++) bytes[at] = scratch.getUint8(at);
   return bytes;
 }
 
 /** The value of the first 16 bytes. */
 export function decodeLoosely(bytes: Uint8Array): bigint {
   if (bytes.length < 16) throw new RangeError(`expected at least 16 bytes, found ${bytes.length}`);
-  for (let at = 0; at < 16; at++) passage.setUint8(at, bytes[at] ?? 0);
-  return (passage.getBigUint64(8, true) << 64n) | passage.getBigUint64(0, true);
+  for (let at = 0; at < 16; at++) scratch.setUint8(at, bytes[at] ?? 0);
+  return (scratch.getBigUint64(8, true) << 64n) | scratch.getBigUint64(0, true);
 }
 
 /** @throws FrostError `SCALAR_MALFORMED` */

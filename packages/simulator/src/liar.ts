@@ -190,8 +190,8 @@ export class Liar {
         ceremony.closings = ceremony.closings.map((closing) => this.#belittle(ceremony.change, closing));
         const { state } = ceremony;
         if (state === undefined) return;
-        for (const claim of ['begun', 'takesPart', 'over'] as const) {
-          if (this.#random.chance(0.1)) state[claim] = !state[claim];
+        for (const flag of ['begun', 'takesPart', 'over'] as const) {
+          if (this.#random.chance(0.1)) state[flag] = !state[flag];
         }
         if (state.holds !== undefined && this.#random.chance(0.1)) state.holds.digest = this.#random.bytes(32);
         return;

@@ -14,8 +14,8 @@ export const FENCE_BUGS = [
   bug('an emptied volume is let in when it asks often enough', [
     {
       file: FENCE_RULE,
-      from: 'if (!equalBytes(known.store, told.store))',
-      to: 'if (!equalBytes(known.store, told.store) && told.admission === Admission.ADMITTED)',
+      from: 'if (!equalBytes(known.store, reported.store))',
+      to: 'if (!equalBytes(known.store, reported.store) && reported.admission === Admission.ADMITTED)',
     },
     {
       file: OWN_STORE,

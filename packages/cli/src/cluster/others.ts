@@ -42,13 +42,13 @@ export async function askOthers(cosigner: Pick<Cosigner, 'askOthers' | 'status'>
   const isThere = ({ name, answer }: OthersAnswer) => answer !== undefined || peers.some((peer) => peer.name === name);
   return answers.filter(isThere).map(({ name, answer, problem }) => {
     if (answer === undefined) return { name, status: undefined, problem, clockMs: undefined };
-    const told = parse(answer);
-    if (told === undefined)
+    const reported = parse(answer);
+    if (reported === undefined)
       return { name, status: undefined, problem: 'expected its status, found something else', clockMs: undefined };
     // The peer read its clock at an unknown moment of the round trip. Count only the difference beyond that uncertainty.
-    const differenceMs = Date.parse(told.now) - askedMs - halfMs;
+    const differenceMs = Date.parse(reported.now) - askedMs - halfMs;
     const clockMs = Math.sign(differenceMs) * Math.max(0, Math.abs(differenceMs) - halfMs);
-    return { name, status: told.status, problem: undefined, clockMs };
+    return { name, status: reported.status, problem: undefined, clockMs };
   });
 }
 

@@ -7,7 +7,14 @@ import { z } from 'zod';
 import { parseDurationMs } from '../config/duration.js';
 import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../context.js';
 import { CliError, usageError } from '../errors.js';
-import { askForHeight, type Height, heightSchema, spanOf, type Told, toldSchema } from '../history/questions.js';
+import {
+  askForHeight,
+  type Height,
+  type HeightReport,
+  heightReportSchema,
+  heightSchema,
+  spanOf,
+} from '../history/questions.js';
 import { storyOf, wordsOf } from '../history/story.js';
 import { homePaths } from '../home/home-paths.js';
 import { loadConfig } from '../home/load-config.js';
@@ -17,7 +24,7 @@ import { repeatUntilStopped } from './repeat.js';
 const FOLLOW_MS = 1000;
 /** The other cosigners have some seconds to answer. */
 const EXPLAIN_MS_MAX = 10_000;
-const answerSchema = z.object({ told: z.array(toldSchema) });
+const answerSchema = z.object({ told: z.array(heightReportSchema) });
 
 /** `history`: prints the events of this cosigner. With `follow`, also new ones until the process is stopped. */
 export async function history(
@@ -62,10 +69,10 @@ export async function explain(
     );
   const question = heightSchema.safeParse({ chain, height }).data;
   if (question === undefined) throw usageError(`expected a height, found ${JSON.stringify(height)}`);
-  const told = await askAll(question, cosigner, options);
-  const { verdicts, lines } = storyOf(BigInt(height), told);
+  const reports = await askAll(question, cosigner, options);
+  const { verdicts, lines } = storyOf(BigInt(height), reports);
   printAnswer(context, options, {
-    json: { chain, height, verdicts, told },
+    json: { chain, height, verdicts, told: reports },
     text: [`${chain}, height ${height}`, ...verdicts.map((each) => `- ${each}`), '', ...lines].join('\n').trimEnd(),
   });
 }
@@ -84,7 +91,7 @@ export async function auditVerify(options: GlobalOptions, context: CommandContex
 }
 
 /** If this cosigner does not run, only its own history is read. */
-async function askAll(question: Height, cosigner: string, options: GlobalOptions): Promise<Told[]> {
+async function askAll(question: Height, cosigner: string, options: GlobalOptions): Promise<HeightReport[]> {
   try {
     const body = await ask(options, { method: 'POST', path: '/history', body: question, timeoutMs: EXPLAIN_MS_MAX });
     return answerSchema.parse(body).told;

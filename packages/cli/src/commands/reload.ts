@@ -59,7 +59,7 @@ export function createReloader(options: ReloaderOptions, context: CommandContext
   const { home, from, cosigner, frost } = options;
   let { loaded, isWaiting } = options;
   let running: Promise<unknown> = Promise.resolve();
-  let hasToldShares = false;
+  let hasReportedShares = false;
   const reload = async (): Promise<readonly string[]> => {
     if (from !== undefined) await copyMountedFiles(from, home);
     const config = await loadConfig(home);
@@ -131,8 +131,8 @@ export function createReloader(options: ReloaderOptions, context: CommandContext
   }
 
   async function tellShares(mounted: string): Promise<void> {
-    if (hasToldShares || !(await hasMountedShares(mounted))) return;
-    hasToldShares = true;
+    if (hasReportedShares || !(await hasMountedShares(mounted))) return;
+    hasReportedShares = true;
     const name = options.started.cosigner;
     options.logger.warn(
       {},

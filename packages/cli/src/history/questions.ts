@@ -11,7 +11,7 @@ import { z } from 'zod';
 const BEFORE_MS = 3000;
 const AFTER_MS = 3000;
 /** The entries of all cosigners together may take this many bytes. */
-const TOLD_BYTES_MAX = 900_000;
+const REPORTS_BYTES_MAX = 900_000;
 
 const heightQuestionSchema = z.object({
   chain: z.string(),
@@ -24,13 +24,13 @@ const questionSchema = z.object({ history: heightQuestionSchema });
 const answerSchema = z.object({ entries: z.array(historyEntrySchema) });
 
 /** One cosigner's history entries for a height. */
-export const toldSchema = z.object({
+export const heightReportSchema = z.object({
   cosigner: z.string(),
   entries: z.array(historyEntrySchema),
   /** The reason why the cosigner reported no entries. */
   problem: z.string().optional(),
 });
-export type Told = z.output<typeof toldSchema>;
+export type HeightReport = z.output<typeof heightReportSchema>;
 
 /** A chain and a height of it. */
 export const heightSchema = heightQuestionSchema.pick({ chain: true, height: true });
@@ -54,20 +54,20 @@ export async function askForHeight(
   { chain, height }: Height,
   own: { readonly name: string; readonly directory: string },
   cosigner: Pick<Cosigner, 'askOthers'>,
-): Promise<Told[]> {
-  const ask = async (span: Span | undefined): Promise<Told[]> => {
+): Promise<HeightReport[]> {
+  const ask = async (span: Span | undefined): Promise<HeightReport[]> => {
     const at = span === undefined ? {} : { from: span.from.toISOString(), to: span.to.toISOString() };
     const others = cosigner.askOthers(Buffer.from(JSON.stringify({ history: { chain, height, ...at } })));
     const entries = await findHeight(own.directory, { chain, height: BigInt(height), span });
     return [{ cosigner: own.name, entries }, ...(await others).map(readAnswer)];
   };
-  const told = await ask(undefined);
+  const reports = await ask(undefined);
   const span = spanOf(
-    told.flatMap(({ entries }) => entries),
+    reports.flatMap(({ entries }) => entries),
     height,
   );
-  const all = span === undefined ? told : await ask(span);
-  return all.map((each) => ({ ...each, entries: firstOf(each.entries, TOLD_BYTES_MAX / all.length) }));
+  const all = span === undefined ? reports : await ask(span);
+  return all.map((each) => ({ ...each, entries: firstOf(each.entries, REPORTS_BYTES_MAX / all.length) }));
 }
 
 /** Keeps the first entries that fit. The admin socket carries one megabyte, and one cosigner must not use it up. */
@@ -87,7 +87,7 @@ export function spanOf(entries: readonly HistoryEntry[], height: string): Span |
   return { from: new Date(Math.min(...times) - BEFORE_MS), to: new Date(Math.max(...times) + AFTER_MS) };
 }
 
-function readAnswer({ name, answer, problem }: OthersAnswer): Told {
+function readAnswer({ name, answer, problem }: OthersAnswer): HeightReport {
   if (answer === undefined) return { cosigner: name, entries: [], problem };
   let entries: HistoryEntry[] | undefined;
   try {

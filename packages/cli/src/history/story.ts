@@ -2,7 +2,7 @@
 
 import { type HistoryEntry, isRequest, type RequestEvent } from '@quorumsign/history';
 import { equalExceptTimestamp, parseSignBytes, SignBytesError } from '@quorumsign/sign-state';
-import type { Told } from './questions.js';
+import type { HeightReport } from './questions.js';
 
 /** A vote counts as late if signing it takes longer than this. */
 const LATE_MS = 1000;
@@ -20,13 +20,13 @@ export interface Story {
   readonly lines: readonly string[];
 }
 
-export function storyOf(height: bigint, told: readonly Told[]): Story {
-  const seen = told
+export function storyOf(height: bigint, reports: readonly HeightReport[]): Story {
+  const seen = reports
     .flatMap(({ cosigner, entries }) => entries.map((entry): Seen => ({ ...entry, cosigner })))
     .sort((a, b) => Date.parse(a.at) - Date.parse(b.at));
   const requests = seen.filter((entry): entry is Request => isRequest(entry));
   const wanted = requests.filter((entry) => BigInt(entry.height) === height);
-  const silent = told.flatMap(({ cosigner, problem }) =>
+  const silent = reports.flatMap(({ cosigner, problem }) =>
     problem === undefined ? [] : [`${cosigner} told nothing: ${problem}`],
   );
   const votes = byVote(wanted);

@@ -88,7 +88,7 @@ export class Housekeeping {
   }
 
   #hasTold(): boolean {
-    return this.#deps.components.fence.hasTold(this.#deps.connections.keys());
+    return this.#deps.components.fence.hasReported(this.#deps.connections.keys());
   }
 
   #tellWaiting(): void {

@@ -55,7 +55,7 @@ export class KeyRun {
   #hasEnded = false;
   #ticks = 0;
   /** The transcripts that the other members have reported, by name. */
-  readonly #told = new Map<string, Uint8Array>();
+  readonly #transcripts = new Map<string, Uint8Array>();
   /** The names of the other members that already use their shares. */
   readonly #using = new Set<string>();
   readonly #asked = new Set<string>();
@@ -91,7 +91,7 @@ export class KeyRun {
       this.#look();
       return;
     }
-    const silent = this.#others.filter(({ name }) => !this.#told.has(name));
+    const silent = this.#others.filter(({ name }) => !this.#transcripts.has(name));
     const late = silent.length > 0 ? silent : this.#others.filter(({ name }) => !this.#using.has(name));
     const names = late.map(({ name }) => name).join(', ');
     this.end(`not done after ${(RUN_TICKS_MAX * TICK_MS) / 1000} s; look at the log of ${names}`);
@@ -159,7 +159,7 @@ export class KeyRun {
   }
 
   #take(name: string, { contribution, transcript, isFinal }: KeyProgress): void {
-    if (transcript.length > 0) this.#told.set(name, transcript);
+    if (transcript.length > 0) this.#transcripts.set(name, transcript);
     if (isFinal && transcript.length > 0) this.#using.add(name);
     if (contribution === undefined || this.#contributions === undefined || this.#step !== 'contributes') return;
     const identifier = this.#others.find((each) => each.name === name)?.identifier ?? 0;
@@ -188,12 +188,14 @@ export class KeyRun {
   #compare(): void {
     const own = this.#key;
     if (this.#hasEnded || own === undefined || this.#step === 'finishes') return;
-    const differing = [...this.#told].filter(([, told]) => !equalBytes(told, own.transcript)).map(([name]) => name);
+    const differing = [...this.#transcripts]
+      .filter(([, reported]) => !equalBytes(reported, own.transcript))
+      .map(([name]) => name);
     if (differing.length > 0)
       this.end(
         `${this.#deps.name} and ${differing.join(', ')} were told different things: a cosigner lied, perhaps one of these`,
       );
-    else if (this.#told.size === this.#others.length && this.#step === 'holds') this.#use();
+    else if (this.#transcripts.size === this.#others.length && this.#step === 'holds') this.#use();
     else if (this.#using.size === this.#others.length && this.#step === 'uses')
       this.#finish({ publicKey: own.group.groupKey });
   }

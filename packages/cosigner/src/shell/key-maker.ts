@@ -107,10 +107,10 @@ export class KeyMaker {
     const { epoch, members, threshold, change } = core.status();
     const chain: SharedChain | undefined = core.sharedChain(chainId) ?? this.#written.get(chainId);
     const inUse = chain?.transcript && { group: chain.group, transcript: chain.transcript };
-    const isWanted = chains.some((each) => each.chainId === chainId && each.generatesKey);
+    const mayGenerate = chains.some((each) => each.chainId === chainId && each.generatesKey);
     const refusals: [boolean, string][] = [
       [
-        !isWanted,
+        !mayGenerate,
         `expected a chain ${chainId} with "key: generate" in quorumsign.yaml, found none; add it, and run quorumsign config reload`,
       ],
       [epoch.number === 0, 'this cosigner is in no epoch yet'],

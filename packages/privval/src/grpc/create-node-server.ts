@@ -61,7 +61,7 @@ class GrpcNodeServer implements NodeServer {
   /** The running calls: for each, the function that ends it without an answer. */
   readonly #calls = new Set<(refusal: CallRefusal) => void>();
   readonly #files: TlsFiles | undefined;
-  #door: NodeListener | undefined;
+  #listener: NodeListener | undefined;
   #loaded: LoadedTls | undefined;
   #requests = 0;
   #stopping = false;
@@ -97,25 +97,25 @@ class GrpcNodeServer implements NodeServer {
     // When gRPC gets a socket, the TLS handshake is done. To gRPC the socket looks like a plain
     // one.
     const injector = this.#grpc.createConnectionInjector(ServerCredentials.createInsecure());
-    const door = new NodeListener(address, tls, this.#loaded, {
+    const listener = new NodeListener(address, tls, this.#loaded, {
       ...this.#deps,
       keepaliveMs: this.#options.keepaliveMs ?? KEEPALIVE_MS,
       read: tls.mode === 'mutual' ? await loadCertificateReader() : undefined,
       admit: (socket) => injector.injectConnection(socket),
     });
-    await door.start();
-    this.#door = door;
+    await listener.start();
+    this.#listener = listener;
     this.#files?.watch((loaded) => {
       this.#loaded = loaded;
-      door.reload(loaded);
+      listener.reload(loaded);
     });
     if (tls.mode === 'none' && !isLoopback(address.host)) {
       logger.warn(
-        { listen: door.address() },
+        { listen: listener.address() },
         'NODES ARE SERVED WITHOUT TLS: any client that reaches this port gets signatures of this validator. Set tls.mode mutual, or keep the port on a loopback address',
       );
     }
-    logger.info({ listen: door.address(), mode: tls.mode }, 'serving nodes over gRPC');
+    logger.info({ listen: listener.address(), mode: tls.mode }, 'serving nodes over gRPC');
   }
 
   async stop(): Promise<void> {
@@ -123,7 +123,7 @@ class GrpcNodeServer implements NodeServer {
     this.#stopping = true;
     this.#files?.stop();
     this.#health.stop();
-    this.#door?.stopListening();
+    this.#listener?.stopListening();
     this.giveUp('this signer is stopping');
     await new Promise<void>((resolve) => {
       const cancel = this.#deps.clock.setTimer(STOP_MS_MAX, resolve);
@@ -133,7 +133,7 @@ class GrpcNodeServer implements NodeServer {
       });
     });
     this.#grpc.forceShutdown();
-    this.#door?.close();
+    this.#listener?.close();
   }
 
   giveUp(reason: string): void {
@@ -141,21 +141,21 @@ class GrpcNodeServer implements NodeServer {
   }
 
   status(): NodeServerStatus {
-    const door = this.#door;
+    const listener = this.#listener;
     return {
-      address: door?.address() ?? this.#options.listen,
+      address: listener?.address() ?? this.#options.listen,
       mode: this.#options.tls.mode,
-      connections: door?.connections ?? 0,
+      connections: listener?.connections ?? 0,
       requests: this.#requests,
-      refused: door?.refusals.count ?? 0,
-      lastRefusal: door?.refusals.last,
+      refused: listener?.refusals.count ?? 0,
+      lastRefusal: listener?.refusals.last,
       certificateNotAfter: this.#loaded?.notAfter,
     };
   }
 
   #call(method: Method, call: Call, answer: Answer): void {
     const peer = call.getPeer();
-    this.#door?.called(peer);
+    this.#listener?.called(peer);
     if (this.#stopping) {
       answer({ code: status.UNAVAILABLE, details: 'this signer is stopping' });
       return;
@@ -182,7 +182,7 @@ class GrpcNodeServer implements NodeServer {
     if (error instanceof CallRefusal && error.code !== status.INTERNAL) return error;
     const from = peer.replace(/:\d+$/, '');
     const message = error instanceof Error ? error.message : String(error);
-    this.#door?.refusals.failed('error', { from, error: message }, 'a call of a node failed');
+    this.#listener?.refusals.failed('error', { from, error: message }, 'a call of a node failed');
     return error instanceof CallRefusal
       ? error
       : new CallRefusal(status.INTERNAL, 'the signer failed; its log says why');

@@ -42,7 +42,7 @@ export const HANDSHAKE_TIMEOUT_MS = 5000;
 const SILENCE_KEEPALIVES = 3;
 const HTTP2_PREFACE = Buffer.from('PRI * HTTP/2.0');
 
-export interface NodeDoorDeps {
+export interface NodeListenerDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly date: () => Date;
@@ -57,14 +57,14 @@ export class NodeListener {
   readonly refusals: RefusalLog;
   readonly #listen: ListenAddress;
   readonly #tls: NodeServerTls;
-  readonly #deps: NodeDoorDeps;
+  readonly #deps: NodeListenerDeps;
   readonly #server: Server | TlsServer;
   readonly #places: ConnectionPlaces;
   readonly #admitted = new Set<Socket>();
   #loaded: LoadedTls | undefined;
 
   /** @param loaded - undefined for mode `none`, and only then */
-  constructor(listen: ListenAddress, tls: NodeServerTls, loaded: LoadedTls | undefined, deps: NodeDoorDeps) {
+  constructor(listen: ListenAddress, tls: NodeServerTls, loaded: LoadedTls | undefined, deps: NodeListenerDeps) {
     this.#listen = listen;
     this.#tls = tls;
     this.#deps = deps;

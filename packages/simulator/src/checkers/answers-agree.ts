@@ -23,15 +23,15 @@ export class AnswersAgree implements Checker {
     const { message, extension, outcome, cosigner } = event;
     const read = readSignBytes(message);
     if (read === undefined) throw new Violation('nothing but votes is signed', hex(message));
-    const place = hrsLabel(read);
+    const hrs = hrsLabel(read);
     const signed = withTime(message, outcome.timestamp);
     this.#assertSignature(read, signed, outcome.signature, cosigner);
     if (extension !== undefined)
       this.#assertSignature(read, extension, outcome.extensionSignature ?? new Uint8Array(), cosigner);
-    const before = this.#signed.get(place);
+    const before = this.#signed.get(hrs);
     if (before !== undefined && before !== hex(signed))
-      throw new Violation('answers agree', `other bytes were answered before at ${place}`);
-    this.#signed.set(place, hex(signed));
+      throw new Violation('answers agree', `other bytes were answered before at ${hrs}`);
+    this.#signed.set(hrs, hex(signed));
   }
 
   #assertSignature(read: ReadSignBytes, message: Uint8Array, signature: Uint8Array, cosigner: string): void {

@@ -44,8 +44,8 @@ export class EntryBeforeAnswer implements Checker {
     const kind = readEntry(LogEntry.decode(payload).data);
     const read = kind?.$case === 'intent' ? readSignBytes(kind.intent.signBytes) : undefined;
     if (read === undefined) return;
-    const places = this.#onDisk.get(cosigner) ?? new Set();
-    this.#onDisk.set(cosigner, places);
-    places.add(`${read.chainId} height ${read.height} round ${read.round} ${STEPS[read.step - 1]}`);
+    const hrsLabels = this.#onDisk.get(cosigner) ?? new Set();
+    this.#onDisk.set(cosigner, hrsLabels);
+    hrsLabels.add(`${read.chainId} height ${read.height} round ${read.round} ${STEPS[read.step - 1]}`);
   }
 }

@@ -37,19 +37,19 @@ export class NoDoubleSign implements Checker {
     if (read === undefined) throw new Violation('nothing but votes is signed', hex(message));
     if (read.isExtension || this.#plan.faulty.includes(event.cosigner)) return;
     const cosigner = `${event.cosigner}${"'".repeat(this.#replaced.get(event.cosigner) ?? 0)}`;
-    const place = hrsLabel(read);
-    const messages = this.#released.get(place) ?? new Map<string, Map<number, Set<string>>>();
-    this.#released.set(place, messages);
+    const hrs = hrsLabel(read);
+    const messages = this.#released.get(hrs) ?? new Map<string, Map<number, Set<string>>>();
+    this.#released.set(hrs, messages);
     const key = hex(message);
     const by = messages.get(key) ?? new Map<number, Set<string>>();
     messages.set(key, by.set(epoch, (by.get(epoch) ?? new Set()).add(cosigner)));
     for (const [other, others] of messages) {
       if (other === key) continue;
       if ([...others.values()].some((each) => each.has(cosigner))) {
-        throw new Violation('one cosigner signs one message', `${cosigner} released shares of two at ${place}`);
+        throw new Violation('one cosigner signs one message', `${cosigner} released shares of two at ${hrs}`);
       }
       if (this.#canBeSigned(by) && this.#canBeSigned(others))
-        throw new Violation('no double sign', `two messages can reach their threshold of shares at ${place}`);
+        throw new Violation('no double sign', `two messages can reach their threshold of shares at ${hrs}`);
     }
   }
 

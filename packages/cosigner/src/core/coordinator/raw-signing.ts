@@ -123,9 +123,9 @@ export class RawSigning {
         mayFinish: () => true,
         opened: () => {},
         request: (member, session) => {
-          const [part] = session.parts;
+          const [message] = session.messages;
           const { chainId } = chain;
-          const commitments = [...(part?.commitments ?? [])];
+          const commitments = [...(message?.commitments ?? [])];
           this.#deps.requestShare(
             member,
             { session: session.id, chainId, kind, rawBytes: bytes, commitments },

@@ -69,7 +69,7 @@ export class Sessions {
       this.#refused(task, session, member, reply);
       return;
     }
-    if (reply.shares.length !== session.parts.length || reply.shares.some((share) => share.length !== 32)) {
+    if (reply.shares.length !== session.messages.length || reply.shares.some((share) => share.length !== 32)) {
       this.#bad(task, session, [member.name]);
       return;
     }
@@ -202,19 +202,19 @@ export class Sessions {
   #openSession(task: SigningTask, signerSet: readonly number[]): void {
     const { deps, options, pool } = this.#deps;
     const { chainId, group } = task.chain;
-    const parts: SigningSession['parts'][number][] = [];
+    const messages: SigningSession['messages'][number][] = [];
     for (const message of task.messages) {
       const taken = pool.take(chainId, signerSet);
       if (taken === undefined) return;
       const list = [...taken];
       const points = list.map(([identifier, { points }]) => ({ identifier, commitment: points }));
-      parts.push({
+      messages.push({
         bound: lazily(() => deps.frost.openSession(group, points).bind(message)),
         commitments: list.map(([identifier, { number, bytes }]) => ({ identifier, number, commitment: bytes })),
       });
     }
     const id = this.#nextSession++;
-    const session: SigningSession = { id, signerSet, startedMs: deps.monotonicMs(), parts, shares: new Map() };
+    const session: SigningSession = { id, signerSet, startedMs: deps.monotonicMs(), messages, shares: new Map() };
     task.sessions.set(id, session);
     task.sessionsStarted++;
     this.#taskOfSession.set(id, task);
@@ -256,7 +256,7 @@ export class Sessions {
     if (task.sessions.get(session.id) !== session) return;
     if (session.shares.size < session.signerSet.length || !task.rules.mayFinish()) return;
     const signatures: Uint8Array[] = [];
-    for (const [at, { bound: bind }] of session.parts.entries()) {
+    for (const [at, { bound: bind }] of session.messages.entries()) {
       const bound = bind();
       const shares = new Map(
         [...session.shares].map(([identifier, each]) => [identifier, each[at] ?? new Uint8Array()]),

@@ -35,6 +35,6 @@ export class ShareRequests {
   }
 }
 
-function boundOf({ parts }: SigningSession) {
-  return parts.map(({ bound }) => bound);
+function boundOf({ messages }: SigningSession) {
+  return messages.map(({ bound }) => bound);
 }

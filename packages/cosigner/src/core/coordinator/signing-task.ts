@@ -51,8 +51,11 @@ export interface SigningSession {
   readonly signerSet: readonly number[];
   readonly startedMs: number;
   /** In the order of the task's messages; `bound` is computed when first called. */
-  readonly parts: readonly { readonly bound: () => BoundSession; readonly commitments: readonly NonceCommitment[] }[];
-  /** By identifier: one share for each part. */
+  readonly messages: readonly {
+    readonly bound: () => BoundSession;
+    readonly commitments: readonly NonceCommitment[];
+  }[];
+  /** By identifier: one share for each message. */
   readonly shares: Map<number, readonly Uint8Array[]>;
 }
 

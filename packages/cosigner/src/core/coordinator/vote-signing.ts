@@ -180,11 +180,11 @@ export class VoteSigning {
   }
 
   #requestOf({ wantsVote, extension }: VoteTask, index: bigint, session: SigningSession): ShareRequest {
-    const parts = session.parts.map(({ commitments }, at) => ({
+    const messages = session.messages.map(({ commitments }, at) => ({
       extensionSignBytes: at === 0 && wantsVote ? new Uint8Array() : (extension?.bytes ?? new Uint8Array()),
       commitments: [...commitments],
     }));
-    return { session: session.id, index, term: this.#deps.term(), parts };
+    return { session: session.id, index, term: this.#deps.term(), messages };
   }
 
   #end(task: SigningTask): void {

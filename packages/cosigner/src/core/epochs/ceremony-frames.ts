@@ -12,9 +12,9 @@ export function isCeremony(frame: Uint8Array): boolean {
   return frame[0] === TAG;
 }
 
-/** A message about one change, with some parts. */
-export function aboutChange(change: Uint8Array, parts: Partial<Ceremony>): Ceremony {
-  const { state, deal, end, agreements = [], closings = [], proposal, recovered } = parts;
+/** A message about one change, with some fields. */
+export function aboutChange(change: Uint8Array, fields: Partial<Ceremony>): Ceremony {
+  const { state, deal, end, agreements = [], closings = [], proposal, recovered } = fields;
   return { change, state, deal, end, agreements, closings, proposal, recovered };
 }
 

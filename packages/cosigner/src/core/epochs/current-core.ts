@@ -29,18 +29,18 @@ import { noShares } from './no-epoch.js';
 import type { PendingRequests } from './pending-requests.js';
 import type { Writes } from './writes.js';
 
-export interface CurrentCoreParts {
+export interface CurrentCoreComponents {
   readonly shareSets: KeyShareSets;
   readonly policies: ChainPolicies;
   readonly writes: Writes;
-  readonly asks: PendingRequests;
+  readonly requests: PendingRequests;
   readonly connections: ReadonlyMap<string, Connection>;
 }
 
 export class CurrentCore {
   readonly #options: EpochedOptions;
   readonly #deps: CoreDeps;
-  readonly #parts: CurrentCoreParts;
+  readonly #components: CurrentCoreComponents;
   readonly #position: OwnPosition;
   /** The state that is on disk. While there is a core, the core knows its own part better. */
   #restored: RestoredStore;
@@ -50,10 +50,10 @@ export class CurrentCore {
   #generation = 0;
 
   /** @throws Error if the store is of an epoch that there are no shares of */
-  constructor(options: EpochedOptions, deps: CoreDeps, parts: CurrentCoreParts, restored: RestoredStore) {
+  constructor(options: EpochedOptions, deps: CoreDeps, components: CurrentCoreComponents, restored: RestoredStore) {
     this.#options = options;
     this.#deps = deps;
-    this.#parts = parts;
+    this.#components = components;
     this.#position = new OwnPosition(deps);
     this.#restored = restored;
     this.#epoch = restored.epoch;
@@ -61,7 +61,7 @@ export class CurrentCore {
       if (this.shareSet === undefined) throw new Error(noShares(this.#epoch, options.shareSets));
       this.#core = this.#newCore(this.shareSet, []);
     }
-    parts.asks.use(this.#core);
+    components.requests.use(this.#core);
   }
 
   get core(): CosignerCore | undefined {
@@ -79,7 +79,7 @@ export class CurrentCore {
 
   /** The key share set of the current epoch; undefined: this cosigner is in none. */
   get shareSet(): KeyShareSet | undefined {
-    return this.#epoch.number === 0 ? undefined : this.#parts.shareSets.named(this.#epoch.name);
+    return this.#epoch.number === 0 ? undefined : this.#components.shareSets.named(this.#epoch.name);
   }
 
   /** The whole state of the store, as it is in memory now. */
@@ -122,7 +122,7 @@ export class CurrentCore {
       ...[...peerStores].map(([peer, store]) => peerStoreRecord(peer, store)),
       ...[...heights].map(([chainId, budget]) => heightBudgetRecord(chainId, budget)),
     ];
-    this.#parts.writes.write(records, () => {
+    this.#components.writes.write(records, () => {
       this.#enter(results);
       durable();
     });
@@ -137,7 +137,7 @@ export class CurrentCore {
   end(changes: ChangeRecord, durable: () => void): void {
     this.#restored = atNoEpoch(changes, this.state);
     this.#leave();
-    this.#parts.writes.write([changeRecord(changes), epochRecord(NO_EPOCH)], () => {
+    this.#components.writes.write([changeRecord(changes), epochRecord(NO_EPOCH)], () => {
       this.#epoch = this.#restored.epoch;
       durable();
     });
@@ -146,24 +146,24 @@ export class CurrentCore {
   #leave(): void {
     this.#core = undefined;
     this.#generation++;
-    this.#parts.asks.use(undefined);
+    this.#components.requests.use(undefined);
   }
 
   /** The epoch of the store is on disk. Its core begins, and meets the peers that are there too. */
   #enter(results: readonly Result[]): void {
-    const { policies, asks, connections } = this.#parts;
+    const { policies, requests, connections } = this.#components;
     this.#epoch = this.#restored.epoch;
     const { shareSet } = this;
     if (shareSet === undefined) throw new Error(noShares(this.#epoch, []));
     this.#core = this.#newCore(shareSet, results);
     for (const chain of policies.chainsOf(shareSet)) this.#core.setChain(chain, policies.floor(chain.chainId));
     for (const connection of connections.values()) this.connected(connection);
-    asks.use(this.#core);
+    requests.use(this.#core);
   }
 
   #newCore(shareSet: KeyShareSet, results: readonly Result[]): CosignerCore {
     const { cluster: _, shareSets: __, policies: ___, ...options } = this.#options;
-    const { policies, writes, shareSets } = this.#parts;
+    const { policies, writes, shareSets } = this.#components;
     const { members, threshold, epoch } = shareSet;
     const generation = ++this.#generation;
     const emit: CoreDeps['emit'] = (effect) => {

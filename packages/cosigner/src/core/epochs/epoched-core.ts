@@ -33,7 +33,7 @@ export class EpochedCore {
   readonly #shareSets: KeyShareSets;
   readonly #policies: ChainPolicies;
   readonly #connections = new Map<string, Connection>();
-  readonly #asks = new PendingRequests();
+  readonly #requests = new PendingRequests();
   readonly #ceremony: Ceremony;
   readonly #proposals: Proposals;
   readonly #writes: Writes;
@@ -56,7 +56,7 @@ export class EpochedCore {
         shareSets: this.#shareSets,
         policies: this.#policies,
         writes: this.#writes,
-        asks: this.#asks,
+        requests: this.#requests,
         connections: this.#connections,
       },
       restored,
@@ -80,7 +80,7 @@ export class EpochedCore {
   ): number {
     const deadlineMs = this.#deps.monotonicMs() + this.#options.deadlineMs;
     const leftMs = () => Math.max(0, deadlineMs - this.#deps.monotonicMs());
-    return this.#asks.add<Outcome>({
+    return this.#requests.add<Outcome>({
       deadlineMs,
       begin: (core, settle) => core.sign(signBytes, extensionSignBytes, settle, { holdMs: leftMs(), node }),
       answer: (outcome) => this.#answer(() => answer(outcome)),
@@ -90,7 +90,7 @@ export class EpochedCore {
   /** As {@link CosignerCore.signRaw}, over epochs. */
   signRaw(request: RawRequest, answer: (outcome: RawOutcome) => void): number {
     const deadlineMs = this.#deps.monotonicMs() + this.#options.deadlineMs;
-    return this.#asks.add<RawOutcome>({
+    return this.#requests.add<RawOutcome>({
       deadlineMs,
       begin: (core, settle) => core.signRaw(request, settle),
       answer: (outcome) => this.#answer(() => answer(outcome)),
@@ -99,7 +99,7 @@ export class EpochedCore {
 
   /** The node has gone. */
   withdraw(id: number): void {
-    this.#asks.withdraw(id);
+    this.#requests.withdraw(id);
   }
 
   /**
@@ -149,7 +149,7 @@ export class EpochedCore {
   /** Time has passed. Call it when {@link quietMs} is over, or earlier. */
   tick(): void {
     this.#core?.tick();
-    this.#asks.expire(this.#deps.monotonicMs(), NO_LEADER);
+    this.#requests.expire(this.#deps.monotonicMs(), NO_LEADER);
     this.#ceremony.tick();
   }
 
@@ -294,7 +294,7 @@ export class EpochedCore {
         parties,
       },
       proposals: this.#proposals.all,
-      ...(this.#core?.status() ?? statusOfNone(this.#current.storePosition, this.#asks.size)),
+      ...(this.#core?.status() ?? statusOfNone(this.#current.storePosition, this.#requests.size)),
     };
   }
 
@@ -386,7 +386,7 @@ export class EpochedCore {
       this.#deps.emit({ kind: 'event', event: { kind: 'epoch', what: 'left', epoch: changes.left } });
       durable();
     });
-    this.#asks.expire(Number.POSITIVE_INFINITY, 'this cosigner is a member no more');
+    this.#requests.expire(Number.POSITIVE_INFINITY, 'this cosigner is a member no more');
   }
 
   /**

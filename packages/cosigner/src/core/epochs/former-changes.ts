@@ -19,7 +19,7 @@ export class FormerChanges {
   readonly #deps: CeremonyDeps;
   /** As it is on disk. */
   readonly #record: () => ChangeRecord;
-  readonly #toldMs = new Map<string, number>();
+  readonly #reportedMs = new Map<string, number>();
 
   constructor(deps: CeremonyDeps, record: () => ChangeRecord) {
     this.#deps = deps;
@@ -31,7 +31,7 @@ export class FormerChanges {
     const { name, sha256 } = this.#deps;
     const nowMs = this.#deps.monotonicMs();
     const position = this.#deps.position();
-    if (position === undefined || nowMs - (this.#toldMs.get(peer) ?? Number.NEGATIVE_INFINITY) < AGAIN_MS) return;
+    if (position === undefined || nowMs - (this.#reportedMs.get(peer) ?? Number.NEGATIVE_INFINITY) < AGAIN_MS) return;
     const named = this.#record()
       .changes.flatMap((known) => (known.holds && known.change !== undefined ? nameChange(known.change, sha256) : []))
       .find(({ idBytes }) => equalBytes(idBytes, change));
@@ -39,7 +39,7 @@ export class FormerChanges {
     const self = named.change.members.find((member) => member.name === name);
     const shareSet = this.#deps.shareSetNamed(epochOf(named.change, named.id).name);
     if (self === undefined || shareSet === undefined) return;
-    this.#toldMs.set(peer, nowMs);
+    this.#reportedMs.set(peer, nowMs);
     const holds = makeHolders(named, self.identifier, shareSet, this.#deps);
     // `over`: it needs no answer.
     const known = { agreements: 0, closings: 0, begun: false, over: true, complete: false };

@@ -23,27 +23,27 @@ interface Pending {
 }
 
 export class PendingRequests {
-  readonly #asks = new Map<number, Pending>();
+  readonly #requests = new Map<number, Pending>();
   /** By our ids, those of the core at hand. */
   readonly #coreIds = new Map<number, number>();
   #core: CosignerCore | undefined;
   #nextId = 1;
 
   get size(): number {
-    return this.#asks.size;
+    return this.#requests.size;
   }
 
   /** @param core - undefined: there is none; what is pending waits for the next */
   use(core: CosignerCore | undefined): void {
     this.#core = core;
     this.#coreIds.clear();
-    if (core !== undefined) for (const [id, ask] of [...this.#asks]) this.#begin(id, ask, core);
+    if (core !== undefined) for (const [id, pending] of [...this.#requests]) this.#begin(id, pending, core);
   }
 
   /** @returns the id to withdraw it by */
   add<Outcome>({ deadlineMs, begin, answer }: Ask<Outcome>): number {
     const id = this.#nextId++;
-    const ask: Pending = {
+    const pending: Pending = {
       deadlineMs,
       begin: (core) =>
         begin(core, (outcome) => {
@@ -54,8 +54,8 @@ export class PendingRequests {
         if (this.#forget(id)) answer({ kind: 'gave-up', reason });
       },
     };
-    this.#asks.set(id, ask);
-    if (this.#core !== undefined) this.#begin(id, ask, this.#core);
+    this.#requests.set(id, pending);
+    if (this.#core !== undefined) this.#begin(id, pending, this.#core);
     return id;
   }
 
@@ -69,17 +69,17 @@ export class PendingRequests {
   /** Gives up what has waited for too long while there was no core, which does so itself. */
   expire(nowMs: number, reason: string): void {
     if (this.#core !== undefined) return;
-    for (const { deadlineMs, giveUp } of [...this.#asks.values()]) if (nowMs >= deadlineMs) giveUp(reason);
+    for (const { deadlineMs, giveUp } of [...this.#requests.values()]) if (nowMs >= deadlineMs) giveUp(reason);
   }
 
-  #begin(id: number, ask: Pending, core: CosignerCore): void {
-    const coreId = ask.begin(core);
-    if (this.#asks.has(id)) this.#coreIds.set(id, coreId);
+  #begin(id: number, pending: Pending, core: CosignerCore): void {
+    const coreId = pending.begin(core);
+    if (this.#requests.has(id)) this.#coreIds.set(id, coreId);
   }
 
   /** @returns whether it was pending */
   #forget(id: number): boolean {
     this.#coreIds.delete(id);
-    return this.#asks.delete(id);
+    return this.#requests.delete(id);
   }
 }

@@ -22,7 +22,7 @@ export class Receiver {
   #held: KeyShareSet | undefined;
   #statement: Holders | undefined;
 
-  /** @throws Error if this cosigner has told the others that it holds its shares, and they are gone */
+  /** @throws Error if this cosigner has reported to the others that it holds its shares, and they are gone */
   constructor(deps: CeremonyDeps, context: CeremonyContext, identifier: number) {
     this.#deps = deps;
     this.#context = context;
@@ -96,7 +96,7 @@ export class Receiver {
     const shareSet = this.#deps.shareSetNamed(epochOf(change, id).name);
     if (shareSet === undefined)
       throw new Error(
-        `NO_SHARES: this cosigner has told the others that it holds its shares of epoch ${change.epoch}, and they are gone; put their files back`,
+        `NO_SHARES: this cosigner has reported to the others that it holds its shares of epoch ${change.epoch}, and they are gone; put their files back`,
       );
     this.#held = shareSet;
     this.#statement = makeHolders(this.#context.named, this.#identifier, shareSet, this.#deps);

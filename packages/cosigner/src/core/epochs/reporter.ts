@@ -39,7 +39,7 @@ export class Reporter {
     const { named, agreements, closings, holders, isBegun, record } = this.#context;
     const position = this.#deps.position();
     if (position === undefined || !isParty(named, peer) || !this.#deps.isConnected(peer)) return;
-    const send = (parts: Partial<Ceremony>) => this.#deps.send(peer, aboutChange(named.idBytes, parts));
+    const send = (fields: Partial<Ceremony>) => this.#deps.send(peer, aboutChange(named.idBytes, fields));
     const received = [...(this.#receiver?.received ?? [])];
     const holds = this.#receiver?.statement;
     const takesPart = record().authorised || isBegun();

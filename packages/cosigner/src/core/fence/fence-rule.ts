@@ -31,25 +31,27 @@ const PROOF_BYTES = 32;
  */
 export function judgePosition(
   known: StorePosition | undefined,
-  told: StorePosition,
+  reported: StorePosition,
   takesPart = false,
 ): string | undefined {
-  if (!isWellFormedPosition(told)) return 'its store position is malformed';
-  if (told.admission === Admission.REFUSED) return 'it reports that its store was refused';
+  if (!isWellFormedPosition(reported)) return 'its store position is malformed';
+  if (reported.admission === Admission.REFUSED) return 'it reports that its store was refused';
   if (known === undefined)
-    return takesPart && told.admission !== Admission.ADMITTED ? 'its store was made after others took part' : undefined;
-  if (!equalBytes(known.store, told.store)) return `its store changed from ${nameOf(known)} to ${nameOf(told)}`;
+    return takesPart && reported.admission !== Admission.ADMITTED
+      ? 'its store was made after others took part'
+      : undefined;
+  if (!equalBytes(known.store, reported.store)) return `its store changed from ${nameOf(known)} to ${nameOf(reported)}`;
   // While a process runs, its number only rises. A new process must have found at its start at
   // least as many batches as were reported before.
-  const found = equalBytes(known.boot, told.boot) ? told.batches : told.recovered;
+  const found = equalBytes(known.boot, reported.boot) ? reported.batches : reported.recovered;
   if (found >= known.batches) return undefined;
-  return `its store ${nameOf(told)} is older than it was: expected batch ${known.batches}, found ${found}`;
+  return `its store ${nameOf(reported)} is older than it was: expected batch ${known.batches}, found ${found}`;
 }
 
 /** Handles a later position on the same connection. @returns what to remember from now on */
-export function followPosition(known: StorePosition, told: StorePosition): StorePosition {
-  const isSame = equalBytes(known.store, told.store) && equalBytes(known.boot, told.boot);
-  return isSame && isWellFormedPosition(told) && told.batches >= known.batches ? told : known;
+export function followPosition(known: StorePosition, reported: StorePosition): StorePosition {
+  const isSame = equalBytes(known.store, reported.store) && equalBytes(known.boot, reported.boot);
+  return isSame && isWellFormedPosition(reported) && reported.batches >= known.batches ? reported : known;
 }
 
 /** This cosigner's store. */

@@ -43,7 +43,7 @@ export class Fence {
   readonly #outside = new Map<string, { readonly connection: Connection; fenced: string | undefined }>();
   /** Peers that have not yet reported on this connection what they remember. */
   readonly #unheard = new Set<string>();
-  #toldBatches = new Map<string, bigint>();
+  #reportedBatches = new Map<string, bigint>();
 
   constructor(deps: FenceDeps, remembered: ReadonlyMap<string, StorePosition>) {
     this.#deps = deps;
@@ -59,7 +59,7 @@ export class Fence {
 
   disconnected({ peer, connectionId }: Connection): void {
     if (this.#outside.get(peer)?.connection.connectionId === connectionId) this.#outside.delete(peer);
-    this.#toldBatches.delete(peer);
+    this.#reportedBatches.delete(peer);
     this.#unheard.delete(peer);
   }
 
@@ -103,10 +103,10 @@ export class Fence {
   }
 
   /** Whether these peers know where this store stands now, and have reported what they remember. */
-  hasTold(connected: Iterable<string>): boolean {
+  hasReported(connected: Iterable<string>): boolean {
     if (this.#unheard.size > 0) return false;
     const { batches } = this.#deps.own;
-    for (const peer of connected) if (this.#toldBatches.get(peer) !== batches) return false;
+    for (const peer of connected) if (this.#reportedBatches.get(peer) !== batches) return false;
     return true;
   }
 
@@ -121,8 +121,8 @@ export class Fence {
     if (isDue) for (const peer of this.#unheard) this.#tell(peer);
     const position = this.#deps.own.position();
     for (const peer of connected) {
-      if (this.#toldBatches.get(peer) === position.batches || !(isDue || this.#deps.outbox.has(peer))) continue;
-      this.#toldBatches.set(peer, position.batches);
+      if (this.#reportedBatches.get(peer) === position.batches || !(isDue || this.#deps.outbox.has(peer))) continue;
+      this.#reportedBatches.set(peer, position.batches);
       this.#deps.outbox.frame(peer).position = position;
     }
   }
@@ -142,7 +142,7 @@ export class Fence {
 
   #tell(peer: string): void {
     const position = this.#deps.own.position();
-    this.#toldBatches.set(peer, position.batches);
+    this.#reportedBatches.set(peer, position.batches);
     const frame = this.#deps.outbox.urgentFrame(peer);
     frame.position = position;
     frame.remembered = {

@@ -118,7 +118,7 @@ export class OwnStore {
       batches: this.#deps.store.batches(),
     };
     const { others, threshold } = this.#deps;
-    const report = judgeRemembered(own, position, (told) => this.#position.isProven(told));
+    const report = judgeRemembered(own, position, (reported) => this.#position.isProven(reported));
     if (report === undefined) this.#rollbackReports.delete(peer);
     else this.#rollbackReports.set(peer, report.reason);
     if (report?.proven === true || this.#rollbackReports.size >= believedTogether(others.length + 1, threshold)) {

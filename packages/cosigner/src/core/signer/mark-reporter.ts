@@ -12,7 +12,7 @@ import type { Marks } from './marks.js';
 
 export class MarkReporter {
   readonly #marks: Marks;
-  readonly #told = new Map<string, { readonly term: bigint; readonly changed: Set<string> }>();
+  readonly #reported = new Map<string, { readonly term: bigint; readonly changed: Set<string> }>();
 
   constructor(marks: Marks) {
     this.#marks = marks;
@@ -20,12 +20,12 @@ export class MarkReporter {
 
   /** A mark moved, or its record became durable. */
   changed(chainId: string): void {
-    for (const { changed } of this.#told.values()) changed.add(chainId);
+    for (const { changed } of this.#reported.values()) changed.add(chainId);
   }
 
   /** The peer may have missed a report. Its next report has all marks again. */
   forget(peer: string): void {
-    this.#told.delete(peer);
+    this.#reported.delete(peer);
   }
 
   /**
@@ -34,7 +34,7 @@ export class MarkReporter {
    * @param unsent - the report that is already in the peer's next frame
    */
   report(peer: string, term: bigint, unsent: MarkReport | undefined): MarkReport {
-    const before = this.#told.get(peer);
+    const before = this.#reported.get(peer);
     const complete = before?.term !== term;
     const same = unsent?.term === term ? unsent : undefined;
     const marks = same?.marks ?? [];
@@ -42,7 +42,7 @@ export class MarkReporter {
       if (!complete && before?.changed.has(mark.chainId) !== true) continue;
       marks.push(reportedMark(mark, this.#marks.durable(mark.chainId) === mark));
     }
-    if (complete) this.#told.set(peer, { term, changed: new Set() });
+    if (complete) this.#reported.set(peer, { term, changed: new Set() });
     else before?.changed.clear();
     return { term, complete: complete || same?.complete === true, marks };
   }

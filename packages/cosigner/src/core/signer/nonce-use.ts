@@ -36,7 +36,7 @@ export interface NonceUseDeps {
 }
 
 /** One message, and the list of commitments for its session. */
-export interface NoncePart {
+export interface WantedNonce {
   readonly message: Uint8Array;
   readonly commitments: readonly ListedCommitment[];
   /**
@@ -46,7 +46,7 @@ export interface NoncePart {
   readonly bound: (() => BoundSession) | undefined;
 }
 
-export interface TakenPart {
+export interface TakenNonce {
   readonly bound: () => BoundSession;
   readonly pair: NoncePair;
 }
@@ -76,13 +76,13 @@ export class NonceUse {
   }
 
   /**
-   * Takes the nonce pairs for all parts. If one part is refused, the pairs taken before it are
+   * Takes the nonce pairs for all messages. If one message is refused, the pairs taken before it are
    * destroyed.
    */
-  take(from: Connection, chain: CoreChain, parts: readonly NoncePart[]): readonly TakenPart[] | Refusal {
-    const taken: TakenPart[] = [];
-    for (const part of parts) {
-      const next = this.#takeOne(from, chain, part);
+  take(from: Connection, chain: CoreChain, messages: readonly WantedNonce[]): readonly TakenNonce[] | Refusal {
+    const taken: TakenNonce[] = [];
+    for (const wanted of messages) {
+      const next = this.#takeOne(from, chain, wanted);
       if ('kind' in next) {
         for (const { pair } of taken) pair.destroy();
         return next;
@@ -101,11 +101,11 @@ export class NonceUse {
     this.#used.delete(peer);
   }
 
-  #takeOne(from: Connection, chain: CoreChain, part: NoncePart): TakenPart | Refusal {
+  #takeOne(from: Connection, chain: CoreChain, wanted: WantedNonce): TakenNonce | Refusal {
     const { self, nonces } = this.#deps;
     const { chainId } = chain;
-    const signerSet = part.commitments.map((each) => each.identifier);
-    const own = part.commitments.find((each) => each.identifier === self);
+    const signerSet = wanted.commitments.map((each) => each.identifier);
+    const own = wanted.commitments.find((each) => each.identifier === self);
     const reservation = { chainId, signerSet, coordinator: from.peer, connectionId: from.connectionId };
     const pair = own && nonces.take(reservation, own.number);
     if (own === undefined || pair === undefined) {
@@ -119,12 +119,15 @@ export class NonceUse {
       pair.destroy();
       return refused('a commitment is not the published one');
     }
-    if (!this.#firstUse(from.peer, part.commitments)) {
+    if (!this.#firstUse(from.peer, wanted.commitments)) {
       pair.destroy();
       return refused('a commitment was used before');
     }
     // Checking the others' points is slow. So it is done with the curve work, during the sync.
-    return { bound: part.bound ?? (() => this.#open(chain, part.commitments, published).bind(part.message)), pair };
+    return {
+      bound: wanted.bound ?? (() => this.#open(chain, wanted.commitments, published).bind(wanted.message)),
+      pair,
+    };
   }
 
   /** @throws FrostError naming who sent a bad commitment */

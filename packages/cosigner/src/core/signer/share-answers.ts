@@ -49,7 +49,7 @@ export class ShareAnswers {
   /**
    * A coordinator asks for shares.
    *
-   * @param bound - the opened sessions of the parts, if this cosigner asks itself
+   * @param bound - the opened sessions of the messages, if this cosigner asks itself
    */
   asked(from: Connection, request: ShareRequest, bound?: readonly (() => BoundSession)[]): void {
     this.#whenOpen(from, request.session, () => this.#prepare(from, request, bound));

@@ -29,17 +29,17 @@ import {
   RAW_BYTES_KINDS,
   SignBytesError,
 } from '@quorumsign/sign-state';
-import type { RawShareRequest, ShareRequest, SigningPart } from '../../gen/cosigner/cosigner.js';
+import type { MessageToSign, RawShareRequest, ShareRequest } from '../../gen/cosigner/cosigner.js';
 import { ImpossibleError, isFrostErrorByPeer } from '../errors.js';
 import { exceededRound } from '../limits.js';
 import type { LoggedIntent } from '../replication/replicated-state.js';
 import type { Connection, CoreChain } from '../types.js';
 import { type ChainHeights, heightProblem } from './chain-heights.js';
 import type { Marks } from './marks.js';
-import { NonceUse, type NonceUseDeps, type Refusal, refused, type TakenPart } from './nonce-use.js';
+import { NonceUse, type NonceUseDeps, type Refusal, refused, type TakenNonce } from './nonce-use.js';
 
 /** Signatures asked for in one request: a vote and its extension. */
-export const PARTS_MAX = 2;
+export const MESSAGES_MAX = 2;
 
 export interface ShareReleaseDeps extends NonceUseDeps {
   readonly marks: Marks;
@@ -64,7 +64,7 @@ export interface PendingRelease {
   readonly from: Connection;
   readonly request: ShareRequest;
   readonly message: ParsedSignBytes;
-  readonly parts: readonly TakenPart[];
+  readonly taken: readonly TakenNonce[];
   /** The mark that joins this step's batch; undefined when the mark was there before. */
   readonly moved: MarkRecord | undefined;
   shares: Uint8Array[] | undefined;
@@ -105,8 +105,8 @@ export class ShareRelease {
     const { message } = intent;
     const chain = this.#deps.chain(message.chainId);
     if (chain === undefined) return refused(`unknown chain ${message.chainId}`);
-    const badPart = checkParts(request.parts, message);
-    if (badPart !== undefined) return refused(badPart);
+    const problem = checkMessages(request.messages, message);
+    if (problem !== undefined) return refused(problem);
 
     const mark = marks.latest(message.chainId);
     const verdict = checkSign(mark, message);
@@ -120,13 +120,13 @@ export class ShareRelease {
       const height = this.#deps.heights.judge(message);
       if (height.kind !== 'within') return { ...refused(heightProblem(height, message)), height: height.kind };
     }
-    const wanted = request.parts.map(({ extensionSignBytes, commitments }, at) => ({
+    const wanted = request.messages.map(({ extensionSignBytes, commitments }, at) => ({
       message: extensionSignBytes.length > 0 ? extensionSignBytes : message.bytes,
       commitments,
       bound: sessions?.[at],
     }));
-    const parts = this.#nonces.take(from, chain, wanted);
-    if ('kind' in parts) return parts;
+    const taken = this.#nonces.take(from, chain, wanted);
+    if ('kind' in taken) return taken;
     let moved: MarkRecord | undefined;
     if (verdict.kind === 'new') {
       const { height, round, step, chainId } = message;
@@ -134,7 +134,7 @@ export class ShareRelease {
       marks.move(moved);
       this.#deps.heights.moved(message, mark?.height ?? 0n);
     }
-    return { from, request, message, parts, moved, shares: undefined, failure: undefined };
+    return { from, request, message, taken, moved, shares: undefined, failure: undefined };
   }
 
   /**
@@ -146,7 +146,7 @@ export class ShareRelease {
     const chain = this.#deps.chain(pending.message.chainId);
     if (chain === undefined) throw new ImpossibleError('a chain vanished');
     try {
-      pending.shares = pending.parts.map(({ bound, pair }) => bound().signShare(chain.share, pair));
+      pending.shares = pending.taken.map(({ bound, pair }) => bound().signShare(chain.share, pair));
     } catch (error) {
       if (!isFrostErrorByPeer(error)) throw error;
       pending.failure = error.message;
@@ -186,12 +186,12 @@ export class ShareRelease {
     if (kind === undefined) return refused(`raw bytes of an unknown kind, ${request.kind}`);
     const reason = checkRawBytes(kind, rawBytes, { chainId, policy: chain.rawBytes });
     if (reason !== undefined) return refused(reason);
-    const parts = this.#nonces.take(from, chain, [{ message: rawBytes, commitments, bound: session }]);
-    if ('kind' in parts) return parts;
+    const taken = this.#nonces.take(from, chain, [{ message: rawBytes, commitments, bound: session }]);
+    if ('kind' in taken) return taken;
     try {
-      return { kind: 'shares', shares: parts.map(({ bound, pair }) => bound().signShare(chain.share, pair)) };
+      return { kind: 'shares', shares: taken.map(({ bound, pair }) => bound().signShare(chain.share, pair)) };
     } catch (error) {
-      for (const { pair } of parts) pair.destroy();
+      for (const { pair } of taken) pair.destroy();
       if (!isFrostErrorByPeer(error)) throw error;
       return refused(`bad commitments: ${error.message}`);
     }
@@ -212,28 +212,29 @@ export class ShareRelease {
  *
  * @returns the problem, if any
  */
-function checkParts(parts: readonly SigningPart[], message: ParsedSignBytes): string | undefined {
-  if (parts.length === 0 || parts.length > PARTS_MAX) return `expected 1 to ${PARTS_MAX} parts, found ${parts.length}`;
+function checkMessages(messages: readonly MessageToSign[], message: ParsedSignBytes): string | undefined {
+  if (messages.length === 0 || messages.length > MESSAGES_MAX)
+    return `expected 1 to ${MESSAGES_MAX} messages, found ${messages.length}`;
   let votes = 0;
-  for (const part of parts) {
-    if (part.extensionSignBytes.length === 0) {
+  for (const each of messages) {
+    if (each.extensionSignBytes.length === 0) {
       votes++;
       continue;
     }
     try {
-      assertExtensionOf(message, part.extensionSignBytes);
+      assertExtensionOf(message, each.extensionSignBytes);
     } catch (error) {
       if (!(error instanceof SignBytesError)) throw error;
       return error.message;
     }
   }
-  return votes > 1 || parts.length - votes > 1 ? 'one message asked for twice' : undefined;
+  return votes > 1 || messages.length - votes > 1 ? 'one message asked for twice' : undefined;
 }
 
 function discard(pending: PendingRelease, reason: string): Refusal {
   // `compute` may still be called. It must then do nothing, because the nonces are gone.
   pending.failure ??= reason;
-  for (const { pair } of pending.parts) pair.destroy();
+  for (const { pair } of pending.taken) pair.destroy();
   pending.shares?.forEach((share) => {
     share.fill(0);
   });

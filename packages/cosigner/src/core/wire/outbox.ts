@@ -75,20 +75,20 @@ export class Outbox {
       if (!all && !this.#urgent.has(peer)) continue;
       this.#frames.delete(peer);
       const bytes = this.#encode(frame);
-      const parts = bytes.length <= FRAME_BYTES_MAX ? [bytes] : this.#encodeParts(frame);
+      const fragments = bytes.length <= FRAME_BYTES_MAX ? [bytes] : this.#encodeFragments(frame);
       // An item may be too large even for a frame of its own. No honest peer asks for such an item.
       // So it is not sent.
-      const fitting = parts.filter((part) => part.length <= FRAME_BYTES_MAX);
-      for (const part of fitting) send(peer, part);
-      if (fitting.length < parts.length) cut.push(peer);
+      const fitting = fragments.filter((fragment) => fragment.length <= FRAME_BYTES_MAX);
+      for (const fragment of fitting) send(peer, fragment);
+      if (fitting.length < fragments.length) cut.push(peer);
     }
     this.#urgent.clear();
     return cut;
   }
 
-  #encodeParts(frame: Frame): Uint8Array[] {
-    const sizeOf = (part: Frame) => this.#encode(part).length;
-    return splitFrame(frame, FRAME_BYTES_MAX, sizeOf).map((part) => this.#encode(part));
+  #encodeFragments(frame: Frame): Uint8Array[] {
+    const sizeOf = (fragment: Frame) => this.#encode(fragment).length;
+    return splitFrame(frame, FRAME_BYTES_MAX, sizeOf).map((fragment) => this.#encode(fragment));
   }
 
   #encode(frame: Frame): Uint8Array {

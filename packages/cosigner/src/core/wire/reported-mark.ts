@@ -19,17 +19,17 @@ export function reportedMark({ chainId, height, round, step, signBytes }: MarkRe
 }
 
 /** @throws PeerInputError `MARK_REFUSED` for a mark that contradicts itself or cannot be read */
-export function markFromPeer(told: ReportedMark): MarkRecord {
+export function markFromPeer(reported: ReportedMark): MarkRecord {
   return readFromPeer('MARK_REFUSED', isMarkError, () => {
-    const { chainId, height, round } = told;
-    const step = STEPS[told.step - 1];
-    if (step === undefined) throw refused(`expected step 1 to 3 in a mark, found ${told.step}`);
-    if (told.signBytes.length === 0) {
+    const { chainId, height, round } = reported;
+    const step = STEPS[reported.step - 1];
+    if (step === undefined) throw refused(`expected step 1 to 3 in a mark, found ${reported.step}`);
+    if (reported.signBytes.length === 0) {
       // As it would be read from the disk. A mark that cannot be read would keep this cosigner from
       // starting again.
       return decodeMarkRecord(encodeMarkRecord({ chainId, height, round, step, signBytes: undefined, timeMs: 0 }));
     }
-    const signBytes = parseSignBytes(told.signBytes);
+    const signBytes = parseSignBytes(reported.signBytes);
     const isSame =
       signBytes.chainId === chainId &&
       signBytes.height === height &&

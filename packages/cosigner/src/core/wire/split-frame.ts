@@ -17,23 +17,23 @@ export function emptyFrame(): Frame {
  *   item that is too large gets a frame of its own
  */
 export function splitFrame(frame: Frame, bytesMax: number, sizeOf: (frame: Frame) => number): Frame[] {
-  const parts: Frame[] = [];
-  let part = emptyFrame();
+  const fragments: Frame[] = [];
+  let fragment = emptyFrame();
   let partBytes = 0;
   for (const put of piecesOf(frame)) {
     const piece = emptyFrame();
     put(piece);
     const bytes = sizeOf(piece);
     if (partBytes > 0 && partBytes + bytes > bytesMax) {
-      parts.push(part);
-      part = emptyFrame();
+      fragments.push(fragment);
+      fragment = emptyFrame();
       partBytes = 0;
     }
-    put(part);
+    put(fragment);
     partBytes += bytes;
   }
-  parts.push(part);
-  return parts;
+  fragments.push(fragment);
+  return fragments;
 }
 
 /** Each function puts one item of the frame into another frame. */

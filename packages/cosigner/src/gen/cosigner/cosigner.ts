@@ -434,7 +434,7 @@ export interface ShareRequest {
   /** Raft index and term of the intent's entry. */
   index: bigint;
   term: bigint;
-  parts: SigningPart[];
+  messages: MessageToSign[];
 }
 
 /**
@@ -450,7 +450,7 @@ export interface RawShareRequest {
   commitments: NonceCommitment[];
 }
 
-export interface SigningPart {
+export interface MessageToSign {
   /** Empty: the intent's own sign bytes. Otherwise a vote extension's sign bytes. */
   extensionSignBytes: Uint8Array;
   commitments: NonceCommitment[];
@@ -2937,7 +2937,7 @@ export const NonceCommitment: MessageFns<NonceCommitment> = {
 };
 
 function createBaseShareRequest(): ShareRequest {
-  return { session: 0n, index: 0n, term: 0n, parts: [] };
+  return { session: 0n, index: 0n, term: 0n, messages: [] };
 }
 
 export const ShareRequest: MessageFns<ShareRequest> = {
@@ -2960,8 +2960,8 @@ export const ShareRequest: MessageFns<ShareRequest> = {
       }
       writer.uint32(24).uint64(message.term);
     }
-    for (const v of message.parts) {
-      SigningPart.encode(v!, writer.uint32(34).fork()).join();
+    for (const v of message.messages) {
+      MessageToSign.encode(v!, writer.uint32(34).fork()).join();
     }
     return writer;
   },
@@ -3008,7 +3008,7 @@ export const ShareRequest: MessageFns<ShareRequest> = {
               break;
             }
 
-            message.parts.push(SigningPart.decode(reader, reader.uint32()));
+            message.messages.push(MessageToSign.decode(reader, reader.uint32()));
             continue;
           }
         }
@@ -3117,12 +3117,12 @@ export const RawShareRequest: MessageFns<RawShareRequest> = {
   },
 };
 
-function createBaseSigningPart(): SigningPart {
+function createBaseMessageToSign(): MessageToSign {
   return { extensionSignBytes: new Uint8Array(0), commitments: [] };
 }
 
-export const SigningPart: MessageFns<SigningPart> = {
-  encode(message: SigningPart, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+export const MessageToSign: MessageFns<MessageToSign> = {
+  encode(message: MessageToSign, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     if (message.extensionSignBytes.length !== 0) {
       writer.uint32(10).bytes(message.extensionSignBytes);
     }
@@ -3132,7 +3132,7 @@ export const SigningPart: MessageFns<SigningPart> = {
     return writer;
   },
 
-  decode(input: BinaryReader | Uint8Array, length?: number): SigningPart {
+  decode(input: BinaryReader | Uint8Array, length?: number): MessageToSign {
     const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
     const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
     if (previousRecursionDepth >= 100) {
@@ -3141,7 +3141,7 @@ export const SigningPart: MessageFns<SigningPart> = {
     (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
     try {
       const end = length === undefined ? reader.len : reader.pos + length;
-      const message = createBaseSigningPart();
+      const message = createBaseMessageToSign();
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
