@@ -116,7 +116,7 @@ export class PeerListener {
       this.#tls.once('error', fail);
       this.#tls.listen({ host, port }, () => {
         this.#tls.off('error', fail);
-        this.#tls.on('error', (error) => this.#logger.error({ error: error.message }, 'peer listener failed'));
+        this.#tls.on('error', (error) => this.#logger.error({ reason: error.message }, 'peer listener failed'));
         resolve();
       });
     });
@@ -146,7 +146,7 @@ export class PeerListener {
   #welcome(socket: TLSSocket): boolean {
     const certificate = socket.getPeerX509Certificate();
     const key = peerKey(socket);
-    socket.on('error', (error) => this.#logger.debug({ from: key, error: error.message }, 'peer socket failed'));
+    socket.on('error', (error) => this.#logger.debug({ from: key, reason: error.message }, 'peer socket failed'));
     if (!socket.authorized || certificate === undefined || socket.alpnProtocol !== 'h2') {
       socket.destroy();
       return false;

@@ -181,7 +181,7 @@ describe('the files', () => {
     const said = () => lab.logger.lines.filter((line) => line.message.includes('cannot use the certificate files'));
     await lab.write('node-key.pem', (await lab.issue('signer')).keyPem);
     await until(() => said().length > 0);
-    expect(String(said()[0]?.fields.error)).toMatch(/KEY_MISMATCH/);
+    expect(String(said()[0]?.fields.reason)).toMatch(/KEY_MISMATCH/);
     expect(await ask(server)).toHaveProperty('body');
   });
 

@@ -400,7 +400,7 @@ describe('the log', () => {
       last().events.onClosed(new PrivvalError({ code: 'CONNECT_FAILED', reason: code }, { cause }));
       clock.advance(1_000);
     }
-    expect(logger.lines.map(({ fields }) => String(fields.error))).toEqual([
+    expect(logger.lines.map(({ fields }) => String(fields.reason))).toEqual([
       expect.stringContaining('ENOENT'),
       expect.stringContaining('EACCES'),
     ]);

@@ -263,7 +263,7 @@ describe('a dialer over noise://', () => {
     const seed = random(32);
     const { node, logger } = await scene(peerIdOf(random(32)), seed);
     await expect(node.getPublicKey()).rejects.toThrow();
-    const said = logger.lines.map(({ fields }) => String(fields.error));
+    const said = logger.lines.map(({ fields }) => String(fields.reason));
     expect(said.some((line) => line.includes('SIGNER_NOT_PINNED') && line.includes(peerIdOf(seed)))).toBe(true);
   });
 });

@@ -144,7 +144,7 @@ export async function start(flags: StartFlags, options: GlobalOptions, context: 
   const cancelReady = whenReady(cosigner, context, () => logger.info({ leader: cosigner.status().leader }, 'ready'));
   const refused = (error: unknown) =>
     logger.error(
-      { error: error instanceof Error ? error.message : String(error) },
+      { reason: error instanceof Error ? error.message : String(error) },
       'reload refused; nothing was changed',
     );
   hangUp = () => void reloader.reload().catch(refused);

@@ -93,7 +93,7 @@ export async function signedByRedis(
     const signed = chain && readSigned(entry, chain.key, verify);
     if (chain === undefined || signed === undefined) {
       logger.warn(
-        { chain: entry.chain },
+        { chainId: entry.chain },
         'Redis remembers a signature that this validator has not made; somebody has changed it there',
       );
       continue;
@@ -102,7 +102,7 @@ export async function signedByRedis(
     if (compareHrs(signed, chain.stored) <= 0) continue;
     found.set(chainId, { chainId, height, round, step, signBytes: signed, timeMs: now.getTime() });
     logger.info(
-      { chain: chainId, height: height.toString(), stored: chain.stored.height.toString() },
+      { chainId, height: height.toString(), stored: chain.stored.height.toString() },
       'Redis remembers a later signature than the store of this cosigner; nothing below it is signed here',
     );
   }

@@ -42,7 +42,7 @@ export class CoreEvents {
         return;
       case 'bad-share':
         this.#observer.badShare(event);
-        logger.error({ chainId: event.chainId, signing: event.label, culprits: event.culprits }, 'bad share');
+        logger.error({ chainId: event.chainId, hrs: event.label, culprits: event.culprits }, 'bad share');
         return;
       case 'hedged':
         this.#observer.hedged(event);
@@ -51,7 +51,7 @@ export class CoreEvents {
         this.#fromPeers.say(
           'info',
           event.peer,
-          { peer: event.peer, signing: event.label, reason: event.reason },
+          { peer: event.peer, hrs: event.label, reason: event.reason },
           'share refused',
         );
         return;

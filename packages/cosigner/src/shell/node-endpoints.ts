@@ -161,7 +161,7 @@ export class NodeEndpoints {
   async #startAgain(key: string, chain: Chain, entry: NodeEndpoint): Promise<void> {
     await this.#start(key, chain, entry).catch((error: Error) => {
       this.#deps.logger.error(
-        { chain: chain.chainId, error: error.message },
+        { chainId: chain.chainId, reason: error.message },
         'cannot reconnect a node after a failed reload: restart this cosigner',
       );
     });

@@ -111,7 +111,7 @@ export class NodeRequests {
   #observe(asked: Asked, outcome: Outcome | RawOutcome, sinceMs: number): void {
     const { observer } = this.#deps;
     const { chainId, node, signBytes } = asked;
-    const signing = () => (signBytes === undefined ? asked.stepOf() : formatHrs(parseSignBytes(signBytes)));
+    const hrs = () => (signBytes === undefined ? asked.stepOf() : formatHrs(parseSignBytes(signBytes)));
     const request = observed(asked, sinceMs);
     switch (outcome.kind) {
       case 'signed': {
@@ -121,12 +121,12 @@ export class NodeRequests {
       }
       case 'denied':
         observer.denied({ ...request, reason: outcome.message });
-        this.#log.say('warn', chainId, { chainId, node, signing: signing(), reason: outcome.message }, 'denied');
+        this.#log.say('warn', chainId, { chainId, node, hrs: hrs(), reason: outcome.message }, 'denied');
         return;
       case 'gave-up': {
         const { reason } = outcome;
         observer.failed({ ...request, reason });
-        this.#log.say('error', chainId, { chainId, node, signing: signing(), reason }, 'gave up');
+        this.#log.say('error', chainId, { chainId, node, hrs: hrs(), reason }, 'gave up');
       }
     }
   }

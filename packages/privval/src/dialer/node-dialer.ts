@@ -229,7 +229,7 @@ export class NodeDialer {
     this.#failures.add(error, this.#deps.clock.nowMs());
     const level = error.code === 'BACKEND_OUTCOME_INVALID' || error.code === 'REPLY_TOO_LARGE' ? 'error' : 'warn';
     const message = state === 'dialing' ? 'cannot reach the node' : 'lost the connection to the node';
-    const fields = { code: error.code, error: error.message, cause: error.cause };
+    const fields = { code: error.code, reason: error.message, cause: error.cause };
     this.#log.say(level, { label: `${state}:${error.code}:${errnoOf(error.cause)}`, message, fields });
     const { redialMs } = this.#tuning;
     if (error.code === 'OTHER_CHAIN') this.#backOff(OTHER_CHAIN_REDIAL_MS);

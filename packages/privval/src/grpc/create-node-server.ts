@@ -182,7 +182,7 @@ class GrpcNodeServer implements NodeServer {
     if (error instanceof CallRefusal && error.code !== status.INTERNAL) return error;
     const from = peer.replace(/:\d+$/, '');
     const message = error instanceof Error ? error.message : String(error);
-    this.#listener?.refusals.failed('error', { from, error: message }, 'a call of a node failed');
+    this.#listener?.refusals.failed('error', { from, reason: message }, 'a call of a node failed');
     return error instanceof CallRefusal
       ? error
       : new CallRefusal(status.INTERNAL, 'the signer failed; its log says why');

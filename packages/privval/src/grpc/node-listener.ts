@@ -92,7 +92,7 @@ export class NodeListener {
       this.#server.listen({ host: this.#listen.host, port: this.#listen.port }, () => {
         this.#server.off('error', failed);
         this.#server.on('error', (error) =>
-          this.#deps.logger.error({ error: error.message }, 'server for nodes failed'),
+          this.#deps.logger.error({ reason: error.message }, 'server for nodes failed'),
         );
         resolve();
       });
@@ -234,7 +234,7 @@ export class NodeListener {
 
   #guard(socket: Socket, from: string): void {
     socket.on('error', (error) =>
-      this.refusals.failed('info', { from, error: error.message }, 'connection of a node failed'),
+      this.refusals.failed('info', { from, reason: error.message }, 'connection of a node failed'),
     );
   }
 }

@@ -49,7 +49,7 @@ export class RefusalLog {
    * Logs a connection or a call that ended with an error. It was admitted, so it does not count as
    * a refusal.
    */
-  failed(level: 'info' | 'error', fields: { readonly from: string; readonly error: string }, message: string): void {
+  failed(level: 'info' | 'error', fields: { readonly from: string; readonly reason: string }, message: string): void {
     this.#log.say(level, fields.from, fields, message);
   }
 }

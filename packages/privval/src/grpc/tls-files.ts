@@ -92,7 +92,7 @@ export class TlsFiles {
       if (problem === this.#said) return;
       this.#said = problem;
       logger.error(
-        { error: problem },
+        { reason: problem },
         'cannot use the certificate files for nodes; the certificates loaded before stay in use',
       );
     }
