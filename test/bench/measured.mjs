@@ -89,7 +89,7 @@ export class Measured {
   }
 
   /**
-   * The first cosigner begins to lead. In the next ten seconds the leadership stays there, whoever is
+   * The first cosigner begins to lead. In the next ten seconds the leadership stays there, whichever cosigner is
    * asked.
    */
   async leadAnew() {

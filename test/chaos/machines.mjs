@@ -56,7 +56,7 @@ export class Machines {
   }
 
   /**
-   * A supervisor starts whoever has ended. Then waits until each sentry has a signer, and not both the same one: a node
+   * A supervisor starts each cosigner that has ended. Then waits until each sentry has a signer, and not both the same one: a node
    * waits for seconds on a connection that hangs.
    */
   async untilWhole() {

@@ -84,7 +84,7 @@ describe('the story of a height', () => {
     expect(storyOf(12n, reports).verdicts[0]).toMatch(/no node asked for height 12, but tcp:\/\/one:1 asked/);
   });
 
-  it('is reports although another cosigner lies about what was asked', () => {
+  it('is told although another cosigner lies about what was asked', () => {
     const event: HistoryEvent = { ...signed(), kind: 'abandoned', bytes: 'AAAA' } as HistoryEvent;
     const { verdicts } = storyOf(12n, [by('alpha', entry(0, signed())), by('liar', entry(0, event))]);
     expect(verdicts[0]).toContain('signed 5 ms after');

@@ -66,7 +66,7 @@ export class CosignerCore {
       components: this.#components,
       isConnected: (peer) => this.#connections.has(peer),
       isConnection: (connection) => this.#isConnection(connection),
-      marksTold: () => this.#step.wake(),
+      marksReported: () => this.#step.wake(),
       isElsewhere: (connection) => this.#lose(connection),
     });
     this.#step = new Step(this.#components, this.#frames, deps);
@@ -141,7 +141,7 @@ export class CosignerCore {
   allowJump(chainId: string, height: bigint, durable: () => void): void {
     const { signer, batches } = this.#components;
     signer.allowHeight(chainId, height);
-    batches.waiting.told.push(durable);
+    batches.waiting.callbacks.push(durable);
     this.#step.end();
   }
 
@@ -263,7 +263,7 @@ export class CosignerCore {
     return problem;
   }
 
-  /** Who leads, as far as this cosigner knows. */
+  /** The leader, as far as this cosigner knows. */
   get leader(): string | undefined {
     return this.#components.log.leader;
   }

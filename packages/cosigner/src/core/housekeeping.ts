@@ -58,7 +58,7 @@ export class Housekeeping {
     const { outbox, results, log, ownStore } = this.#deps.components;
     const isQuiet = outbox.isEmpty && results.isEmpty && log.hasLeader && !ownStore.isJoining;
     const leftMs = (isQuiet ? this.#waits : this.#all).leftMs(nowMs);
-    return this.#hasTold() ? leftMs : Math.min(leftMs, this.#tell.leftMs(nowMs));
+    return this.#hasReported() ? leftMs : Math.min(leftMs, this.#tell.leftMs(nowMs));
   }
 
   /** A frame leaves now, with all that waited for it. So the next pause begins. */
@@ -74,7 +74,7 @@ export class Housekeeping {
       requests.advanceAll();
       coordinator.refill.keepReady();
     }
-    const tells = !this.#hasTold() && this.#tell.isDue(nowMs);
+    const tells = !this.#hasReported() && this.#tell.isDue(nowMs);
     const waits = this.#waits.isDue(nowMs);
     if (!this.#all.isDue(nowMs, outbox.isUrgent || tells || waits)) return false;
     if (results.isEmpty) handOver.look(nowMs);
@@ -87,7 +87,7 @@ export class Housekeeping {
     return true;
   }
 
-  #hasTold(): boolean {
+  #hasReported(): boolean {
     return this.#deps.components.fence.hasReported(this.#deps.connections.keys());
   }
 

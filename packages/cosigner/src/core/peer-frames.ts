@@ -39,7 +39,7 @@ export interface PeerFramesDeps {
   /** The peer is in another epoch, so it is no peer in this one. */
   isElsewhere(connection: Connection): void;
   /** A peer reported new marks. */
-  marksTold(): void;
+  marksReported(): void;
 }
 
 export class PeerFrames {
@@ -114,7 +114,7 @@ export class PeerFrames {
       if (message !== undefined) log.step(message);
     }
     log.drain();
-    if (frame.marks !== undefined && coordinator.reports.merge(peer, frame.marks)) this.#deps.marksTold();
+    if (frame.marks !== undefined && coordinator.reports.merge(peer, frame.marks)) this.#deps.marksReported();
     signer.answers.retryEarly();
     for (const request of frame.shareRequests) signer.answers.asked(connection, request);
     for (const request of frame.rawShareRequests) signer.answers.askedRaw(connection, request);

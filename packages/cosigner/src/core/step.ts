@@ -98,13 +98,13 @@ export class Step {
     throw new ImpossibleError('a step that does not end');
   }
 
-  #setFree({ marks, raftTickets, messages, releases, told }: Waiting): void {
+  #setFree({ marks, raftTickets, messages, releases, callbacks }: Waiting): void {
     const { signer, log, coordinator } = this.#components;
     for (const mark of marks) signer.markPersisted(mark);
     for (const ticket of raftTickets) log.persisted(ticket);
     for (const message of messages) this.#frames.post(message);
     for (const release of releases) release();
-    for (const tell of told) tell();
+    for (const callback of callbacks) callback();
     log.drain();
     coordinator.sessions.tryFinishAll();
   }

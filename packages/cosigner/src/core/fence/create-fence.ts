@@ -46,13 +46,13 @@ export function createFence(
       raise,
       admitted: () => {
         batches.write([admissionRecord(Admission.ADMITTED, ownStore)]);
-        batches.waiting.told.push(() => fence.announce(connections.keys()));
+        batches.waiting.callbacks.push(() => fence.announce(connections.keys()));
       },
       end: (reason, isNew) => {
         const stop = () => deps.emit({ kind: 'stop-for-safety', reason: fencedMessage(options.name, reason) });
         if (isNew) {
           batches.write([admissionRecord(Admission.REFUSED, { refusal: reason })]);
-          batches.waiting.told.push(stop);
+          batches.waiting.callbacks.push(stop);
         } else stop();
       },
     },

@@ -29,6 +29,6 @@ export class EpochClosing {
   close(change: string, durable: () => void): void {
     this.#change = change;
     this.#batches.write([closingRecord(change)]);
-    this.#batches.waiting.told.push(durable);
+    this.#batches.waiting.callbacks.push(durable);
   }
 }

@@ -19,7 +19,7 @@ export interface Waiting {
   /** Functions that release shares. */
   readonly releases: (() => void)[];
   /** Called last. */
-  readonly told: (() => void)[];
+  readonly callbacks: (() => void)[];
 }
 
 export type Closed =
@@ -80,7 +80,7 @@ export class Batches {
     newest.raftTickets.push(...waiting.raftTickets);
     newest.messages.push(...waiting.messages);
     newest.releases.push(...waiting.releases);
-    newest.told.push(...waiting.told);
+    newest.callbacks.push(...waiting.callbacks);
     return { kind: 'nothing' };
   }
 
@@ -96,9 +96,9 @@ export class Batches {
 }
 
 function nothingWaiting(): Waiting {
-  return { marks: [], raftTickets: [], messages: [], releases: [], told: [] };
+  return { marks: [], raftTickets: [], messages: [], releases: [], callbacks: [] };
 }
 
-function isEmpty({ marks, raftTickets, messages, releases, told }: Waiting): boolean {
-  return marks.length + raftTickets.length + messages.length + releases.length + told.length === 0;
+function isEmpty({ marks, raftTickets, messages, releases, callbacks }: Waiting): boolean {
+  return marks.length + raftTickets.length + messages.length + releases.length + callbacks.length === 0;
 }
