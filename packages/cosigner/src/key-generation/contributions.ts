@@ -39,6 +39,10 @@ export class Contributions {
     this.#given.set(identifier, given);
   }
 
+  has(identifier: number): boolean {
+    return this.#given.has(identifier);
+  }
+
   get isComplete(): boolean {
     return this.#given.size === this.#plan.members.length;
   }

@@ -12,6 +12,9 @@ export type Decision =
 /** @param ready - each member's answer to the `prepare` question, by name */
 export function decide(chainId: string, ready: ReadonlyMap<string, KeyReady>): Decision {
   const all = [...ready];
+  const [liar] = all.find(([, { isFinal, transcript }]) => isFinal && transcript.length === 0) ?? [];
+  if (liar !== undefined)
+    return { kind: 'refused', problem: `${liar}: expected the transcript of the share that it uses, found none` };
   const [first] =
     all.find(([, { isFinal }]) => isFinal) ?? all.find(([, { transcript }]) => transcript.length > 0) ?? [];
   const key = first === undefined ? undefined : ready.get(first);

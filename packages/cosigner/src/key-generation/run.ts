@@ -91,10 +91,20 @@ export class KeyRun {
       this.#look();
       return;
     }
-    const silent = this.#others.filter(({ name }) => !this.#transcripts.has(name));
-    const late = silent.length > 0 ? silent : this.#others.filter(({ name }) => !this.#using.has(name));
-    const names = late.map(({ name }) => name).join(', ');
+    const names = this.#awaited()
+      .map(({ name }) => name)
+      .join(', ');
     this.end(`not done after ${(RUN_TICKS_MAX * TICK_MS) / 1000} s; look at the log of ${names}`);
+  }
+
+  /** The members that hold up the earliest step. The others may only be waiting for them. */
+  #awaited(): readonly Member[] {
+    const steps = [
+      this.#others.filter(({ identifier }) => this.#contributions?.has(identifier) === false),
+      this.#others.filter(({ name }) => !this.#transcripts.has(name)),
+      this.#others.filter(({ name }) => !this.#using.has(name)),
+    ];
+    return steps.find((late) => late.length > 0) ?? [];
   }
 
   /** Reports this member's progress to another member. */

@@ -120,9 +120,11 @@ it('a cosigner that is alone is told how to make a key by itself', () => {
 });
 
 describe('one that is killed at any message', () => {
+  const MESSAGES_MAX = 1000;
+
   /** Kills the victims at each message in turn, and types the command again when they are back. */
   function killAtEach(count: number, threshold: number, victims: readonly string[], every: number): number {
-    for (let at = 1; ; at += every) {
+    for (let at = 1; at <= MESSAGES_MAX; at += every) {
       const cluster = new GenerationCluster(count, threshold, at);
       cluster.before = (message) => {
         if (message === at) for (const name of victims) cluster.kill(name);
@@ -136,7 +138,10 @@ describe('one that is killed at any message', () => {
       expectKey(cluster, again);
       // A key that was shown once stays.
       if ('publicKey' in first) expect(again).toEqual(first);
+      // The operator learns which one it was.
+      else if (!victims.includes('a')) expect(first.problem).toMatch(new RegExp(`\\b${victims[0]}(:| did not begin)`));
     }
+    throw new Error(`expected a run of at most ${MESSAGES_MAX} messages`);
   }
 
   it.each([
@@ -147,7 +152,10 @@ describe('one that is killed at any message', () => {
     expect(killAtEach(3, 2, victims, every)).toBeGreaterThan(20);
   });
 
-  it('(one of five) does no harm either', () => {
-    expect(killAtEach(5, 3, ['d'], 19)).toBeGreaterThan(50);
+  it.each([
+    ['the one where the command was typed', 'a'],
+    ['another one', 'd'],
+  ])('(of five, %s) does no harm either', (_, victim) => {
+    expect(killAtEach(5, 3, [victim], 1)).toBeGreaterThan(50);
   });
 });
