@@ -122,6 +122,20 @@ describe('keys export', () => {
     expect(await readdir(home)).not.toContain('retired.json');
   });
 
+  it('warns of vote extensions while the operator can still say no', async () => {
+    await alone({ one: seeded() });
+    expect(await exportKeys()).toBe(2);
+    expect(context.err).toContain('tmkms 0.15.0 cannot sign for a chain with vote extensions');
+  });
+
+  it('refuses a wrong chain id, and names the right one', async () => {
+    await alone({ one: seeded() });
+    expect(await exportKeys('--yes', '--chain-id', 'two')).toBe(2);
+    expect(context.err).toContain('expected one of one, found two');
+    expect(await readdir(home)).not.toContain('retired.json');
+    expect(await sharesLeft()).toBe(1);
+  });
+
   it('does nothing before the chain id is typed, or if the files cannot be written', async () => {
     await alone({ one: seeded() });
     expect(await exportKeys()).toBe(2);

@@ -59,7 +59,8 @@ async function exportFrom(
     await confirm(
       chainId,
       `The whole key of ${chainId} (${address}) goes to ${out}, for tmkms. A person who has that file can sign alone. This home never signs again, and its shares ` +
-        'are destroyed. Their backups are still the key: destroy those, too.',
+        'are destroyed. Their backups are still the key: destroy those, too. ' +
+        'Check your version of tmkms first: tmkms 0.15.0 cannot sign for a chain with vote extensions.',
       options,
       context,
     );

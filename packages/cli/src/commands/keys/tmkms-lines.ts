@@ -16,7 +16,7 @@ export function tmkmsLines(chains: readonly TmkmsChain[]): string {
 id = ${text(chainId)}
 key_format = { type = "bech32", account_key_prefix = "cosmospub", consensus_key_prefix = "cosmosvalconspub" }
 state_file = ${text(state)}
-sign_extensions = true   # for CometBFT 0.38 and newer
+sign_extensions = true   # for chains with vote extensions; tmkms 0.15.0 cannot sign for those
 
 [[providers.softsign]]
 chain_ids = [${text(chainId)}]
