@@ -354,6 +354,17 @@ describe('the files of CometBFT', async () => {
     },
   );
 
+  it.each(Object.entries(tmkms.softsign).filter(([name]) => name !== 'json'))(
+    'and those of tmkms, %s, are refused if they are cut off anywhere',
+    async (_name, text) => {
+      const file = await write('');
+      for (let length = 1; length < text.length; length++) {
+        await writeFile(file, text.slice(0, length));
+        await expect(importValidatorKey(file)).rejects.toThrow(/KEY_FILE_MALFORMED/);
+      }
+    },
+  );
+
   it('and the bare value of priv_key give the same key, although a key of tmkms may be as long', async () => {
     const { priv_key } = vectors.ed25519.priv_validator_key_json;
     const key = await importValidatorKey(await write(priv_key.value));
