@@ -25,7 +25,7 @@ import { NothingMoves, patiently, sleep } from './patience.mjs';
 export { sleep };
 
 export const root = fileURLToPath(new URL('../..', import.meta.url));
-const program = join(root, 'packages', 'cli', 'bin', 'quorumsign.js');
+export const program = join(root, 'packages', 'cli', 'bin', 'quorumsign.js');
 /** Time limit of a status request. A busy machine needs longer for an answer too. */
 const STATUS_MS_MAX = 5000;
 /** Lines of each log that are shown when a wait has failed. */
@@ -77,7 +77,8 @@ export class Cluster {
    * `heightJump`: see `docs/reference/configuration.md`. Most scripts ask for many more heights a
    * second than a chain makes, so the default is the highest value. A script at a real chain's pace
    * passes `HEIGHT_JUMP`. `command`: how the program is run, default this checkout's. `owner`: number
-   * of the user that `command` runs it as, if that is another one.
+   * of the user that `command` runs it as, if that is another one. `keyFlags`: all flags about the key,
+   * its floor and the lock of its shares, instead of `floor` and shares in the clear.
    */
   static async create({
     chainId,
@@ -87,6 +88,7 @@ export class Cluster {
     nodesOf = {},
     keyFile = undefined,
     floor = undefined,
+    keyFlags = [...(floor === undefined ? ['--never-signed'] : ['--floor', String(floor)]), '--plaintext-shares'],
     heightJump = HEIGHT_JUMP_MAX,
     more = [],
     command = [program],
@@ -95,16 +97,7 @@ export class Cluster {
     const directory = mkdtempSync(join(tmpdir(), 'quorumsign-cluster-'));
     if (owner !== undefined) chownSync(directory, owner, owner);
     const ports = await freePorts(names.length * 2);
-    const args = [
-      'cluster',
-      'create',
-      '--chain-id',
-      chainId,
-      '--threshold',
-      String(threshold),
-      ...(floor === undefined ? ['--never-signed'] : ['--floor', String(floor)]),
-      '--plaintext-shares',
-    ];
+    const args = ['cluster', 'create', '--chain-id', chainId, '--threshold', String(threshold), ...keyFlags];
     for (const [at, name] of names.entries()) {
       args.push(
         '--cosigner',
@@ -141,6 +134,8 @@ export class Cluster {
     this.firstArgs = command.slice(1);
     /** By cosigner: another program for `start`, with its first arguments. */
     this.programs = new Map();
+    /** Further flags of `start`. */
+    this.startFlags = [];
     /** Whether cosigners write a trace of their Raft when they are started. */
     this.isTraced = false;
     /** Called with a message when a wait takes long. */
@@ -180,7 +175,7 @@ export class Cluster {
     // Starts the file itself, as an operator's shell does. Its first line sets the limits of the
     // heap.
     const [program, ...first] = this.programs.get(name) ?? [this.program, ...this.firstArgs];
-    const args = [...first, 'start', '--home', this.home(name), '--yes', ...trace];
+    const args = [...first, 'start', '--home', this.home(name), '--yes', ...trace, ...this.startFlags];
     const child = Object.assign(spawn(program, args, { stdio: ['ignore', 'ignore', log] }), { ended: undefined });
     closeSync(log);
     child.once('exit', (code, signal) => {
