@@ -6,7 +6,17 @@
 // no signer, and both sentries sign with a copy of the key.
 
 import { spawn, spawnSync } from 'node:child_process';
-import { closeSync, copyFileSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import {
+  closeSync,
+  copyFileSync,
+  existsSync,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePorts, sleep } from '../support/cluster.mjs';
@@ -22,6 +32,9 @@ const STOP_MS_MAX = 4000;
 const LOG_BYTES_MAX = 256 * 1024 * 1024;
 
 export class Net {
+  /** Processes that `end` has told to stop. */
+  #ending = new Set();
+
   /**
    * `dashed`: config.toml has the keys of Tendermint 0.35. `appProgram`: a process for each node
    * instead of the built-in kvstore. `genesis`: changes the genesis before any node starts.
@@ -70,6 +83,11 @@ export class Net {
     return join(this.home(0), 'config', 'priv_validator_key.json');
   }
 
+  /** Of the key in `keyFile`. */
+  get address() {
+    return JSON.parse(readFileSync(this.keyFile, 'utf8')).address;
+  }
+
   get chainId() {
     return this.#genesis(0).chain_id;
   }
@@ -111,19 +129,33 @@ export class Net {
       for (const at of nodes) this.#watch(`app${at}`, startApp({ program, directory, chainId, at }));
       await untilListening(directory, nodes);
     }
-    for (const at of nodes) {
-      const log = openSync(this.#logFile(at), 'a');
-      const child = spawn(this.program, ['start', '--home', this.home(at)], { stdio: ['ignore', log, log] });
-      closeSync(log);
-      this.#watch(`node${at}`, child);
-    }
+    for (const at of nodes) this.launch(`node${at}`, this.program, 'start', '--home', this.home(at));
+  }
+
+  /** Starts a process that belongs to this chain: a node, or a signer of another maker. */
+  launch(name, program, ...args) {
+    const log = openSync(join(this.directory, `${name}.log`), 'a');
+    this.#watch(name, spawn(program, args, { cwd: this.directory, stdio: ['ignore', log, log] }));
+    closeSync(log);
+  }
+
+  /** Stops one process as a service manager does, and waits for its end. */
+  async end(name) {
+    const child = this.processes.get(name);
+    if (child === undefined) throw new Error(`expected ${name} to run; ${this.ended.join(', ')}`);
+    const gone = once(child, 'exit');
+    this.#ending.add(child);
+    child.kill('SIGTERM');
+    const timer = setTimeout(() => child.kill('SIGKILL'), STOP_MS_MAX);
+    await gone;
+    clearTimeout(timer);
   }
 
   #watch(name, child) {
     this.processes.set(name, child);
     child.once('exit', (code, signal) => {
       this.processes.delete(name);
-      if (!this.stopping) this.ended.push(`${name} ended with ${code ?? signal}`);
+      if (!this.stopping && !this.#ending.has(child)) this.ended.push(`${name} ended with ${code ?? signal}`);
     });
   }
 
@@ -159,6 +191,7 @@ export class Net {
   }
 
   log(at) {
+    if (!existsSync(this.#logFile(at))) return ''; // It was not started yet.
     const text = readFileSync(this.#logFile(at), 'utf8');
     if (text.length > LOG_BYTES_MAX) throw new Error(`node${at}: expected a log of at most ${LOG_BYTES_MAX} bytes`);
     return text;

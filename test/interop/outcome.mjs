@@ -5,8 +5,6 @@
 // it. A node that sees two votes of its own validator writes that to its log, and tells no other
 // node. So the logs of the nodes are read as well as the blocks.
 
-import { readFileSync } from 'node:fs';
-
 const FOR_THE_BLOCK = 2;
 /** With equal powers the proposers of successive heights take turns. */
 const VALIDATORS = 4;
@@ -16,8 +14,7 @@ const VALIDATORS = 4;
  *   votes, rounds that failed, and the longest time between two precommits of our validator that
  *   are in blocks
  */
-export async function judge(net, from, to) {
-  const address = JSON.parse(readFileSync(net.keyFile, 'utf8')).address;
+export async function judge(net, from, to, address = net.address) {
   const missed = [];
   const signedMs = [];
   const evidence = [];

@@ -14,7 +14,7 @@ export const FIRST = 5;
 const HEIGHTS = 30;
 const KILL_AFTER = 8;
 const RESTART_AFTER = 4;
-const WARM_UP_MS_MAX = 60_000;
+export const WARM_UP_MS_MAX = 60_000;
 const HEIGHT_MS_MAX = 3000;
 const POLL_MS = 5;
 
@@ -56,16 +56,31 @@ export function served(row) {
  * @param options `connect(net)` makes the cluster and sets the signer of the sentries; `keep` leaves
  *   homes and logs; the rest is for `Net.create`
  */
-export async function onChain(options, use) {
-  const { connect, keep, ...chain } = options;
-  const net = Net.create({ ...chain, ports: await Net.freePorts() });
-  let cluster;
-  try {
-    cluster = await connect(net);
+export function onChain(options, use) {
+  const { connect, ...chain } = options;
+  return onNet(chain, async (net, adopt) => {
+    const cluster = adopt(await connect(net));
     await cluster.startAll();
     await net.start();
     await net.untilHeight(FIRST, WARM_UP_MS_MAX);
-    return await use(net, cluster);
+    return use(net, cluster);
+  });
+}
+
+/**
+ * The same for a row that starts everything itself, in `use(net, adopt)`. It passes its cluster
+ * through `adopt`, so that the cluster is removed too.
+ */
+export async function onNet(options, use) {
+  const { keep, ...chain } = options;
+  const net = Net.create({ ...chain, ports: await Net.freePorts() });
+  /** @type {Cluster} */
+  let cluster;
+  try {
+    return await use(net, (made) => {
+      cluster = made;
+      return made;
+    });
   } catch (error) {
     const logs =
       cluster === undefined ? '' : cluster.names.map((name) => `--- ${name}\n${tail(cluster, name)}`).join('\n');
@@ -156,10 +171,16 @@ function tail(cluster, name) {
 /** The cluster dials the sentries: tcp or unix. */
 export function dialled(transport) {
   return async (net) => {
-    const addresses = SENTRIES.map((at) => net.signerAddress(at, transport));
-    for (const [index, at] of SENTRIES.entries()) net.setSigner(at, addresses[index]);
-    return Cluster.create({ chainId: net.chainId, nodes: addresses, keyFile: net.keyFile, heightJump: HEIGHT_JUMP });
+    const nodes = listenForSigner(net, transport);
+    return Cluster.create({ chainId: net.chainId, nodes, keyFile: net.keyFile, heightJump: HEIGHT_JUMP });
   };
+}
+
+/** Sets `priv_validator_laddr` of the sentries. Returns the addresses. */
+export function listenForSigner(net, transport = 'tcp') {
+  const addresses = SENTRIES.map((at) => net.signerAddress(at, transport));
+  for (const [index, at] of SENTRIES.entries()) net.setSigner(at, addresses[index]);
+  return addresses;
 }
 
 /**

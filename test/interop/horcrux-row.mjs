@@ -1,0 +1,85 @@
+// Three real Horcrux processes sign on a chain. Their shards become the shares of our cosigners, which
+// sign on and get new shares. The steps are those of docs/operation/from-horcrux.md.
+
+import { match, ok } from 'node:assert/strict';
+import { readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { freePorts } from '../support/cluster.mjs';
+import { CHAIN, clusterOfShards, files, importShards, LAST_HEIGHT, writeHorcruxHomes } from '../support/horcrux.mjs';
+import { refreshShares } from '../support/members.mjs';
+import { assertAddress, COMMIT, checkAndStart, floorOf, Move, passphraseFlags } from './move.mjs';
+import { run } from './net.mjs';
+import { listenForSigner, onNet } from './served-row.mjs';
+
+const TRIES_MAX = 10;
+const KEY = files['priv_validator_key.json'];
+const INITIAL_HEIGHT = Number(LAST_HEIGHT) + 1;
+
+/** The chain goes on where the state files of Horcrux end. No node gets the secret key. */
+function genesis(content) {
+  content.chain_id = CHAIN;
+  content.initial_height = `${INITIAL_HEIGHT}`;
+  content.validators[0].address = KEY.address;
+  content.validators[0].pub_key = KEY.pub_key;
+}
+
+export function fromHorcrux({ program, horcrux, keep }) {
+  return onNet({ program, commit: COMMIT, genesis, keep }, async (net, adopt) => {
+    const nodes = listenForSigner(net);
+    const lock = passphraseFlags(net);
+    const move = new Move(net, KEY.address, INITIAL_HEIGHT);
+    const homes = await startHorcrux(net, horcrux, nodes);
+    await net.start();
+    await move.untilSigned();
+
+    // Steps 1 and 2, and step 4 too early.
+    const cluster = adopt(await clusterOfShards(homes, nodes));
+    const early = await cluster.runBeside('alpha', 'keys', 'import', '--from', 'horcrux', homes[0], ...lock);
+    match(early.stderr, /expected Horcrux to be stopped/);
+    await move.signedByOther('Horcrux');
+
+    // Steps 3 to 5.
+    await Promise.all(homes.map((_home, at) => net.end(`horcrux${at}`)));
+    await importShards(cluster, homes, lock);
+    await assertAddress(cluster, KEY.address);
+    const last = await move.lastSigned();
+    const floors = await Promise.all(cluster.names.map((name) => floorOf(cluster, name)));
+    // Any two cosigners include one of these.
+    ok(floors.filter((floor) => floor > last).length >= 2, `expected two floors above ${last}, found ${floors}`);
+    await checkAndStart(cluster, lock);
+    await move.untilSigned();
+    await move.signedByUs('the shards as shares');
+
+    // Steps 6 and 7.
+    await refreshShares(cluster);
+    for (const home of homes) rmSync(home, { recursive: true });
+    await move.signedByUs('during and after the refresh');
+    return move.outcome();
+  });
+}
+
+/** Only the addresses in config.yaml differ from the recorded files. Returns the homes. */
+async function startHorcrux(net, horcrux, nodes) {
+  const ports = await freePorts(3);
+  const config = files['config.yaml']
+    .replace(/p2pAddr: .*/g, () => `p2pAddr: tcp://127.0.0.1:${ports.pop()}`)
+    .replace(/- privValAddr: .*/, nodes.map((address) => `- privValAddr: ${address}`).join('\n'));
+  const homes = writeHorcruxHomes(net.directory, config);
+  makeEciesKeys(horcrux, net.directory, homes[0]);
+  for (const [at, home] of homes.entries()) net.launch(`horcrux${at}`, horcrux, 'start', '--home', home);
+  return homes;
+}
+
+/**
+ * Makes the keys by which Horcrux cosigners talk to each other. If a coordinate begins with a zero
+ * byte, Horcrux 3.3.2 writes that byte at its end, and cannot sign. That is one set in about 40.
+ */
+function makeEciesKeys(horcrux, out, home) {
+  for (let tries = 0; tries < TRIES_MAX; tries++) {
+    run(horcrux, 'create-ecies-shards', '--shards', '3', '--out', out, '--home', home);
+    const { eciesPubs } = JSON.parse(readFileSync(join(home, 'ecies_keys.json'), 'utf8'));
+    const points = eciesPubs.map((text) => Buffer.from(text, 'base64'));
+    if (points.every((point) => point[32] !== 0 && point[64] !== 0)) return;
+  }
+  throw new Error(`expected usable keys of Horcrux within ${TRIES_MAX} tries, found none`);
+}

@@ -1,0 +1,39 @@
+// Keys come from other signers, go back, or are made by all cosigners, while a chain of real nodes
+// goes on. The flags are in `run-rows.mjs`.
+
+import { generated } from './generated-row.mjs';
+import { isolated, noIsolation } from './isolated.mjs';
+import { install } from './nodes.mjs';
+import { runRows } from './run-rows.mjs';
+import { throughTmkms } from './tmkms-row.mjs';
+
+const [TMKMS, HORCRUX] = ['tmkms 0.15.0', 'Horcrux 3.3.2'];
+const ON = { version: '0.38.25', program: 'CometBFT 0.38.25', limitMs: 480_000 };
+
+function together(threshold, names) {
+  return {
+    ...ON,
+    name: `a key that ${names.length} cosigners made together is registered and signs`,
+    transport: `tcp, key of ${names.length}`,
+    run: (each) => generated({ ...each, threshold, names }),
+  };
+}
+
+await runRows([
+  {
+    ...ON,
+    name: 'tmkms, then a cluster, then one cosigner, then tmkms again sign on one chain without a conflict',
+    transport: 'tcp, tmkms',
+    lacking: () => install(TMKMS).reason,
+    run: (each) => throughTmkms({ ...each, tmkms: install(TMKMS).program }),
+  },
+  {
+    ...ON,
+    name: 'the shards of Horcrux sign for their validator on a live chain, before and after a refresh',
+    transport: 'tcp, Horcrux',
+    lacking: () => noIsolation() ?? install(HORCRUX).reason,
+    run: (each) => isolated('./horcrux-row.mjs', 'fromHorcrux', { ...each, horcrux: install(HORCRUX).program }),
+  },
+  together(2, ['alpha', 'beta', 'gamma']),
+  together(3, ['alpha', 'beta', 'gamma', 'delta', 'epsilon']),
+]);
