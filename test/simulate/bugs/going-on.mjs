@@ -14,7 +14,7 @@ const REFUSALS_ARE_FINAL = [
   },
   {
     file: SESSIONS,
-    from: '      // Nobody is left to ask. A member that refused may have had a reason that is gone; a lie costs one more session.\n      task.excluded.clear();',
+    from: '      // Nobody is left to ask. So ask again: the reason for a refusal may be gone by now.\n      task.excluded.clear();',
     to: '',
   },
 ];
@@ -46,7 +46,7 @@ export const GOING_ON_BUGS = [
     { ...LYING_LEADER, faults: ['kill', 'power-loss'], changes: 0 },
   ),
   bug(
-    'what is told from beyond the reach of a member never comes into it',
+    'the acceptance window never rises for a member that is ahead',
     [{ file: `${RAFT}/acceptance-window.ts`, from: '(this.#hasWaiters ? this.#value : from)', to: 'from' }],
     // A member that restarts counts from its own log. So the liar can push it to the limit twice.
     { ...LYING_LEADER, faults: ['kill'], faultsMax: 3, durationMs: 3000, changes: 0 },
@@ -58,7 +58,7 @@ export const GOING_ON_BUGS = [
       to: 'if (before !== undefined) return;',
     },
   ]),
-  bug('who refused is never asked again', REFUSALS_ARE_FINAL, {
+  bug('a member that refused is never asked again', REFUSALS_ARE_FINAL, {
     size: [5, 4],
     lies: ['wrong-shares'],
     // Not the cosigners that lead most of the time.

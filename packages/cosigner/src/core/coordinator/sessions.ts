@@ -181,7 +181,7 @@ export class Sessions {
     const best = sets[0];
     task.lastSessionMs = deps.monotonicMs();
     if (best === undefined) {
-      // Nobody is left to ask. A member that refused may have had a reason that is gone; a lie costs one more session.
+      // Nobody is left to ask. So ask again: the reason for a refusal may be gone by now.
       task.excluded.clear();
       return;
     }
