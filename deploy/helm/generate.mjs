@@ -1,6 +1,6 @@
-// Writes the schema of the chart's values: `npm run generate`. The part for quorumsign.yaml comes from
-// the schema of the program, so a wrong key or value is refused before anything is installed. With
-// --check compares with what is committed instead. Needs a build.
+// Writes the schema of the chart's values: `npm run generate`. The part for quorumsign.yaml comes
+// from the schema of the program, so a wrong key or value is refused before anything is installed.
+// With --check compares with what is committed instead. Needs a build.
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

@@ -23,7 +23,10 @@ const USERS = 'root:x:0:0::/:/none\nquorumsign:x:10001:10001::/var/lib/quorumsig
 const GROUPS = 'root:x:0:\nquorumsign:x:10001:\n';
 /** The first line of the program needs `env`, which can only start what is in the image. */
 const ENV = '/usr/bin/env';
-/** `kubectl cp` needs the first, so that key shares can be backed up. The others put a restored home in order. */
+/**
+ * `kubectl cp` needs the first, so that key shares can be backed up. The others put a restored home
+ * in order.
+ */
 const TOOLS = ['/usr/bin/tar', '/usr/bin/chmod', '/usr/bin/rm'];
 /** How the image architectures are called that Node calls otherwise. */
 const ARCHITECTURES = { x64: 'amd64' };

@@ -23,8 +23,8 @@ export function headCommit() {
 }
 
 /**
- * Installs and builds the command in `folder`. It uses the package registry, and the compiler of the
- * checkout.
+ * Installs and builds the command in `folder`. It uses the package registry, and the compiler of
+ * the checkout.
  *
  * @returns the entries of `package-lock.json` for everything that was installed, by path
  */

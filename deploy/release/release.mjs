@@ -1,7 +1,7 @@
 // Makes a release of the commit that is checked out: an archive for each platform, a container
 // image, the list of everything in them, and checksums. The same commit, Node and system give the
-// same bytes. It needs Debian, git, npm with its registry, and an installed checkout.
-// `--out DIR`, default `release`. `--root DIR` only unpacks the image there, for `deploy/Dockerfile`.
+// same bytes. It needs Debian, git, npm with its registry, and an installed checkout. `--out DIR`,
+// default `release`. `--root DIR` only unpacks the image there, for `deploy/Dockerfile`.
 
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';

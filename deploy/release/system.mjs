@@ -39,7 +39,8 @@ export function libraries(program) {
  * @returns name, version, and the file with its license
  */
 export function debianPackageOf(file) {
-  // Some Debian packages have their files below /usr, and some not. Links lead there from the other path.
+  // Some Debian packages have their files below /usr, and some not. Links lead there from the other
+  // path.
   const places = [file, `/usr${file}`, file.replace(/^\/usr/, '')];
   const { stdout } = spawnSync('dpkg-query', ['-S', ...places], { encoding: 'utf8' });
   const name = /^(\S+): /m.exec(stdout)?.[1];

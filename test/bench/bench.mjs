@@ -1,6 +1,7 @@
-// Measures what a validator gets: CometBFT's own client asks a cluster of real processes for votes, and in turn a
-// single-key signer. Both are new processes that do little else, as in real life.
-// `--quick`: a short run. `--report`: also writes docs/reports/speed.md. Results are in bench-results/bench.json.
+// Measures what a validator gets: CometBFT's own client asks a cluster of real processes for votes,
+// and in turn a single-key signer. Both are new processes that do little else, as in real life.
+// `--quick`: a short run. `--report`: also writes docs/reports/speed.md. Results are in
+// bench-results/bench.json.
 
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -17,7 +18,9 @@ const { values } = parseArgs({
   options: { quick: { type: 'boolean', default: false }, report: { type: 'boolean', default: false } },
 });
 const { quick } = values;
-/** Milliseconds between two votes, and number of votes. The slowest comes first, when all is cold. */
+/**
+ * Milliseconds between two votes, and number of votes. The slowest comes first, when all is cold.
+ */
 const PACES = quick
   ? [
       [200, 25],

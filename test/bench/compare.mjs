@@ -1,6 +1,6 @@
-// Compares this checkout with other built checkouts in one run: `npm run bench:compare -- DIR…`. Each
-// has a 2-of-3 cluster, and they are asked in turn, a few votes at a time. So a slow minute of the
-// machine hits all of them alike. `--turns N`, default 10.
+// Compares this checkout with other built checkouts in one run: `npm run bench:compare -- DIR…`.
+// Each has a 2-of-3 cluster, and they are asked in turn, a few votes at a time. So a slow minute of
+// the machine hits all of them alike. `--turns N`, default 10.
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,7 +11,9 @@ import { root, sleep } from '../support/cluster.mjs';
 import { buildClient, LEADER, Measured, REFERENCE, SMALL } from './measured.mjs';
 import { render } from './table.mjs';
 
-/** Milliseconds between two votes, and votes in one turn. The slowest comes first, when all is cold. */
+/**
+ * Milliseconds between two votes, and votes in one turn. The slowest comes first, when all is cold.
+ */
 const PACES = [
   [1000, 2],
   [200, 6],

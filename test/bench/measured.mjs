@@ -1,4 +1,5 @@
-// A cluster under measurement, with the nodes that ask it and a single-key signer that is asked beside it.
+// A cluster under measurement, with the nodes that ask it and a single-key signer that is asked
+// beside it.
 
 import { spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
@@ -15,7 +16,11 @@ const CHAIN = 'bench-1';
 export const [LEADER, FOLLOWER, REFERENCE] = [0, 1, 2];
 export const SMALL = { names: ['alpha', 'beta', 'gamma'], threshold: 2 };
 
-/** Builds the program that asks. @returns how it is started, and whether it has CometBFT's own client */
+/**
+ * Builds the program that asks.
+ *
+ * @returns how it is started, and whether it has CometBFT's own client
+ */
 export function buildClient(directory) {
   const program = join(directory, 'client');
   const source = fileURLToPath(new URL('client', import.meta.url));
@@ -28,7 +33,9 @@ export function buildClient(directory) {
 }
 
 export class Measured {
-  /** @param options `apartMs`: a round trip between two cosigners; `command`: see `Cluster.create` */
+  /**
+   * @param options `apartMs`: a round trip between two cosigners; `command`: see `Cluster.create`
+   */
   static async start({ names, threshold, client, apartMs = 0, command = undefined }) {
     const addresses = (await freePorts(3)).map((port) => `tcp://127.0.0.1:${port}`);
     const [first, second] = names;
@@ -89,8 +96,8 @@ export class Measured {
   }
 
   /**
-   * The first cosigner begins to lead. In the next ten seconds the leadership stays there, whichever cosigner is
-   * asked.
+   * The first cosigner begins to lead. In the next ten seconds the leadership stays there,
+   * whichever cosigner is asked.
    */
   async leadAnew() {
     const [first, , third] = this.cluster.names;

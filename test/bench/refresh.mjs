@@ -1,8 +1,8 @@
 // Refreshes the shares of a 2-of-3 cluster again and again, with the commands that an operator
 // types, while five chains ask for votes. `--changes N`, default 20, or `--minutes N`. `--every S`:
-// seconds from one refresh to the next, default 0. `--pace MS`: between two heights of a chain. Exit code 0
-// only if no vote was missed, refused or doubled. The goals for the longest gap between two
-// signatures of a chain during one change are printed, not checked, because they depend on the
+// seconds from one refresh to the next, default 0. `--pace MS`: between two heights of a chain.
+// Exit code 0 only if no vote was missed, refused or doubled. The goals for the longest gap between
+// two signatures of a chain during one change are printed, not checked, because they depend on the
 // machine.
 
 import { parseArgs } from 'node:util';
@@ -24,7 +24,10 @@ const { values } = parseArgs({
   },
 });
 const everyMs = Number(values.every) * 1000;
-/** Between two heights of a chain. A height has a prevote and a precommit, each asked by two sentries. */
+/**
+ * Between two heights of a chain. A height has a prevote and a precommit, each asked by two
+ * sentries.
+ */
 const paceMs = Number(values.pace);
 const endMs =
   values.minutes === undefined ? Number.POSITIVE_INFINITY : performance.now() + Number(values.minutes) * 60_000;

@@ -1,5 +1,6 @@
-// Opens the page of a cosigner in Chromium while a validator votes, kills the leader, and looks whether the page says so
-// without being loaded again. `--screenshots DIR` keeps pictures of a good and a bad day.
+// Opens the page of a cosigner in Chromium while a validator votes, kills the leader, and looks
+// whether the page says so without being loaded again. `--screenshots DIR` keeps pictures of a good
+// and a bad day.
 
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';

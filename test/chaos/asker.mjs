@@ -1,5 +1,5 @@
-// A validator that asks for one vote after the other, and judges what it gets. Now and then one of its sentries asks
-// for another block where it has just signed. That must be refused.
+// A validator that asks for one vote after the other, and judges what it gets. Now and then one of
+// its sentries asks for another block where it has just signed. That must be refused.
 
 import { Checker } from '../support/checker.mjs';
 import { sleep } from '../support/patience.mjs';
@@ -20,7 +20,10 @@ export class Asker {
   #height = 0n;
   #done = Promise.resolve();
 
-  /** @param options `temptMs`: how long the validator waits until another block is refused, before it goes on */
+  /**
+   * @param options `temptMs`: how long the validator waits until another block is refused, before
+   *   it goes on
+   */
   constructor({ chainId, paceMs, temptMs, sentries, isMachineBusy }) {
     this.chainId = chainId;
     this.validator = new Validator({ chainId, checker: this.checker, sentries, isMachineBusy });

@@ -1,11 +1,13 @@
-// Lets things go wrong in clusters of real processes while a validator votes: `npm run chaos`. Exit code 0 only if
-// nothing was signed twice, and no vote was refused or missed that could have been signed.
+// Lets things go wrong in clusters of real processes while a validator votes: `npm run chaos`. Exit
+// code 0 only if nothing was signed twice, and no vote was refused or missed that could have been
+// signed.
 //
-// `--only NAME` (repeatable), `--list`. `--rounds N`: of each scenario, default 3. `--size 3-of-5`. `--apart MS`: a round
-// trip between two cosigners. `--seed S` repeats the same faults. `--minutes M`: goes on with random scenarios.
-// `--bug`: the cosigners report a mark as written before it is. Exit code 0 only if the judges see what comes of it.
-// `--may-miss`: late votes are told, and do not fail the run; for machines with other work.
-// `--report` writes docs/reports/chaos.md; `--kills N`: how often it has the leader killed, default 100.
+// `--only NAME` (repeatable), `--list`. `--rounds N`: of each scenario, default 3. `--size 3-of-5`.
+// `--apart MS`: a round trip between two cosigners. `--seed S` repeats the same faults.
+// `--minutes M`: goes on with random scenarios. `--bug`: the cosigners report a mark as written
+// before it is. Exit code 0 only if the judges see what comes of it. `--may-miss`: late votes are
+// told, and do not fail the run; for machines with other work. `--report` writes
+// docs/reports/chaos.md; `--kills N`: how often it has the leader killed, default 100.
 
 import { parseArgs } from 'node:util';
 import { isGood, percentile, SCENARIOS } from 'quorumsign-chaos';

@@ -1,5 +1,6 @@
-// What can happen to cosigners on this machine, and to their nodes. Each fault has `strike` and, if something has to be
-// undone, `heal`. `needs`: `links`, a network that can be disturbed; `build`, the test build.
+// What can happen to cosigners on this machine, and to their nodes. Each fault has `strike` and, if
+// something has to be undone, `heal`. `needs`: `links`, a network that can be disturbed; `build`,
+// the test build.
 
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,9 +1,9 @@
-// The network between the cosigners, as TCP proxies on loopback: one for each cosigner and each other that it
-// dials. They delay what passes, lose packets, hold everything back in one or both directions, and reset
-// connections.
+// The network between the cosigners, as TCP proxies on loopback: one for each cosigner and each
+// other that it dials. They delay what passes, lose packets, hold everything back in one or both
+// directions, and reset connections.
 //
-// TCP sends a lost packet again. So a loss is a pause, and what is held back arrives when the way is free again, as
-// after a partition.
+// TCP sends a lost packet again. So a loss is a pause, and what is held back arrives when the way
+// is free again, as after a partition.
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';

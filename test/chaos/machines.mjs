@@ -17,8 +17,9 @@ const OUT = '3';
 
 export class Machines {
   /**
-   * @param options `needs`: `links`, a network that can be disturbed, or `build`, the test build; `apartMs`: a round
-   *   trip between two cosigners; `asker`: whose nodes the cosigners dial; `more`: for `Cluster.create`
+   * @param options `needs`: `links`, a network that can be disturbed, or `build`, the test build;
+   *   `apartMs`: a round trip between two cosigners; `asker`: whose nodes the cosigners dial;
+   *   `more`: for `Cluster.create`
    */
   static async start({ names, threshold, needs, apartMs = 0, asker, nodes, chainId, random, more = {} }) {
     const cluster = await Cluster.create({ chainId, names, threshold, nodes, ...more });
@@ -56,8 +57,8 @@ export class Machines {
   }
 
   /**
-   * A supervisor starts each cosigner that has ended. Then waits until each sentry has a signer, and not both the same one: a node
-   * waits for seconds on a connection that hangs.
+   * A supervisor starts each cosigner that has ended. Then waits until each sentry has a signer,
+   * and not both the same one: a node waits for seconds on a connection that hangs.
    */
   async untilWhole() {
     const { cluster, names, sentries } = this;
@@ -90,12 +91,20 @@ export class Machines {
     return join(this.cluster.directory, `${name}.control`);
   }
 
-  /** Starts a cosigner that must refuse to take part. @throws Error if it takes part, or ends for another reason */
+  /**
+   * Starts a cosigner that must refuse to take part.
+   *
+   * @throws Error if it takes part, or ends for another reason
+   */
   async mustStayOut(name) {
     if (!(await this.isOut(name))) throw new Error(`expected ${name} to stay out, it takes part`);
   }
 
-  /** Starts a cosigner, if it has ended. @returns whether it ended because it must not sign any more */
+  /**
+   * Starts a cosigner, if it has ended.
+   *
+   * @returns whether it ended because it must not sign any more
+   */
   async isOut(name) {
     const { cluster } = this;
     const child = cluster.processes.get(name) ?? cluster.start(name);
@@ -147,7 +156,11 @@ export class Machines {
     });
   }
 
-  /** Ends all cosigners, and compares their stores with the last signature. @returns what is wrong, in words */
+  /**
+   * Ends all cosigners, and compares their stores with the last signature.
+   *
+   * @returns what is wrong, in words
+   */
   async judgeStores(signed) {
     await Promise.all(this.names.map((name) => this.cluster.kill(name)));
     return judgeStores(this.cluster, this.threshold, this.asker.chainId, signed);

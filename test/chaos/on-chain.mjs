@@ -1,4 +1,5 @@
-// Runs scenarios while a real CometBFT network of four validators goes on. Our cluster signs for one of them.
+// Runs scenarios while a real CometBFT network of four validators goes on. Our cluster signs for
+// one of them.
 
 import { readFileSync } from 'node:fs';
 import { Chain, ChainWitness, runScenario } from 'quorumsign-chaos';

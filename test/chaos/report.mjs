@@ -20,9 +20,13 @@ const [THREE, FIVE] = [
   [3, 5],
 ];
 
-/** @param options `kills`: how often the leader is killed in the longest run; `rounds`: of each other scenario */
+/**
+ * @param options `kills`: how often the leader is killed in the longest run; `rounds`: of each
+ *   other scenario
+ */
 export async function writeReport({ kills, rounds, random, seed, told }) {
-  // Who makes a report has nothing else running. A fault that keeps the machine busy is no excuse for a late vote.
+  // Who makes a report has nothing else running. A fault that keeps the machine busy is no excuse
+  // for a late vote.
   const options = { random, told, rounds, isMachineBusy: () => false };
   mkdirSync(folder, { recursive: true });
   const tables = [];

@@ -13,18 +13,20 @@ const NAMES = ['alpha', 'beta', 'gamma', 'delta', 'epsilon', 'zeta', 'eta'];
 const PACE_MS = 20;
 
 /**
- * What a scenario needs. `links`: a network that can be disturbed. `build`: the test build. `patience`: a validator that
- * does not go on before another block was refused; after all were killed, cosigners that have forgotten a mark would
- * sign that block.
+ * What a scenario needs. `links`: a network that can be disturbed. `build`: the test build.
+ * `patience`: a validator that does not go on before another block was refused; after all were
+ * killed, cosigners that have forgotten a mark would sign that block.
  */
 export const needsOf = ({ fault, whom }) => FAULTS[fault].needs ?? (whom === 'all' ? 'patience' : 'nothing');
 
 /**
  * Runs scenarios on one cluster.
  *
- * @param options `size`: threshold and members; `apartMs`: a round trip between two cosigners; `bug`: what the test
- *   build does all the time; `isMachineBusy`: see `Validator`; the rest: see `runAll`
- * @returns what `runAll` returns; `stores`: what is wrong with the stores, in words; `usage`, before and after: see `Machines`
+ * @param options `size`: threshold and members; `apartMs`: a round trip between two cosigners;
+ *   `bug`: what the test build does all the time; `isMachineBusy`: see `Validator`; the rest: see
+ *   `runAll`
+ * @returns what `runAll` returns; `stores`: what is wrong with the stores, in words; `usage`,
+ *   before and after: see `Machines`
  */
 export async function runOnCluster(scenarios, options) {
   const {
@@ -61,7 +63,11 @@ export async function runOnCluster(scenarios, options) {
   }
 }
 
-/** Runs scenarios on a signer with the whole key. @returns what `runAll` returns, or the reason why there is no such signer */
+/**
+ * Runs scenarios on a signer with the whole key.
+ *
+ * @returns what `runAll` returns, or the reason why there is no such signer
+ */
 export async function runOnSingle(scenarios, options) {
   const { isMachineBusy } = options;
   const asker = new Asker({ chainId: CHAIN, paceMs: PACE_MS, temptMs: PACE_MS, sentries: 1, isMachineBusy });
@@ -76,7 +82,8 @@ export async function runOnSingle(scenarios, options) {
 }
 
 /**
- * @param options `rounds` of each scenario, or a function of it; `random`: 0 to below 1; `told` gets each outcome
+ * @param options `rounds` of each scenario, or a function of it; `random`: 0 to below 1; `told`
+ *   gets each outcome
  * @returns the outcomes with their seconds, all votes with their times, and when each fault came
  */
 async function runAll(scenarios, target, asker, { rounds, random, told }) {

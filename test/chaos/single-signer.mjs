@@ -1,4 +1,5 @@
-// The signer that comes with CometBFT, with the whole key in one process: what a cluster is compared with.
+// The signer that comes with CometBFT, with the whole key in one process: what a cluster is
+// compared with.
 
 import { spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';

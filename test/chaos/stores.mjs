@@ -1,5 +1,5 @@
-// Reads the marks from the stores of cosigners, without the product's code. The format is described in
-// `packages/store/src/batch.ts` and `packages/sign-state/src/mark-record.ts`.
+// Reads the marks from the stores of cosigners, without the product's code. The format is described
+// in `packages/store/src/batch.ts` and `packages/sign-state/src/mark-record.ts`.
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -49,8 +49,8 @@ export function place({ height, round, step }) {
 }
 
 /**
- * Compares the stores of stopped cosigners with the last signature that a node saw. t cosigners gave a share of it, so
- * t stores must remember it or something higher.
+ * Compares the stores of stopped cosigners with the last signature that a node saw. t cosigners
+ * gave a share of it, so t stores must remember it or something higher.
  *
  * @param signed `height`, `round`, `step` (1 to 3) and `block`, the hash in hexadecimal
  * @returns what is wrong, in words

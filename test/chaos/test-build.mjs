@@ -1,5 +1,6 @@
-// A cosigner whose disk and clock do what a control file says, and whose code can have faults. It is for tests only.
-// `node test-build.mjs CONTROL start …`: the program with the arguments after the control file.
+// A cosigner whose disk and clock do what a control file says, and whose code can have faults. It
+// is for tests only. `node test-build.mjs CONTROL start …`: the program with the arguments after
+// the control file.
 
 import fs from 'node:fs';
 import { register } from 'node:module';
@@ -8,8 +9,8 @@ const [file] = process.argv.splice(2, 1);
 const LOOK_MS = 20;
 /**
  * @type {{ writeMs?: number, writeError?: string, lateMs?: number, tears?: boolean, clockMs?: number, patches?: string[] }}
- *   `writeMs`: every write takes longer; `lateMs`: it is reported done before it is written; `tears`: the process dies
- *   in the middle of the next one
+ *   `writeMs`: every write takes longer; `lateMs`: it is reported done before it is written;
+ *   `tears`: the process dies in the middle of the next one
  */
 let control = read();
 setInterval(() => {

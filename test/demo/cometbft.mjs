@@ -16,7 +16,10 @@ const KILL_AFTER = 10;
 const RESTART_AFTER = 20;
 const POLL_MS = 100;
 
-/** @param view `say(text)` for events, `show(line)` for the live line. @returns whether all went well */
+/**
+ * @param view `say(text)` for events, `show(line)` for the live line.
+ * @returns whether all went well
+ */
 export async function playWithCometBft({ say, show }) {
   const { program, reason } = install(NODE);
   if (program === undefined) {

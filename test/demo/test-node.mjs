@@ -12,7 +12,10 @@ const KILL_AT = 12n;
 const RESTART_AT = 20n;
 const CONFLICT_AT = 28n;
 
-/** @param view `say(text)` for events, `show(line, height)` for the live line. @returns whether all went well */
+/**
+ * @param view `say(text)` for events, `show(line, height)` for the live line.
+ * @returns whether all went well
+ */
 export async function playWithTestNode({ say, show }) {
   const checker = new Checker();
   const validator = new Validator({ chainId: 'demo-1', checker });
@@ -69,7 +72,10 @@ export async function playWithTestNode({ say, show }) {
     say(`${name} follows again and has caught up`);
   }
 
-  /** Two sentries of a proposer make different blocks for one height: one is signed, the other refused. */
+  /**
+   * Two sentries of a proposer make different blocks for one height: one is signed, the other
+   * refused.
+   */
   async function conflict(height) {
     const answers = await Promise.all(
       [0, 1].map((sentry) => validator.proposeAt(sentry, height, blockOf(`${height} of sentry ${sentry}`))),

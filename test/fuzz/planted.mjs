@@ -10,7 +10,10 @@ const CHAIN = 'planted-1';
 const HASH = Buffer.alloc(32, 1);
 const OTHER = Buffer.alloc(32, 2);
 
-/** @returns names of the planted faults that were not found, and of the good replies that were blamed */
+/**
+ * @returns names of the planted faults that were not found, and of the good replies that were
+ *   blamed
+ */
 export function unfoundFaults() {
   const missed = [];
   for (const [name, faulty, play] of PLAYS) {

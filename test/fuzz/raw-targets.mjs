@@ -39,7 +39,10 @@ const TRANSPORTS = {
 
 export const RAW_TARGETS = Object.keys(TRANSPORTS);
 
-/** The servers of a transport's lanes, and the entries for the configuration of the cosigner that dials them. */
+/**
+ * The servers of a transport's lanes, and the entries for the configuration of the cosigner that
+ * dials them.
+ */
 export async function planRaw(name) {
   const { by } = TRANSPORTS[name];
   if (name === 'unix') {

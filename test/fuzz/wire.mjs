@@ -1,7 +1,10 @@
 // The fuzzer's own protobuf code. It writes messages from lists of fields, which mutations can
 // change. It reads them strictly, for the oracle.
 
-/** A field: `{ field, varint }`, `{ field, bytes }`, `{ field, fields }` (nested), `{ field, fixed64 }` or `{ raw }`. */
+/**
+ * A field: `{ field, varint }`, `{ field, bytes }`, `{ field, fields }` (nested),
+ * `{ field, fixed64 }` or `{ raw }`.
+ */
 export function encode(fields) {
   return Buffer.concat(fields.map(encodeField));
 }

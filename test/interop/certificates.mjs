@@ -1,4 +1,5 @@
-// Certificates for a node and its signer, made by OpenSSL or by `quorumsign certs`: one authority, one certificate for each side.
+// Certificates for a node and its signer, made by OpenSSL or by `quorumsign certs`: one authority,
+// one certificate for each side.
 
 import { Lab } from '../certs/lab.mjs';
 

@@ -1,5 +1,5 @@
-// The cosigners make a key together (docs/operation/a-key-that-nobody-has.md). A transaction makes it
-// the fourth validator of a running chain. Then it signs, also with only t cosigners.
+// The cosigners make a key together (docs/operation/a-key-that-nobody-has.md). A transaction makes
+// it the fourth validator of a running chain. Then it signs, also with only t cosigners.
 
 import { equal, match } from 'node:assert/strict';
 import { Cluster, HEIGHT_JUMP } from '../support/cluster.mjs';
@@ -33,7 +33,9 @@ export function generated({ program, threshold, names, keep }) {
   });
 }
 
-/** Gives the key the power 1 in the kvstore application. Returns its first height as a validator. */
+/**
+ * Gives the key the power 1 in the kvstore application. Returns its first height as a validator.
+ */
 async function register(net, publicKey) {
   const tx = Buffer.from(`val=ed25519!${publicKey}!1`).toString('hex');
   const { code, hash } = await net.rpc(`broadcast_tx_sync?tx=0x${tx}`);

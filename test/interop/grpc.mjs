@@ -10,7 +10,10 @@ import { SENTRIES } from './net.mjs';
 
 const NAMES = ['alpha', 'beta', 'gamma'];
 
-/** @returns `connect` of a row: each cosigner listens, and the two sentries dial the first two of them */
+/**
+ * @returns `connect` of a row: each cosigner listens, and the two sentries dial the first two of
+ *   them
+ */
 export function listening(mode, { certificates }) {
   return async (net) => {
     const ports = await freePorts(NAMES.length);

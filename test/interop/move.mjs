@@ -31,7 +31,9 @@ export class Move {
     this.#last = first - 1;
   }
 
-  /** Waits for a precommit that the signer before cannot have made. The next turn begins after it. */
+  /**
+   * Waits for a precommit that the signer before cannot have made. The next turn begins after it.
+   */
   async untilSigned() {
     const from = Math.max(this.#first, (await this.#net.height()) + 2);
     for (let height = from; height < from + WAITED_HEIGHTS_MAX; height++) {

@@ -12,7 +12,9 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** Time limit of one installation. The first one also fills the module cache. tmkms takes minutes. */
+/**
+ * Time limit of one installation. The first one also fills the module cache. tmkms takes minutes.
+ */
 const INSTALL_MS_MAX = 900_000;
 const modules = fileURLToPath(new URL('modules', import.meta.url));
 

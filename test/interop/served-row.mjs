@@ -53,8 +53,8 @@ export function served(row) {
  * Starts a cluster and a chain. Calls `use(net, cluster)` when the chain is at height `FIRST`, and
  * removes both afterwards. An error gets the ends of the cosigners' logs.
  *
- * @param options `connect(net)` makes the cluster and sets the signer of the sentries; `keep` leaves
- *   homes and logs; the rest is for `Net.create`
+ * @param options `connect(net)` makes the cluster and sets the signer of the sentries; `keep`
+ *   leaves homes and logs; the rest is for `Net.create`
  */
 export function onChain(options, use) {
   const { connect, ...chain } = options;

@@ -4,7 +4,10 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 
-/** @param {string} file @param {Record<string, string | boolean>} settings keys as `section.name`, or `name` at the top */
+/**
+ * @param {string} file
+ * @param {Record<string, string | boolean>} settings keys as `section.name`, or `name` at the top
+ */
 export function configure(file, settings) {
   const sections = split(readFileSync(file, 'utf8'));
   for (const [path, value] of Object.entries(settings)) {

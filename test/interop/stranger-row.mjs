@@ -5,7 +5,10 @@ import { sleep } from '../support/cluster.mjs';
 import { listening } from './grpc.mjs';
 import { Net, SENTRIES } from './net.mjs';
 
-/** A node with the right certificate has its key within a second; this one asks again after 1, 2 and 4 s. */
+/**
+ * A node with the right certificate has its key within a second; this one asks again after 1, 2 and
+ * 4 s.
+ */
 const WATCHED_MS = 8000;
 const SAID = /NODE_CHAIN/;
 

@@ -1,5 +1,5 @@
-// The programs of a Kubernetes cluster, by package name: Kubernetes, Helm, etcd, CoreDNS and the network
-// plugins from conda-forge, containerd and runc from Debian.
+// The programs of a Kubernetes cluster, by package name: Kubernetes, Helm, etcd, CoreDNS and the
+// network plugins from conda-forge, containerd and runc from Debian.
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, renameSync } from 'node:fs';

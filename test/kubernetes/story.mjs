@@ -1,6 +1,6 @@
-// What operators and machines do to a cluster in Kubernetes, while a chain goes on. After each event,
-// the chain's blocks show which votes of our validator are missing. `kubernetes.mjs` starts this inside
-// the machine.
+// What operators and machines do to a cluster in Kubernetes, while a chain goes on. After each
+// event, the chain's blocks show which votes of our validator are missing. `kubernetes.mjs` starts
+// this inside the machine.
 
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -56,7 +56,11 @@ async function upgrade(...more) {
   await helm('upgrade', 'signer', chart, ...values, '--timeout', '5m', ...more);
 }
 
-/** Starts the chain without the two nodes of our validator. @returns where these will wait for their signer */
+/**
+ * Starts the chain without the two nodes of our validator.
+ *
+ * @returns where these will wait for their signer
+ */
 async function startOthers(net) {
   const addresses = SENTRIES.map((at) => net.signerAddress(at, 'tcp').replace('127.0.0.1', OWN_ADDRESS));
   for (const [index, at] of SENTRIES.entries()) net.setSigner(at, addresses[index]);
@@ -311,7 +315,8 @@ async function judged(net, { what, happens, mayMiss = false }) {
     ...outcome.failedByOurs.map((round) => `failed round ${round} at our turn`),
     ...outcome.missed.map((height) => `missed height ${height}`),
   ];
-  // Everything runs on this one machine. If it has too much to do, a late vote says nothing about the cosigners.
+  // Everything runs on this one machine. If it has too much to do, a late vote says nothing about
+  // the cosigners.
   if (wasBusy && !mayMiss) for (const each of late) console.log(`   ${each}, on a busy machine`);
   const problems = [...faultsOf({ ...outcome, failedByOurs: [] }, net), ...(mayMiss || wasBusy ? [] : late)];
   rows.push({ what, seconds, heights: last - from + 1, missed: outcome.missed.length, gap: outcome.longestGapMs });

@@ -1,5 +1,6 @@
-// Causes what an operator asks about the next morning: a killed leader, too few cosigners, nodes that want
-// different blocks, a height that nobody asked for. `quorumsign explain` must name each cause.
+// Causes what an operator asks about the next morning: a killed leader, too few cosigners, nodes
+// that want different blocks, a height that nobody asked for. `quorumsign explain` must name each
+// cause.
 
 import { Checker } from '../support/checker.mjs';
 import { Cluster, sleep } from '../support/cluster.mjs';

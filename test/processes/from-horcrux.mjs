@@ -1,6 +1,6 @@
-// The real files of a 2-of-3 Horcrux cluster become a cluster of ours, with the commands that an operator
-// types (docs/operation/from-horcrux.md). Its cosigners sign for the same validator, and nothing that
-// Horcrux can have signed. Then they get new shares, and one of them dies.
+// The real files of a 2-of-3 Horcrux cluster become a cluster of ours, with the commands that an
+// operator types (docs/operation/from-horcrux.md). Its cosigners sign for the same validator, and
+// nothing that Horcrux can have signed. Then they get new shares, and one of them dies.
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

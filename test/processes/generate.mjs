@@ -1,7 +1,7 @@
 // Three cosigners start without any key, and make one together while one of them is killed. The
-// command is typed again until it works. Then a node gets a signature from them, and verifies it. At
-// last, one is gone, another one is started again, and two of them sign. Exit code 0 only if all of
-// that happened.
+// command is typed again until it works. Then a node gets a signature from them, and verifies it.
+// At last, one is gone, another one is started again, and two of them sign. Exit code 0 only if all
+// of that happened.
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -37,7 +37,8 @@ try {
     else console.log(`again: ${again.stderr.trim()}`);
   }
   if (made === undefined) throw new Error(`expected a key after ${TRIES_MAX} tries, found none`);
-  // Two sign, and the third learns of it with the next vote. Otherwise it would leave out its first height.
+  // Two sign, and the third learns of it with the next vote. Otherwise it would leave out its first
+  // height.
   for (const height of [1n, 2n, 3n]) await vote(height, made.publicKey);
 
   for (const name of [alpha, beta]) await cluster.kill(name);

@@ -1,7 +1,7 @@
-// One key through the life of a validator. Its chain is upgraded and gets a new id, so the key signs for
-// two ids, each with marks of its own. The shares are refreshed, and the entry of the old id goes. Then the
-// way back: one cosigner is left, and its key and state are exported and read again. All of it is done with
-// the commands that an operator types.
+// One key through the life of a validator. Its chain is upgraded and gets a new id, so the key
+// signs for two ids, each with marks of its own. The shares are refreshed, and the entry of the old
+// id goes. Then the way back: one cosigner is left, and its key and state are exported and read
+// again. All of it is done with the commands that an operator types.
 
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,7 +1,7 @@
 // The machine of a cosigner is gone, and a new one takes its place while the validator goes on
-// voting. Then all shares are refreshed, and the cluster grows to 3-of-5 and shrinks again. All of it
-// is done with the commands that an operator types. No vote may be missed, refused or doubled, and in
-// the end no home has a share of an epoch that is over.
+// voting. Then all shares are refreshed, and the cluster grows to 3-of-5 and shrinks again. All of
+// it is done with the commands that an operator types. No vote may be missed, refused or doubled,
+// and in the end no home has a share of an epoch that is over.
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

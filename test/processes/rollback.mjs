@@ -1,6 +1,6 @@
 // Puts the disk of a cosigner back to an older state, with real processes and files. The cosigner
-// must end with exit code 3, and its message must name the way out. With the new home that it gets there,
-// it signs again.
+// must end with exit code 3, and its message must name the way out. With the new home that it gets
+// there, it signs again.
 
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,7 +1,8 @@
-// Sends the histories of three cosigners to a real Redis, while votes are signed and Redis is paused, killed,
-// emptied, full or locked. No vote may be missed, and afterwards the stream must have every event once. Then
-// the disks of all cosigners are put back at once: they must not sign what Redis remembers in another way.
-// `--pause N`: seconds for which Redis is stopped under load, default 8.
+// Sends the histories of three cosigners to a real Redis, while votes are signed and Redis is
+// paused, killed, emptied, full or locked. No vote may be missed, and afterwards the stream must
+// have every event once. Then the disks of all cosigners are put back at once: they must not sign
+// what Redis remembers in another way. `--pause N`: seconds for which Redis is stopped under load,
+// default 8.
 
 import { spawn } from 'node:child_process';
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

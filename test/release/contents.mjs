@@ -1,4 +1,5 @@
-// Reads what is in a release: its list of packages, its compiled files, and the settings of the image.
+// Reads what is in a release: its list of packages, its compiled files, and the settings of the
+// image.
 
 import { lstatSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

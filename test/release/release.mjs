@@ -1,5 +1,6 @@
-// Makes a release twice, and installs and runs it as an operator would. Each line is a fact that was
-// checked. As root it also runs the image, and the archive as a user that the system does not know.
+// Makes a release twice, and installs and runs it as an operator would. Each line is a fact that
+// was checked. As root it also runs the image, and the archive as a user that the system does not
+// know.
 
 import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs';

@@ -11,7 +11,10 @@ export class Checker {
   /** The newest signature. */
   last = undefined;
 
-  /** @param {{height: bigint, round: number, step: string, block: string, signature: Uint8Array}} signed */
+  /**
+   * @param {{height: bigint, round: number, step: string, block: string, signature: Uint8Array}}
+   *   signed
+   */
   add({ height, round, step, block, signature }) {
     this.signatures++;
     this.last = { height, round, step, block };

@@ -73,12 +73,12 @@ function listening(port) {
 export class Cluster {
   /**
    * `nodes`: addresses that all cosigners dial. `nodesOf`: addresses by cosigner name. `floor`:
-   * undefined for a key that never signed. `more`: further flags of `cluster create`.
-   * `heightJump`: see `docs/reference/configuration.md`. Most scripts ask for many more heights a
-   * second than a chain makes, so the default is the highest value. A script at a real chain's pace
-   * passes `HEIGHT_JUMP`. `command`: how the program is run, default this checkout's. `owner`: number
-   * of the user that `command` runs it as, if that is another one. `keyFlags`: all flags about the key,
-   * its floor and the lock of its shares, instead of `floor` and shares in the clear.
+   * undefined for a key that never signed. `more`: further flags of `cluster create`. `heightJump`:
+   * see `docs/reference/configuration.md`. Most scripts ask for many more heights a second than a
+   * chain makes, so the default is the highest value. A script at a real chain's pace passes
+   * `HEIGHT_JUMP`. `command`: how the program is run, default this checkout's. `owner`: number of
+   * the user that `command` runs it as, if that is another one. `keyFlags`: all flags about the
+   * key, its floor and the lock of its shares, instead of `floor` and shares in the clear.
    */
   static async create({
     chainId,
@@ -216,7 +216,10 @@ export class Cluster {
     await gone;
   }
 
-  /** Makes a key for one more chain, copies its shares into the homes, and adds it to each quorumsign.yaml. */
+  /**
+   * Makes a key for one more chain, copies its shares into the homes, and adds it to each
+   * quorumsign.yaml.
+   */
   async addChain(chainId, addresses) {
     const out = join(this.directory, `shares-${chainId}`);
     const [first] = this.names;

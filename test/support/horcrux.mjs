@@ -1,5 +1,5 @@
-// The real files of a 2-of-3 Horcrux cluster, and the commands that make a cluster of ours from them
-// (docs/operation/from-horcrux.md).
+// The real files of a 2-of-3 Horcrux cluster, and the commands that make a cluster of ours from
+// them (docs/operation/from-horcrux.md).
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

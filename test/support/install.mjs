@@ -1,4 +1,5 @@
-// Installs the dependencies when they are missing or older than the lock file, so that `npm test` and `npm run demo` work on a fresh clone.
+// Installs the dependencies when they are missing or older than the lock file, so that `npm test`
+// and `npm run demo` work on a fresh clone.
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, statSync } from 'node:fs';

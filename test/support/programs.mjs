@@ -1,5 +1,5 @@
-// Programs that tests need and that npm does not have, by package name, from conda-forge and Debian. They are
-// unpacked into a cache folder. Nothing is installed on the machine.
+// Programs that tests need and that npm does not have, by package name, from conda-forge and
+// Debian. They are unpacked into a cache folder. Nothing is installed on the machine.
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';

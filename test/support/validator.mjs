@@ -66,7 +66,10 @@ export class Validator {
     );
   }
 
-  /** Each sentry wants another block. One of them must get its vote. Refusals are right, and not counted. */
+  /**
+   * Each sentry wants another block. One of them must get its vote. Refusals are right, and not
+   * counted.
+   */
   async dispute(type, height) {
     this.asked++;
     const startMs = performance.now();
@@ -131,7 +134,8 @@ export class Validator {
       hasVote = true;
       return answer;
     });
-    // A sentry that is still waiting when the other has the vote ends by itself, within its own timeouts.
+    // A sentry that is still waiting when the other has the vote ends by itself, within its own
+    // timeouts.
     const settled = Promise.allSettled(asked);
     const problem = await Promise.any(asked).then(
       () => undefined,

@@ -3,7 +3,8 @@ import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 
-// Cores are pure: synchronous and deterministic, with every outside thing handed in (packages/cosigner/README.md).
+// Cores are pure: synchronous and deterministic, with every outside thing handed in
+// (packages/cosigner/README.md).
 const PURE = [
   'packages/frost/src',
   'packages/sign-state/src',
@@ -13,7 +14,10 @@ const PURE = [
   'packages/cosigner/src/key-generation',
 ];
 
-/** Packages from the bottom up: each may import those before it, and only those listed in its package.json. */
+/**
+ * Packages from the bottom up: each may import those before it, and only those listed in its
+ * package.json.
+ */
 const LAYERS = [
   ['runtime', 'frost', 'sign-state', 'raft-ts', 'store', 'pki', 'grpc-guard', 'port-guard', 'history'],
   ['keystore', 'peer', 'privval', 'console', 'redis'],

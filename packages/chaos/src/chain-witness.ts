@@ -1,4 +1,6 @@
-/** Judges a signer by the blocks of its chain: a block without the validator's vote is a missed one. */
+/**
+ * Judges a signer by the blocks of its chain: a block without the validator's vote is a missed one.
+ */
 
 import type { Chain, CommitOf } from './chain.js';
 import type { Problems, Witness } from './engine.js';

@@ -24,7 +24,10 @@ const blockSchema = z.object({
 /** What became of one validator's vote at a height. */
 export interface CommitOf {
   readonly height: number;
-  /** When the validator signed the block by its own clock, ms since 1970; undefined: its vote is not in the block. */
+  /**
+   * When the validator signed the block by its own clock, ms since 1970; undefined: its vote is not
+   * in the block.
+   */
   readonly signedMs: number | undefined;
   /** Rounds that failed before this block. */
   readonly round: number;
@@ -47,7 +50,10 @@ export class Chain {
     return statusSchema.parse(await this.#get('status')).sync_info.latest_block_height;
   }
 
-  /** @param height - below the latest one: only then all nodes agree. @throws Error if the node does not answer */
+  /**
+   * @param height - below the latest one: only then all nodes agree.
+   * @throws Error if the node does not answer
+   */
   async commitOf(height: number): Promise<CommitOf> {
     const { commit } = commitSchema.parse(await this.#get(`commit?height=${height}`)).signed_header;
     const { block } = blockSchema.parse(await this.#get(`block?height=${height}`));

@@ -1,8 +1,8 @@
 /**
  * Brings a scenario about again and again, and measures how long the validator had no signature.
  *
- * It knows neither how a fault is made nor how a signature is seen. So the same engine runs against processes
- * on this machine and against a cluster elsewhere.
+ * It knows neither how a fault is made nor how a signature is seen. So the same engine runs against
+ * processes on this machine and against a cluster elsewhere.
  */
 
 import { type Scenario, victims } from './scenario.js';
@@ -25,7 +25,10 @@ export interface Target {
 export interface Witness {
   /** From now on, a pause between two signatures counts. */
   begin(): Promise<void> | void;
-  /** @returns the longest pause since `begin`, ms. It resolves after the next signature, so the last pause has ended */
+  /**
+   * @returns the longest pause since `begin`, ms. It resolves after the next signature, so the last
+   *   pause has ended
+   */
   longestGapMs(): Promise<number>;
   /** What went wrong since the witness was made, in words. */
   problems(): Problems;

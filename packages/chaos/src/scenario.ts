@@ -1,8 +1,11 @@
-/** Scenarios: what happens to whom, and for how long. They are data, so that a table of them reads like a list. */
+/**
+ * Scenarios: what happens to whom, and for how long. They are data, so that a table of them reads
+ * like a list.
+ */
 
 /**
- * Whom a fault strikes: the leader, one that does not lead, all, so many that one too few is left, or
- * nobody in particular.
+ * Whom a fault strikes: the leader, one that does not lead, all, so many that one too few is left,
+ * or nobody in particular.
  */
 export type Whom = 'leader' | 'follower' | 'all' | 'too-many' | 'nobody';
 

@@ -1,4 +1,6 @@
-/** `keys.backup` in quorumsign.yaml, seen by what is on disk: who can open the shares afterwards. */
+/**
+ * `keys.backup` in quorumsign.yaml, seen by what is on disk: who can open the shares afterwards.
+ */
 
 import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -193,7 +195,8 @@ it('shares are destroyed after others got their backup keys, never meanwhile: th
   const done: string[] = [];
   await Promise.all([
     files.setBackupKeys([toSafe], undefined).then(() => done.push('encrypted')),
-    // Of another chain. So nothing but their turn decides which is done first, and this is less work.
+    // Of another chain. So nothing but their turn decides which is done first, and this is less
+    // work.
     files.remove({ number: 1, name: '' }, ['two']).then(() => done.push('removed')),
   ]);
   expect(done).toEqual(['encrypted', 'removed']);

@@ -1,4 +1,7 @@
-/** `keyOf` in quorumsign.yaml: a chain was upgraded and has a new id, and the same shares sign for it. */
+/**
+ * `keyOf` in quorumsign.yaml: a chain was upgraded and has a new id, and the same shares sign for
+ * it.
+ */
 
 import { cp, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

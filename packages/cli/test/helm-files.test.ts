@@ -22,7 +22,10 @@ async function create(name: string, ...more: string[]): Promise<string> {
   return made;
 }
 
-/** Writes the Secrets as Kubernetes mounts them, with the configuration that the chart makes of the values. */
+/**
+ * Writes the Secrets as Kubernetes mounts them, with the configuration that the chart makes of the
+ * values.
+ */
 async function mount(made: string, name: string, home: string): Promise<void> {
   const { config, cosigners: of } = parseYaml(await readFile(join(made, 'values.yaml'), 'utf8'));
   const secrets = parseAllDocuments(await readFile(join(made, `${name}.yaml`), 'utf8')).map((each) => each.toJS());

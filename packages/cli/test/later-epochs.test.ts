@@ -119,7 +119,8 @@ it('another passphrase for a home whose shares are in the clear does not say tha
 });
 
 it('shares for one more chain are dealt for the members of the current epoch, not of the first', async () => {
-  // As in epoch 2, without gamma and with delta: the store and shares/ say so, and quorumsign.yaml needs no edit.
+  // As in epoch 2, without gamma and with delta: the store and shares/ say so, and quorumsign.yaml
+  // needs no edit.
   const folder = join(home(), 'shares', `2-${id.slice(0, 16)}`);
   const epoch = { number: 2, name: id.slice(0, 16) };
   await writeShareSet(

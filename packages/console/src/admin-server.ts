@@ -28,8 +28,8 @@ export interface AdminServerOptions {
    */
   readonly allowJump: (chainId: string, height: bigint) => Promise<void>;
   /**
-   * Further commands, by path. Each gets the request's JSON, and resolves with the answer's. Rejects
-   * with the problem.
+   * Further commands, by path. Each gets the request's JSON, and resolves with the answer's.
+   * Rejects with the problem.
    */
   readonly commands?: Readonly<Record<string, (body: unknown) => Promise<unknown>>>;
 }

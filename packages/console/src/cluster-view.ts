@@ -1,4 +1,6 @@
-/** One view of the whole cluster, from what each cosigner says of itself. Pure. Any of them may lie. */
+/**
+ * One view of the whole cluster, from what each cosigner says of itself. Pure. Any of them may lie.
+ */
 
 import type { ConsoleRecent, NodeJson, StatusJson } from './status.js';
 
@@ -85,8 +87,8 @@ export function viewCluster(own: StatusJson, others: readonly Answered[]): Clust
 }
 
 /**
- * A cosigner is ready when it has a leader and enough others. So the cluster signs if this one is ready. Others may lie
- * about themselves.
+ * A cosigner is ready when it has a leader and enough others. So the cluster signs if this one is
+ * ready. Others may lie about themselves.
  */
 function verdictOf(own: StatusJson, reports: readonly Reported[], present: number): Line {
   const { cluster: name, cosigner, threshold, peers, chains, ready, unready } = own;
@@ -168,7 +170,8 @@ type SeenNode = NodeJson & { readonly cosigner: string };
 /**
  * A node talks to one cosigner at a time. The others stand by.
  *
- * @param isUsed - any node of the chain is served. Where nodes dial, they may leave an address unused
+ * @param isUsed - any node of the chain is served. Where nodes dial, they may leave an address
+ *   unused
  */
 function nodeLine(name: string, seen: readonly SeenNode[], isUsed: boolean): Line {
   const who = (list: readonly SeenNode[], between: string) => list.map(({ cosigner }) => cosigner).join(between);

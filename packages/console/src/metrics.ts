@@ -36,7 +36,10 @@ export interface MetricsOptions {
   readonly processMetrics?: boolean;
 }
 
-/** The metrics of one cosigner. `createObserver` in `packages/cli/src/history/observer.ts` passes the cosigner's events to these methods. */
+/**
+ * The metrics of one cosigner. `createObserver` in `packages/cli/src/history/observer.ts` passes
+ * the cosigner's events to these methods.
+ */
 export interface Metrics {
   signed(event: { readonly chainId: string; readonly step: string; readonly latencyMs: number }): void;
   denied(event: { readonly chainId: string }): void;

@@ -1,7 +1,7 @@
 /**
- * The status that a cosigner reports about itself and the cluster, and the same as JSON for scripts. Operators
- * rely on the names in the JSON: names may be added, but never renamed. Heights are decimal
- * strings, as in CometBFT's own files.
+ * The status that a cosigner reports about itself and the cluster, and the same as JSON for
+ * scripts. Operators rely on the names in the JSON: names may be added, but never renamed. Heights
+ * are decimal strings, as in CometBFT's own files.
  */
 
 import { createHash } from 'node:crypto';

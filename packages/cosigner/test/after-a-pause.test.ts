@@ -1,4 +1,7 @@
-/** All cosigners were stopped for some hours, and the chain went on without them. Nobody lies, no disk is lost, no clock is wrong. */
+/**
+ * All cosigners were stopped for some hours, and the chain went on without them. Nobody lies, no
+ * disk is lost, no clock is wrong.
+ */
 
 import { expect, it } from 'vitest';
 import { CoreCluster } from './core-cluster.js';

@@ -1,6 +1,6 @@
 /**
- * Cosigner cores under one seed: a virtual clock, a network with delay, loss of connections and partitions, disks whose
- * unsynced writes are lost by a crash. The curve is the real one.
+ * Cosigner cores under one seed: a virtual clock, a network with delay, loss of connections and
+ * partitions, disks whose unsynced writes are lost by a crash. The curve is the real one.
  */
 
 import { createPublicKey, verify } from 'node:crypto';

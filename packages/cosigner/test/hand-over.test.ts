@@ -93,7 +93,11 @@ it('the leadership goes to the only cosigner that serves a node, and no vote is 
   expect(cluster.leader()).toBe(served);
 });
 
-/** Lets the node of one cosigner ask for 120 votes, half a minute. @returns how long the last ones took, ms */
+/**
+ * Lets the node of one cosigner ask for 120 votes, half a minute.
+ *
+ * @returns how long the last ones took, ms
+ */
 function voteThrough(cluster: CoreCluster, served: string): number[] {
   const tookMs: number[] = [];
   for (let height = 1n; height <= 120n; height++) {

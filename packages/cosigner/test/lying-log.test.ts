@@ -11,7 +11,10 @@ import { CoreCluster } from './core-cluster.js';
 
 const MIB = 1024 * 1024;
 
-/** @returns the cluster, one of its followers, and a function by which another follower sends entries to it */
+/**
+ * @returns the cluster, one of its followers, and a function by which another follower sends
+ *   entries to it
+ */
 async function attacked() {
   const cluster = await CoreCluster.create({ seed: 1, members: 4, threshold: 3 });
   expect(cluster.run(3000, () => cluster.leader() !== undefined)).toBe(true);

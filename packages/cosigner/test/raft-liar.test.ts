@@ -1,6 +1,6 @@
 /**
- * Whatever a lying member sends to Raft, Raft throws only what `errors.ts` blames on peers. So no message
- * ends an honest cosigner.
+ * Whatever a lying member sends to Raft, Raft throws only what `errors.ts` blames on peers. So no
+ * message ends an honest cosigner.
  */
 
 import { createRaft, type Entry, type Message, type Raft, RaftError } from 'raft-ts';

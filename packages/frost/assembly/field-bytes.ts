@@ -11,14 +11,20 @@ function widthOf(limb: usize): i32 {
   return 26 - (<i32>limb & 1);
 }
 
-/** Whether the low 255 bits are below p: not 2^255 − 19 to 2^255 − 1, whose upper bytes are all ones. */
+/**
+ * Whether the low 255 bits are below p: not 2^255 − 19 to 2^255 − 1, whose upper bytes are all
+ * ones.
+ */
 export function isCanonical(bytes: usize): bool {
   if (load<u8>(bytes) < 0xed || (load<u8>(bytes, 31) & 0x7f) !== 0x7f) return true;
   for (let at: usize = 1; at < 31; at++) if (load<u8>(bytes + at) !== 0xff) return true;
   return false;
 }
 
-/** out = the low 255 bits, tight. Limb i begins at bit ceil(25.5 i); each fits in one 32-bit load from its first byte. */
+/**
+ * out = the low 255 bits, tight. Limb i begins at bit ceil(25.5 i); each fits in one 32-bit load
+ * from its first byte.
+ */
 export function fromBytes(out: usize, bytes: usize): void {
   storeCarried(
     out,
@@ -38,11 +44,13 @@ export function fromBytes(out: usize, bytes: usize): void {
 /**
  * The one value in [0, p), 32 bytes, bit 255 clear.
  *
- * The carries first make the element h tight, so |h| < p. Let h = q p + r with 0 <= r < p; then r = h + 19 q − 2^255 q, whose
- * last term is the carry dropped at the end. q is −1 or 0, and floor(2^-255 (h + 19 2^-25 h9 + 1/2)) finds it:
+ * The carries first make the element h tight, so |h| < p. Let h = q p + r with 0 <= r < p; then r =
+ * h + 19 q − 2^255 q, whose last term is the carry dropped at the end. q is −1 or 0, and
+ * floor(2^-255 (h + 19 2^-25 h9 + 1/2)) finds it:
  *
- *   19 2^-25 h9 is 19 2^-255 h up to 2^-20, and h = q p + r, p + 19 = 2^255, so the argument of floor is q + 2^-255 x with
- *   x = r + 19 2^-255 r + y, 0 < y < 1. As r <= 2^255 − 20 that gives 0 < x < 2^255.
+ *   19 2^-25 h9 is 19 2^-255 h up to 2^-20, and h = q p + r, p + 19 = 2^255, so the argument of
+ *   floor is q + 2^-255 x with x = r + 19 2^-255 r + y, 0 < y < 1. As r <= 2^255 − 20 that gives
+ *   0 < x < 2^255.
  */
 export function toBytes(bytes: usize, a: usize): void {
   storeCarried(

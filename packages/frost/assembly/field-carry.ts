@@ -1,12 +1,15 @@
-/** Brings ten 64-bit column sums into tight limbs: the end of every product, square and decoding. */
+/**
+ * Brings ten 64-bit column sums into tight limbs: the end of every product, square and decoding.
+ */
 
 /**
  * Stores h0 + h1 2^26 + h2 2^51 + ... as a tight element.
  *
- * Expects |h| < 2^62. A carry rounds to nearest, so it leaves at most 2^25 in an even limb and 2^24 in an odd one. Two
- * chains of carries run interleaved, from limb 0 and from limb 4; no first carry exceeds 2^37 + 1. Two limbs are carried
- * twice: limb 4, which then holds less than 2^38 and moves less than 2^13 into limb 5, and limb 0, which has received 19
- * times the carry out of limb 9, less than 2^42, and moves less than 2^17 into limb 1. 2^17 is 0.008 * 2^24: tight.
+ * Expects |h| < 2^62. A carry rounds to nearest, so it leaves at most 2^25 in an even limb and 2^24
+ * in an odd one. Two chains of carries run interleaved, from limb 0 and from limb 4; no first carry
+ * exceeds 2^37 + 1. Two limbs are carried twice: limb 4, which then holds less than 2^38 and moves
+ * less than 2^13 into limb 5, and limb 0, which has received 19 times the carry out of limb 9, less
+ * than 2^42, and moves less than 2^17 into limb 1. 2^17 is 0.008 * 2^24: tight.
  */
 @inline
 export function storeCarried(

@@ -1,12 +1,14 @@
 /**
  * Products and squares, the whole cost of this module.
  *
- * Column h_k collects f_i g_j with i + j = k, and 19 times those with i + j = k + 10 (2^255 = 19). Two odd limbs meet one
- * bit above their column, hence the factor 2. Suffixes: `d` doubled, `w` wrapped (times 19), `dw` both.
+ * Column h_k collects f_i g_j with i + j = k, and 19 times those with i + j = k + 10 (2^255 = 19).
+ * Two odd limbs meet one bit above their column, hence the factor 2. Suffixes: `d` doubled, `w`
+ * wrapped (times 19), `dw` both.
  *
- * Range: loose operands have |even| <= E = 3.03 * 2^25 and |odd| <= E / 2. The largest column is h0, with one product of even
- * limbs, four wrapped of even (19 each) and five wrapped and doubled of odd ones (38 / 4 each): |h0| <= E^2 (1 + 76 + 47.5) =
- * 124.5 E^2 < 2^60.2. The others are smaller, so nothing overflows 64 bits and the carries give tight limbs.
+ * Range: loose operands have |even| <= E = 3.03 * 2^25 and |odd| <= E / 2. The largest column is
+ * h0, with one product of even limbs, four wrapped of even (19 each) and five wrapped and doubled
+ * of odd ones (38 / 4 each): |h0| <= E^2 (1 + 76 + 47.5) = 124.5 E^2 < 2^60.2. The others are
+ * smaller, so nothing overflows 64 bits and the carries give tight limbs.
  */
 
 import { storeCarried } from './field-carry';
@@ -81,7 +83,9 @@ export function multiply(out: usize, a: usize, b: usize): void {
   storeCarried(out, h0, h1, h2, h3, h4, h5, h6, h7, h8, h9);
 }
 
-/** out = factor * a * a, the factor (1 or 2) applied before the carries: columns stay below 2^61.2. */
+/**
+ * out = factor * a * a, the factor (1 or 2) applied before the carries: columns stay below 2^61.2.
+ */
 @inline
 function squareScaled(out: usize, a: usize, factor: i64): void {
   const f0 = <i64>load<i32>(a);

@@ -1,4 +1,7 @@
-/** Powers with fixed exponents: the inverse a^(p − 2) and a^((p − 5) / 8), from which square roots are made. */
+/**
+ * Powers with fixed exponents: the inverse a^(p − 2) and a^((p − 5) / 8), from which square roots
+ * are made.
+ */
 
 import { multiply, square, squareTimes } from './field-multiply';
 
@@ -7,7 +10,9 @@ const T1 = memory.data(40, 8);
 const T2 = memory.data(40, 8);
 const T3 = memory.data(40, 8);
 
-/** T1 = a^(2^250 − 1) and T0 = a^11, by the usual chain of 1, 5, 10, 20, 40, 50, 100, 200, 250 ones. */
+/**
+ * T1 = a^(2^250 − 1) and T0 = a^11, by the usual chain of 1, 5, 10, 20, 40, 50, 100, 200, 250 ones.
+ */
 function chain(a: usize): void {
   square(T0, a); // 2
   squareTimes(T1, T0, 2); // 8

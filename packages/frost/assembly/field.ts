@@ -1,14 +1,16 @@
 /**
- * The field of integers modulo p = 2^255 − 19: what elements look like in memory, and the operations that do not multiply.
+ * The field of integers modulo p = 2^255 − 19: what elements look like in memory, and the
+ * operations that do not multiply.
  *
- * An element is ten signed 32-bit limbs, 40 bytes: the value is the sum of limb i times 2^ceil(25.5 i), so even limbs hold
- * 26 bits and odd ones 25. Values are not unique and limbs may be negative. Two ranges are used everywhere:
+ * An element is ten signed 32-bit limbs, 40 bytes: the value is the sum of limb i times 2^ceil(25.5
+ * i), so even limbs hold 26 bits and odd ones 25. Values are not unique and limbs may be negative.
+ * Two ranges are used everywhere:
  *
  *   tight   |even limb| <= 1.01 * 2^25, |odd limb| <= 1.01 * 2^24: what products, squares, constants and decoding give
  *   loose   three times tight: the sum or difference of at most three tight elements, and what a product accepts
  *
- * Loose limbs are below 2^27, so nothing here can overflow 32 bits. `out` may be an operand in every function. Everything
- * in this folder runs in variable time, on public data only.
+ * Loose limbs are below 2^27, so nothing here can overflow 32 bits. `out` may be an operand in
+ * every function. Everything in this folder runs in variable time, on public data only.
  */
 
 /** Bytes of an element. */

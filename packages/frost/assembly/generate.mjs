@@ -1,5 +1,6 @@
-// Compiles this folder to WebAssembly and writes it, as text, to src/gen/edwards-wasm.ts: `node packages/frost/assembly/generate.mjs`.
-// With --check compares with what is committed instead. The compiler's version is pinned, and one version gives one result.
+// Compiles this folder to WebAssembly and writes it, as text, to src/gen/edwards-wasm.ts:
+// `node packages/frost/assembly/generate.mjs`. With --check compares with what is committed
+// instead. The compiler's version is pinned, and one version gives one result.
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

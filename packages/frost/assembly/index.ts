@@ -1,5 +1,6 @@
 /**
- * What the host calls. Arguments and results lie in fixed places of the memory, whose addresses are exported:
+ * What the host calls. Arguments and results lie in fixed places of the memory, whose addresses are
+ * exported:
  *
  *   TERMS     64 addresses: of up to 32 points, then from the 33rd on of up to 32 points to multiply. 0: the point is encoded
  *             in ENCODED; even: in a decoded slot; odd: one above the address of a table
@@ -7,7 +8,8 @@
  *   SCALARS   32 scalars below the group order, for the points to multiply
  *   RESULT    the encoded sum
  *
- * Slots of points in store lie from `slots()` on and are the host's to divide. Nothing here allocates and nothing is secret.
+ * Slots of points in store lie from `slots()` on and are the host's to divide. Nothing here
+ * allocates and nothing is secret.
  */
 
 import { BASE_BYTES, ORDER_LESS_ONE } from './constants';
@@ -69,7 +71,10 @@ export function hasPrimeOrder(): bool {
   return isIdentity(SUM);
 }
 
-/** RESULT = the points plus the products. 0, or one above the place in TERMS of an encoding that is no point. */
+/**
+ * RESULT = the points plus the products. 0, or one above the place in TERMS of an encoding that is
+ * no point.
+ */
 export function sum(points: i32, products: i32): i32 {
   if (points > TERMS_MAX || products > TERMS_MAX) unreachable();
   startProducts();

@@ -1,5 +1,6 @@
 /**
- * Points to and from 32 bytes (RFC 8032 sections 5.1.2 and 5.1.3), strictly: a point has one encoding, all others are refused.
+ * Points to and from 32 bytes (RFC 8032 sections 5.1.2 and 5.1.3), strictly: a point has one
+ * encoding, all others are refused.
  */
 
 import { D, ROOT_OF_MINUS_ONE } from './constants';
@@ -16,10 +17,12 @@ const V3 = memory.data(40, 8);
 const CHECK = memory.data(40, 8);
 
 /**
- * The coordinates of an encoded point, tight. Refused: y not below p, no such point, x = 0 with the sign bit set.
+ * The coordinates of an encoded point, tight. Refused: y not below p, no such point, x = 0 with the
+ * sign bit set.
  *
- * x² = u / v with u = y² − 1, v = d y² + 1 (never 0: −1 / d is no square). The candidate is x = u v³ (u v⁷)^((p − 5) / 8), and
- * v x² is then u, or −u, where the root of −1 makes it right, or neither: u / v is no square.
+ * x² = u / v with u = y² − 1, v = d y² + 1 (never 0: −1 / d is no square). The candidate is x = u
+ * v³ (u v⁷)^((p − 5) / 8), and v x² is then u, or −u, where the root of −1 makes it right, or
+ * neither: u / v is no square.
  */
 export function decode(x: usize, y: usize, bytes: usize): bool {
   if (!isCanonical(bytes)) return false;

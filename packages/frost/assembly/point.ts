@@ -1,5 +1,6 @@
 /**
- * Points of edwards25519, −x² + y² = 1 + d x² y², and their addition (Hisil, Wong, Carter, Dawson 2008, with a = −1).
+ * Points of edwards25519, −x² + y² = 1 + d x² y², and their addition (Hisil, Wong, Carter, Dawson
+ * 2008, with a = −1).
  *
  * Three forms in memory; elements are tight, but the sums y + x and y − x are two tight ones:
  *
@@ -7,8 +8,9 @@
  *   affine     y + x, y − x, 2 d x y (120 bytes): the cheapest second operand; also that of a point in store
  *   cached     Y + X, Y − X, 2 d T, Z (160 bytes): an affine one with its denominator, made from an extended point
  *
- * −1 is a square modulo p and d is not, so the formulas are complete: equal points, inverse points, the identity and
- * points of small order need no case of their own. Sums of tight elements go straight into products, which accept three.
+ * −1 is a square modulo p and d is not, so the formulas are complete: equal points, inverse points,
+ * the identity and points of small order need no case of their own. Sums of tight elements go
+ * straight into products, which accept three.
  */
 
 import { D_DOUBLED } from './constants';
@@ -52,7 +54,10 @@ function complete(out: usize): void {
   multiply(out + T, E, H);
 }
 
-/** E = (X + Y)² − (X² + Y²), G = Y² − X², F = 2 Z² − G, H = X² + Y². F and E are three tight ones: loose. */
+/**
+ * E = (X + Y)² − (X² + Y²), G = Y² − X², F = 2 Z² − G, H = X² + Y². F and E are three tight ones:
+ * loose.
+ */
 function doubleToCompleted(a: usize): void {
   square(A, a);
   square(B, a + Y);
@@ -82,8 +87,9 @@ export function doubleTimes(out: usize, a: usize, count: i32): void {
 }
 
 /**
- * Adds to the extended point what (y + x, y − x, 2 d x y) stands for, with twice the product of the denominators in C.
- * A negative point swaps y + x with y − x and changes the sign of 2 d x y, which swaps F with G.
+ * Adds to the extended point what (y + x, y − x, 2 d x y) stands for, with twice the product of the
+ * denominators in C. A negative point swaps y + x with y − x and changes the sign of 2 d x y, which
+ * swaps F with G.
  */
 function addWith(point: usize, other: usize, negative: bool): void {
   const plus = negative ? other + FIELD_BYTES : other;
@@ -130,7 +136,9 @@ export function toCached(out: usize, a: usize): void {
   copy(out + 3 * FIELD_BYTES, a + Z);
 }
 
-/** Affine from the coordinates x and y, tight ones. y + x and y − x are two tight ones, as above. */
+/**
+ * Affine from the coordinates x and y, tight ones. y + x and y − x are two tight ones, as above.
+ */
 export function toAffine(out: usize, x: usize, y: usize): void {
   multiply(A, x, y);
   multiply(out + 2 * FIELD_BYTES, A, D_DOUBLED);

@@ -6,8 +6,9 @@ export const RADIX_16_DIGITS: usize = 64;
 export const SLIDING_DIGITS: usize = 256;
 
 /**
- * 64 digits from −8 to 7, the scalar being the sum of digit k times 16^k. A digit of 8 or more borrows 16 from the next. The
- * last keeps what it is: it was at most 1, because L < 2 * 16^63, and is at most 2 with the carry.
+ * 64 digits from −8 to 7, the scalar being the sum of digit k times 16^k. A digit of 8 or more
+ * borrows 16 from the next. The last keeps what it is: it was at most 1, because L < 2 * 16^63, and
+ * is at most 2 with the carry.
  */
 export function toRadix16(digits: usize, scalar: usize): void {
   let carry: i32 = 0;
@@ -23,10 +24,12 @@ export function toRadix16(digits: usize, scalar: usize): void {
 const PADDED = memory.data(40, 8);
 
 /**
- * 256 digits, each 0 or odd from −15 to 15 and followed by at least four zeros, the scalar being the sum of digit i times 2^i.
+ * 256 digits, each 0 or odd from −15 to 15 and followed by at least four zeros, the scalar being
+ * the sum of digit i times 2^i.
  *
- * A window of five bits begins where the next bit differs from the carry, so with the carry it is odd; from 16 on it becomes
- * negative and carries. Scalars are below 2^253, so the last carry ends in a 1 at position 253 at the latest.
+ * A window of five bits begins where the next bit differs from the carry, so with the carry it is
+ * odd; from 16 on it becomes negative and carries. Scalars are below 2^253, so the last carry ends
+ * in a 1 at position 253 at the latest.
  */
 export function toSliding(digits: usize, scalar: usize): void {
   memory.copy(PADDED, scalar, 32);

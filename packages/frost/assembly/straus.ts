@@ -1,8 +1,8 @@
 /**
  * Products of points used once (Straus 1964): all of them share one chain of doublings.
  *
- * Each product has its odd multiples P, 3 P, ... 15 P in cached form and its scalar in sliding digits; from the highest
- * position down, double, then add what the digits there say.
+ * Each product has its odd multiples P, 3 P, ... 15 P in cached form and its scalar in sliding
+ * digits; from the highest position down, double, then add what the digits there say.
  */
 
 import { addCached, addExtended, CACHED_BYTES, double, doubleTimes, setIdentity, toCached, toExtended } from './point';

@@ -1,11 +1,14 @@
 /**
- * Products of points prepared in advance, without doublings: the table of P holds 16^k P, k = 0 to 63, in affine form.
+ * Products of points prepared in advance, without doublings: the table of P holds 16^k P, k = 0 to
+ * 63, in affine form.
  *
- * With the scalar in radix 16, digit by digit, 16^k P is added to the bucket of the digit's size (1 to 8), and at the end the
- * buckets are summed with their weights. Buckets are shared by all products of one sum.
+ * With the scalar in radix 16, digit by digit, 16^k P is added to the bucket of the digit's size (1
+ * to 8), and at the end the buckets are summed with their weights. Buckets are shared by all
+ * products of one sum.
  *
- * A table of all multiples needs no buckets but 60 KiB and more, which a signer that signs now and then finds in no cache: it is
- * faster in a loop and half as fast one call at a time (figures in the package's README).
+ * A table of all multiples needs no buckets but 60 KiB and more, which a signer that signs now and
+ * then finds in no cache: it is faster in a loop and half as fast one call at a time (figures in
+ * the package's README).
  */
 
 import { FIELD_BYTES } from './field';
@@ -37,7 +40,10 @@ const DIGITS = memory.data(64, 8);
 const BUCKETS = memory.data(1280, 8);
 const RUNNING = memory.data(160, 8);
 
-/** Fills a table from coordinates. One inversion for all 64 denominators: that of their product, and backwards from there. */
+/**
+ * Fills a table from coordinates. One inversion for all 64 denominators: that of their product, and
+ * backwards from there.
+ */
 export function buildTable(table: usize, x: usize, y: usize): void {
   const last: usize = RADIX_16_DIGITS - 1;
   toExtended(POWERS, x, y);

@@ -1,7 +1,7 @@
 /**
  * A holder attests a statement with its key share. Anybody can check the attestation against the
- * holder's verification share. It is never an Ed25519 signature of the group, even if one holder has
- * the whole key.
+ * holder's verification share. It is never an Ed25519 signature of the group, even if one holder
+ * has the whole key.
  */
 
 import { isProven, label, type ProofLabels, prove } from './schnorr-proof.js';

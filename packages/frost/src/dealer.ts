@@ -29,7 +29,10 @@ export function secretFromSeed(sodium: Sodium, seed: Uint8Array): Uint8Array {
   return scalar;
 }
 
-/** The scalar in the first half of an expanded key: clamped (RFC 8032 section 5.1.5), modulo the group order. */
+/**
+ * The scalar in the first half of an expanded key: clamped (RFC 8032 section 5.1.5), modulo the
+ * group order.
+ */
 export function secretFromHalf(sodium: Sodium, half: Uint8Array): Uint8Array {
   if (half.length !== 32) throw new FrostError({ code: 'SCALAR_MALFORMED', what: 'seed', culprit: undefined });
   const wide = new Uint8Array(64);

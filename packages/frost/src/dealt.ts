@@ -16,7 +16,10 @@ export interface Dealt {
   readonly subShare: Uint8Array;
 }
 
-/** @returns undefined for one valid point for each coefficient of a polynomial of degree threshold − 1 */
+/**
+ * @returns undefined for one valid point for each coefficient of a polynomial of degree threshold −
+ *   1
+ */
 export function commitmentsProblem(
   sodium: Sodium,
   threshold: number,

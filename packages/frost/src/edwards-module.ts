@@ -2,8 +2,8 @@
  * The WebAssembly module of assembly/ and its memory. The memory has a fixed size, and inputs and
  * outputs have fixed places in it.
  *
- * This package assumes no platform, so it has no platform types for WebAssembly and base64. The subset that it
- * uses is declared here.
+ * This package assumes no platform, so it has no platform types for WebAssembly and base64. The
+ * subset that it uses is declared here.
  */
 
 interface Exports {

@@ -3,8 +3,8 @@
  * possession: the inner part of COCKTAIL-DKG, https://c2sp.org/cocktail-dkg).
  *
  * Each member draws a polynomial of degree t − 1. It gives every member the commitments to it, and
- * its value for that member alone. The key is the sum of all polynomials at zero. A share is the sum
- * of the values that its holder was given. One honest member is enough to make the key random.
+ * its value for that member alone. The key is the sum of all polynomials at zero. A share is the
+ * sum of the values that its holder was given. One honest member is enough to make the key random.
  *
  * The caller must make sure of the rest:
  *
@@ -72,8 +72,8 @@ export interface KeyGenerator {
    * included. Checks each again, and the result.
    *
    * @throws FrostError as `checkKeyContribution`, also for a member that contributed nothing;
-   *   `SCALAR_MALFORMED` or `POINT_MALFORMED` if a sum is zero. Then each contribution is valid, but
-   *   members chose theirs after they had seen others
+   *   `SCALAR_MALFORMED` or `POINT_MALFORMED` if a sum is zero. Then each contribution is valid,
+   *   but members chose theirs after they had seen others
    */
   combineKeyContributions(
     plan: KeyGenerationPlan,

@@ -1,7 +1,7 @@
 /**
  * The public part of a group whose shares another program dealt (Shamir). Of each share only its
- * point is known. The commitments to the polynomial are interpolated from t points. Then every other
- * point must lie on that polynomial too, and its value at 0 must be the group key.
+ * point is known. The commitments to the polynomial are interpolated from t points. Then every
+ * other point must lie on that polynomial too, and its value at 0 must be the group key.
  */
 
 import { FrostError } from './errors.js';
@@ -43,7 +43,9 @@ export function groupOfPoints(sodium: Sodium, options: PointsOptions): GroupPubl
   return { epoch, threshold, identifiers, groupKey, commitments, verificationShares };
 }
 
-/** The error for points that do not fit together. It names the share if the others fit without it. */
+/**
+ * The error for points that do not fit together. It names the share if the others fit without it.
+ */
 function misfit(sodium: Sodium, options: PointsOptions, identifiers: readonly number[]): FrostError {
   const { threshold } = options;
   const fitsWithout = (culprit: number) =>

@@ -1,4 +1,7 @@
-/** Scalars: 32 bytes little-endian, canonical, below the group order L = 2^252 + 27742317777372353535851937790883648493. */
+/**
+ * Scalars: 32 bytes little-endian, canonical, below the group order L =
+ * 2^252 + 27742317777372353535851937790883648493.
+ */
 
 import { FrostError } from './errors.js';
 

@@ -1,6 +1,6 @@
 /**
- * The events of a history. Every field is a text or a number, so that people can read and search the
- * files.
+ * The events of a history. Every field is a text or a number, so that people can read and search
+ * the files.
  */
 
 import { z } from 'zod';
@@ -53,7 +53,10 @@ export const historyEntrySchema = z.intersection(
     n: z.number().int().positive(),
     /** ISO 8601, by the clock of the cosigner's machine. */
     at: z.iso.datetime(),
-    /** The beginning of the SHA-256 of the line before, in hexadecimal. Empty for the first line of all. */
+    /**
+     * The beginning of the SHA-256 of the line before, in hexadecimal. Empty for the first line of
+     * all.
+     */
     after: z.string(),
   }),
   historyEventSchema,

@@ -41,7 +41,8 @@ export async function findHeight(
   const requests: HistoryEntry[] = [];
   const others: HistoryEntry[] = [];
   for (const segment of (await listSegments(directory)).reverse()) {
-    // The heights of a chain rise. So later files have only higher ones, and older files only lower ones.
+    // The heights of a chain rise. So later files have only higher ones, and older files only lower
+    // ones.
     const first = (await headOf(segment)).find((line) => line.includes(`"chain":${JSON.stringify(chain)}`));
     const [begins] = first === undefined ? [] : parse(first).filter(isRequest);
     const beginsMs = Date.parse(begins?.at ?? '');

@@ -48,7 +48,10 @@ export function orMissing(error: unknown): undefined {
   throw error;
 }
 
-/** A random name of the history in a folder, made when it is first asked for. It says whether a home is still the same. */
+/**
+ * A random name of the history in a folder, made when it is first asked for. It says whether a home
+ * is still the same.
+ */
 export async function historyName(directory: string): Promise<string> {
   const path = join(directory, NAME_FILE);
   const known = await readFile(path, 'utf8').catch(orMissing);

@@ -25,7 +25,9 @@ export class HistoryTail {
     this.#directory = directory;
   }
 
-  /** Goes to the first line that comes at least `entries` before the end, or to the first of all. */
+  /**
+   * Goes to the first line that comes at least `entries` before the end, or to the first of all.
+   */
   async seekEnd(entries: number): Promise<void> {
     const segments = await listSegments(this.#directory);
     const wanted = (segments.at(-1)?.first ?? 1) - entries;
@@ -33,8 +35,8 @@ export class HistoryTail {
   }
 
   /**
-   * Goes to the line after an entry that this history once had. A loss of power may have taken its last lines. Then it
-   * goes to the first line from `since` on, when the history was opened again.
+   * Goes to the line after an entry that this history once had. A loss of power may have taken its
+   * last lines. Then it goes to the first line from `since` on, when the history was opened again.
    */
   async seek(after: Place, since: Date): Promise<void> {
     const segments = await listSegments(this.#directory);

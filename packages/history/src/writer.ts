@@ -1,6 +1,6 @@
 /**
- * Appends events to a history, in the background. It never makes its caller wait, and never throws at
- * it.
+ * Appends events to a history, in the background. It never makes its caller wait, and never throws
+ * at it.
  *
  * The caller must be the only writer of the folder.
  */
@@ -10,7 +10,10 @@ import type { Clock, Logger } from '@quorumsign/runtime';
 import type { HistoryEvent } from './event.js';
 import { hashOfLine, listSegments, type Segment, segmentAt } from './segments.js';
 
-/** Events that come within this time go into one write. A killed process loses them, and they may say why a vote was missed. */
+/**
+ * Events that come within this time go into one write. A killed process loses them, and they may
+ * say why a vote was missed.
+ */
 const COLLECT_MS = 20;
 /** Time between attempts while the disk takes nothing. */
 const RETRY_MS = 5000;

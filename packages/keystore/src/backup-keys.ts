@@ -1,10 +1,10 @@
 /**
- * Backup keys: age keys whose private parts are kept offline. Every share is encrypted to them too, so
- * a plain copy of the shares is a backup.
+ * Backup keys: age keys whose private parts are kept offline. Every share is encrypted to them too,
+ * so a plain copy of the shares is a backup.
  *
- * An age file does not say who can open it. So the header of a share has a mark, which is a hash of its
- * backup keys. It is a stanza of a type of our own, and age ignores types that it does not know. The
- * mark is written with the share. So no crash comes between the two.
+ * An age file does not say who can open it. So the header of a share has a mark, which is a hash of
+ * its backup keys. It is a stanza of a type of our own, and age ignores types that it does not
+ * know. The mark is written with the share. So no crash comes between the two.
  */
 
 import { createHash } from 'node:crypto';
@@ -17,7 +17,10 @@ const MARK = 'quorumsign/backup';
 const MARK_BYTES_MAX = 100;
 const RECIPIENT = /^age1[02-9ac-hj-np-z]{58}$/;
 
-/** @returns undefined for an age recipient (X25519), otherwise the problem, without the text: it may be a secret */
+/**
+ * @returns undefined for an age recipient (X25519), otherwise the problem, without the text: it may
+ *   be a secret
+ */
 export function backupKeyProblem(text: string): string | undefined {
   if (/age-secret-key-/i.test(text))
     return 'expected a public key (age1…), found a PRIVATE one, which must never be on this machine; make a new pair elsewhere with age-keygen, and give its public key';

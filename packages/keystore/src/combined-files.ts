@@ -1,6 +1,7 @@
 /**
- * Files that have the key and the state of a validator in one: what `cometbft gen-validator` prints, and
- * `priv_validator.json` of Tendermint 0.27 and older (`privval/file_deprecated.go`, `OldFilePV`).
+ * Files that have the key and the state of a validator in one: what `cometbft gen-validator`
+ * prints, and `priv_validator.json` of Tendermint 0.27 and older (`privval/file_deprecated.go`,
+ * `OldFilePV`).
  */
 
 import { z } from 'zod';
@@ -12,7 +13,8 @@ const OLD_STATE = 'last_';
 const anyFields = z.record(z.string(), z.unknown());
 
 /**
- * Takes such a file apart, into what `priv_validator_key.json` and `priv_validator_state.json` have today.
+ * Takes such a file apart, into what `priv_validator_key.json` and `priv_validator_state.json` have
+ * today.
  *
  * @param value - the content, of the form that `formOf` has found
  * @returns `state` is undefined for other forms

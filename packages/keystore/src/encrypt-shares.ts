@@ -19,7 +19,12 @@ export interface EncryptedShare {
   readonly content: Uint8Array;
 }
 
-/** The shares of all epochs. @param directory - the `shares` folder of a home. @throws KeystoreError */
+/**
+ * The shares of all epochs.
+ *
+ * @param directory - the `shares` folder of a home.
+ * @throws KeystoreError
+ */
 export async function listAllShares(directory: string): Promise<ShareEntry[]> {
   const folders = [directory, ...(await listEpochs(directory)).map(({ epoch }) => shareSetFolder(directory, epoch))];
   const found = [];
@@ -35,7 +40,9 @@ export async function readEncryptedShares(directory: string): Promise<EncryptedS
   return found;
 }
 
-/** Shares that were copied into the home have a passphrase themselves, and not the key of the home. */
+/**
+ * Shares that were copied into the home have a passphrase themselves, and not the key of the home.
+ */
 export async function sharesWithPassphrase(directory: string): Promise<EncryptedShare[]> {
   return (await readEncryptedShares(directory)).filter(({ content }) => hasPassphrase(content));
 }
@@ -53,8 +60,8 @@ export async function sharesWithoutBackup(directory: string, backup: readonly st
 /**
  * Encrypts shares to the key of the home and the backup keys. If the home has no key, it gets one.
  *
- * Everything is opened before anything is written. So a wrong passphrase changes nothing. After a crash,
- * the key of the home or the passphrase opens each share.
+ * Everything is opened before anything is written. So a wrong passphrase changes nothing. After a
+ * crash, the key of the home or the passphrase opens each share.
  *
  * @param keys - open the shares. The passphrase opens the key of the home, if that is not given
  * @returns the key of the home; undefined if it has none and needs none

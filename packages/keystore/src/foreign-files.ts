@@ -65,8 +65,8 @@ export function wrongForm(
 }
 
 /**
- * A key of tmkms (softsign). By its length it is a seed (32 bytes), an expanded key (64), or a key that was exported
- * from a YubiHSM (96).
+ * A key of tmkms (softsign). By its length it is a seed (32 bytes), an expanded key (64), or a key
+ * that was exported from a YubiHSM (96).
  *
  * @returns undefined if it is none
  */

@@ -1,6 +1,6 @@
 /**
- * A further chain id for a key. A chain that begins anew under another id keeps its validators. So the
- * share of the old id is written again for the new one, and each id has marks of its own.
+ * A further chain id for a key. A chain that begins anew under another id keeps its validators. So
+ * the share of the old id is written again for the new one, and each id has marks of its own.
  */
 
 import { join } from 'node:path';
@@ -16,12 +16,12 @@ export interface FurtherChain {
 }
 
 /**
- * Writes the share of `keyOf` for `chainId` too, locked as `options` say. After a crash the new share is
- * there completely, or this can be done again.
+ * Writes the share of `keyOf` for `chainId` too, locked as `options` say. After a crash the new
+ * share is there completely, or this can be done again.
  *
  * @param options - with the keys or the passphrase that open the share of `keyOf`
- * @throws KeystoreError as `readShare`; `KEY_FILE_EXISTS` if the chain has a share, or the public part of
- *   another key
+ * @throws KeystoreError as `readShare`; `KEY_FILE_EXISTS` if the chain has a share, or the public
+ *   part of another key
  */
 export async function writeFurtherShare(
   { keyOf, identifier, ...options }: ShareFileOptions & FurtherChain & { readonly identifier: number },

@@ -1,8 +1,8 @@
 /**
  * Shares of keys that all cosigners make together, before they are in use.
  *
- * Each lies in a folder of its own, `shares/@<chain>@held/`. So nothing takes it for a share in use. When
- * all cosigners have theirs, it goes to the shares of its epoch.
+ * Each lies in a folder of its own, `shares/@<chain>@held/`. So nothing takes it for a share in
+ * use. When all cosigners have theirs, it goes to the shares of its epoch.
  */
 
 import { join } from 'node:path';
@@ -39,7 +39,11 @@ async function heldFolders(directory: string): Promise<string[]> {
   return names.filter((name) => name.startsWith(BEFORE) && name.endsWith(AFTER)).map((name) => join(directory, name));
 }
 
-/** Writes a share that is not in use yet. One of the same chain that was there is replaced. @throws KeystoreError */
+/**
+ * Writes a share that is not in use yet. One of the same chain that was there is replaced.
+ *
+ * @throws KeystoreError
+ */
 export async function holdShare(options: ShareFileOptions, { group, share, transcript }: HeldShare): Promise<void> {
   await replacePrivateFolder(heldShareFolder(options.directory, options.chainId), (building) =>
     writeShare({ ...options, directory: building }, group, share, transcript),
@@ -77,8 +81,8 @@ async function hasShare(folder: string, chainId: string): Promise<boolean> {
 }
 
 /**
- * The chains of which shares are held for this epoch. Those of an earlier one are removed. A share that
- * was on its way into use when the process ended is either in use after this, or still held.
+ * The chains of which shares are held for this epoch. Those of an earlier one are removed. A share
+ * that was on its way into use when the process ended is either in use after this, or still held.
  *
  * @throws KeystoreError
  */

@@ -1,9 +1,9 @@
 /**
  * The key of a home, to which its shares are encrypted.
  *
- * It is an age key (X25519) in `shares/home.key`, which is encrypted with the operator's passphrase.
- * So the slow scrypt runs once at a start, however many shares there are. A running cosigner encrypts
- * new shares without the passphrase.
+ * It is an age key (X25519) in `shares/home.key`, which is encrypted with the operator's
+ * passphrase. So the slow scrypt runs once at a start, however many shares there are. A running
+ * cosigner encrypts new shares without the passphrase.
  */
 
 import { join } from 'node:path';
@@ -43,7 +43,10 @@ export async function generateHomeKey(): Promise<HomeKey> {
   return { identity, recipient: await identityToRecipient(identity) };
 }
 
-/** @returns undefined if the home has no key: its shares are in the clear, or each has the passphrase */
+/**
+ * @returns undefined if the home has no key: its shares are in the clear, or each has the
+ *   passphrase
+ */
 export async function readHomeKey({ directory, passphrase }: HomeKeyOptions): Promise<HomeKey | undefined> {
   const file = join(directory, HOME_KEY_FILE);
   if (!(await hasHomeKey(directory))) return undefined;
@@ -74,7 +77,10 @@ export interface LockOptions {
   readonly homeKey?: HomeKey | undefined;
   /** Recipients that open a share too, if it is written to the key of a home. */
   readonly backup?: readonly string[];
-  /** Without a home key, a share is written with this passphrase; or in the clear if it is undefined too. */
+  /**
+   * Without a home key, a share is written with this passphrase; or in the clear if it is undefined
+   * too.
+   */
   readonly passphrase?: string | undefined;
   /** log2 of scrypt's cost when writing with a passphrase. */
   readonly workFactor?: number | undefined;
@@ -98,7 +104,10 @@ export async function lockShare(
   return await encrypter.encrypt(text);
 }
 
-/** @param mistake - what the operator may have got wrong. @throws KeystoreError `KEY_FILE_LOCKED` */
+/**
+ * @param mistake - what the operator may have got wrong.
+ * @throws KeystoreError `KEY_FILE_LOCKED`
+ */
 export async function unlockShare(
   file: string,
   content: Uint8Array,

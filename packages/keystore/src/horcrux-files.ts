@@ -1,6 +1,6 @@
 /**
- * Reads the files of a Horcrux 3 cosigner: its shard of the key (`signer/cosigner_key.go`) and how far
- * it has signed (`signer/sign_state.go`).
+ * Reads the files of a Horcrux 3 cosigner: its shard of the key (`signer/cosigner_key.go`) and how
+ * far it has signed (`signer/sign_state.go`).
  *
  * A shard is a FROST share with the same identifier. Only the points that belong to it are missing.
  */
@@ -11,7 +11,10 @@ import { KeystoreError } from './errors.js';
 import { type FileForm, formOf, wrongForm } from './foreign-files.js';
 import { CHECK_THE_PATH, readKeyFile } from './private-file.js';
 
-/** The prefix that stands before the 32 bytes of a public key: protobuf, and amino in files that Horcrux 2 wrote. */
+/**
+ * The prefix that stands before the 32 bytes of a public key: protobuf, and amino in files that
+ * Horcrux 2 wrote.
+ */
 const KEY_PREFIXES = ['0a20', '1624de6420'];
 const INT64_MAX = 2n ** 63n - 1n;
 
@@ -53,8 +56,9 @@ export async function readHorcruxShard(file: string): Promise<HorcruxShard> {
 }
 
 /**
- * Reads the height in `CHAIN_share_sign_state.json` or `CHAIN_priv_validator_state.json`. Horcrux writes
- * them after a share has left, and does not sync them. So it may have signed one height more.
+ * Reads the height in `CHAIN_share_sign_state.json` or `CHAIN_priv_validator_state.json`. Horcrux
+ * writes them after a share has left, and does not sync them. So it may have signed one height
+ * more.
  *
  * @returns 0 if the file says that nothing was signed
  * @throws KeystoreError
@@ -77,7 +81,10 @@ function publicKeyIn(file: string, base64: string): Uint8Array {
   throw new KeystoreError({ code: 'KEY_TYPE_UNSUPPORTED', file, found: 'a shard of another key type' });
 }
 
-/** @returns undefined if it is no JSON. The parser's message would quote the text, which may hold the share */
+/**
+ * @returns undefined if it is no JSON. The parser's message would quote the text, which may hold
+ *   the share
+ */
 function jsonOf(content: Uint8Array): unknown {
   try {
     return JSON.parse(new TextDecoder().decode(content));

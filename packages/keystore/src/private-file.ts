@@ -112,7 +112,11 @@ export async function readKeyFile(file: string, secret: boolean, remedy: string 
   }
 }
 
-/** The names in a folder of secrets. @throws KeystoreError `KEY_FILE_MISSING`, `KEY_FILE_PERMISSIONS`, `KEY_FILE_UNUSABLE` */
+/**
+ * The names in a folder of secrets.
+ *
+ * @throws KeystoreError `KEY_FILE_MISSING`, `KEY_FILE_PERMISSIONS`, `KEY_FILE_UNUSABLE`
+ */
 export async function readPrivateFolder(folder: string): Promise<string[]> {
   try {
     await checkAccess(folder, await stat(folder), 'secret', '700');

@@ -1,6 +1,6 @@
 /**
- * The public part of one shard of a Horcrux key, as a file. It has no secret. The holder of the share
- * proves that it has it, and that everything else in the file is its own word.
+ * The public part of one shard of a Horcrux key, as a file. It has no secret. The holder of the
+ * share proves that it has it, and that everything else in the file is its own word.
  */
 
 import type { ForeignShares, Frost, SigningShare } from '@quorumsign/frost';

@@ -1,11 +1,11 @@
 /**
  * Writes what other signers read, for a validator that moves away: the softsign key of tmkms
- * (`src/keyring/ed25519/signing_key.rs`), and the state files of tmkms (`src/chain/state.rs`) and CometBFT
- * (`privval/file.go`, `FilePVLastSignState`).
+ * (`src/keyring/ed25519/signing_key.rs`), and the state files of tmkms (`src/chain/state.rs`) and
+ * CometBFT (`privval/file.go`, `FilePVLastSignState`).
  *
- * tmkms counts the steps from 0, and CometBFT from 1. The first knows a message by its block, and the
- * second by its sign bytes together with its signature, which are left out here. CometBFT then refuses
- * this height, round and step.
+ * tmkms counts the steps from 0, and CometBFT from 1. The first knows a message by its block, and
+ * the second by its sign bytes together with its signature, which are left out here. CometBFT then
+ * refuses this height, round and step.
  */
 
 import { floorMark, type MarkRecord, type ParsedSignBytes, STEP_NUMBER } from '@quorumsign/sign-state';
@@ -16,7 +16,8 @@ export type StateForm = 'tmkms' | 'cometbft';
 
 /**
  * @param scalar - clamped, 32 bytes, little-endian
- * @param prefix - 32 random bytes. tmkms hashes them into its nonces, so they are as secret as the key
+ * @param prefix - 32 random bytes. tmkms hashes them into its nonces, so they are as secret as the
+ *   key
  * @returns base64 of the expanded key
  */
 export function renderTmkmsKey(scalar: Uint8Array, prefix: Uint8Array): string {
@@ -35,7 +36,8 @@ export function renderSignerState(mark: MarkRecord | undefined, form: StateForm)
 
 function tmkmsState(mark: MarkRecord | undefined): object {
   if (mark === undefined) return { height: '0', round: '0', step: 0, block_id: null };
-  // Without its bytes, a message cannot be distinguished from another one at its HRS. So the whole height is over.
+  // Without its bytes, a message cannot be distinguished from another one at its HRS. So the whole
+  // height is over.
   const { height, round, step, signBytes } =
     mark.signBytes === undefined ? floorMark(mark.height, mark.chainId, mark.timeMs) : mark;
   return { height: `${height}`, round: `${round}`, step: STEP_NUMBER[step] - 1, block_id: blockId(signBytes) };

@@ -17,8 +17,8 @@ export async function rotatePassphrase(
   newPassphrase: string,
 ): Promise<void> {
   const { directory } = options;
-  // Shares that were copied into the home have the passphrase themselves. They get the key of the home.
-  // Other shares are left alone: a running cosigner may destroy them at this moment.
+  // Shares that were copied into the home have the passphrase themselves. They get the key of the
+  // home. Other shares are left alone: a running cosigner may destroy them at this moment.
   const locked = await sharesWithPassphrase(directory);
   const homeKey = await encryptShares(directory, locked, options);
   if (homeKey === undefined) throw inTheClear(directory);
@@ -26,11 +26,11 @@ export async function rotatePassphrase(
 }
 
 /**
- * Gives a home whose passphrase is lost a new key, with a new passphrase. The home must not be in use:
- * a running cosigner would go on with the old key.
+ * Gives a home whose passphrase is lost a new key, with a new passphrase. The home must not be in
+ * use: a running cosigner would go on with the old key.
  *
- * After a crash, the backup key still opens every share, and this can be done again. So the shares are
- * encrypted to it too, even if it is no longer among the backup keys.
+ * After a crash, the backup key still opens every share, and this can be done again. So the shares
+ * are encrypted to it too, even if it is no longer among the backup keys.
  *
  * @param options - with the new passphrase; `backupKey` opens the shares
  * @throws KeystoreError `KEY_FILE_LOCKED` if it does not open all of them; `KEY_FILE_UNUSABLE`

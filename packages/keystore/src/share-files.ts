@@ -4,8 +4,8 @@
  *
  * `<chain>.json` holds the group key, commitments, verification shares, epoch and threshold.
  * `<chain>.age` holds the share, encrypted by age: to the key of the home, or with a passphrase. If
- * the operator chose no encryption, `<chain>.share` holds it in the clear. The share names its chain,
- * epoch, holder and group key. Both files must agree.
+ * the operator chose no encryption, `<chain>.share` holds it in the clear. The share names its
+ * chain, epoch, holder and group key. Both files must agree.
  */
 
 import { join } from 'node:path';
@@ -80,7 +80,11 @@ export async function writeShare(
   await writeShareAlone(options, group, share);
 }
 
-/** Writes the share beside a public part that is there already. @throws KeystoreError `KEY_FILE_EXISTS` */
+/**
+ * Writes the share beside a public part that is there already.
+ *
+ * @throws KeystoreError `KEY_FILE_EXISTS`
+ */
 export async function writeShareAlone(
   options: ShareFileOptions,
   group: GroupPublic,
@@ -127,7 +131,11 @@ export async function writeGroup(
   await writePrivateFile(join(directory, `${chainFileName(chainId)}.json`), `${JSON.stringify(shown, undefined, 2)}\n`);
 }
 
-/** Reads the public part. The caller checks the points (`Frost.checkGroup`). @throws KeystoreError */
+/**
+ * Reads the public part. The caller checks the points (`Frost.checkGroup`).
+ *
+ * @throws KeystoreError
+ */
 export async function readGroup(directory: string, chainId: string): Promise<GroupPublic> {
   return (await readPublicPart(directory, chainId)).group;
 }
@@ -135,7 +143,9 @@ export async function readGroup(directory: string, chainId: string): Promise<Gro
 /** What the public part of a share says. */
 export interface PublicPart {
   readonly group: GroupPublic;
-  /** SHA-256 of the run in which all cosigners made the key together; undefined for any other key. */
+  /**
+   * SHA-256 of the run in which all cosigners made the key together; undefined for any other key.
+   */
   readonly transcript: Uint8Array | undefined;
   /** The program that has the share until it is imported. */
   readonly dealtBy: typeof HORCRUX | undefined;
@@ -160,7 +170,11 @@ export async function readPublicPart(directory: string, chainId: string): Promis
   return { group: { epoch, threshold, identifiers, groupKey, commitments, verificationShares }, transcript, dealtBy };
 }
 
-/** Whether the share of a chain is still a shard of Horcrux, which has to be imported. @throws KeystoreError */
+/**
+ * Whether the share of a chain is still a shard of Horcrux, which has to be imported.
+ *
+ * @throws KeystoreError
+ */
 export async function isShareAwaited(directory: string, chainId: string): Promise<boolean> {
   const name = chainFileName(chainId);
   const present = await readPrivateFolder(directory);
@@ -200,12 +214,20 @@ export async function listShares(directory: string): Promise<ShareEntry[]> {
   return [...entries.values()];
 }
 
-/** Whether the share of a chain is encrypted. @throws KeystoreError as {@link listShares}; `KEY_FILE_MISSING` */
+/**
+ * Whether the share of a chain is encrypted.
+ *
+ * @throws KeystoreError as {@link listShares}; `KEY_FILE_MISSING`
+ */
 export async function isShareEncrypted(directory: string, chainId: string): Promise<boolean> {
   return (await findShare(directory, chainId)).encrypted;
 }
 
-/** Reads the share and checks that it belongs to the public part and to this holder. @throws KeystoreError */
+/**
+ * Reads the share and checks that it belongs to the public part and to this holder.
+ *
+ * @throws KeystoreError
+ */
 export async function readShare(
   options: ShareFileOptions & { readonly identifier: number; readonly group: GroupPublic },
   frost: Pick<Frost, 'importShare' | 'checkShare'>,
@@ -261,7 +283,10 @@ function checkBelongs(
   }
 }
 
-/** The chain id that a file name stands for; undefined if {@link chainFileName} would not make that name. */
+/**
+ * The chain id that a file name stands for; undefined if {@link chainFileName} would not make that
+ * name.
+ */
 function chainIdOf(name: string): string | undefined {
   try {
     const chainId = decodeURIComponent(name);

@@ -67,7 +67,11 @@ export function shareSetFolder(directory: string, { number, name }: EpochName): 
   return name === '' ? directory : join(directory, `${number}-${name}`);
 }
 
-/** The epochs after the first whose shares this home has, in the order of their numbers. @throws KeystoreError */
+/**
+ * The epochs after the first whose shares this home has, in the order of their numbers.
+ *
+ * @throws KeystoreError
+ */
 export async function listEpochs(directory: string): Promise<EpochDescription[]> {
   const epochs: EpochDescription[] = [];
   for (const folder of await readPrivateFolder(directory)) {
@@ -151,17 +155,22 @@ export async function removeShareFiles(folder: string, chainIds: readonly string
   await removePrivate(shareFileNames(chainIds).map((name) => join(folder, name)));
 }
 
-/** Removes shares that were being written when the process was killed. @throws KeystoreError `KEY_FILE_UNUSABLE` */
+/**
+ * Removes shares that were being written when the process was killed.
+ *
+ * @throws KeystoreError `KEY_FILE_UNUSABLE`
+ */
 export async function removeUnfinishedShareSets(directory: string): Promise<void> {
   const unfinished = (await readPrivateFolder(directory)).filter((name) => name.endsWith(UNFINISHED));
   await removePrivate(unfinished.map((name) => join(directory, name)));
 }
 
 /**
- * Removes the shares that an epoch has of these chains, and of further chains with the same keys. Shares of
- * other keys stay: they may have been copied there for a chain that is not in use yet.
+ * Removes the shares that an epoch has of these chains, and of further chains with the same keys.
+ * Shares of other keys stay: they may have been copied there for a chain that is not in use yet.
  *
- * The next start goes on if this is interrupted. So a secret is removed before the file that describes it.
+ * The next start goes on if this is interrupted. So a secret is removed before the file that
+ * describes it.
  *
  * @throws KeystoreError `KEY_FILE_UNUSABLE`
  */
@@ -186,7 +195,11 @@ async function withSameKeys(folder: string, chainIds: readonly string[]): Promis
   return found;
 }
 
-/** Removes the shares of all epochs: a cosigner that is no member any more needs none. @throws KeystoreError */
+/**
+ * Removes the shares of all epochs: a cosigner that is no member any more needs none.
+ *
+ * @throws KeystoreError
+ */
 export async function removeAllShares(directory: string): Promise<void> {
   const all = (await readPrivateFolder(directory)).filter((name) => name !== HOME_KEY_FILE);
   await removePrivate(all.map((name) => join(directory, name)));

@@ -1,7 +1,8 @@
 /**
- * Reads the key of a validator, for a move to threshold signing: CometBFT's own file (`privval/file.go`, `FilePVKey`),
- * or a softsign key of tmkms (`src/keyring/ed25519/signing_key.rs`). In a file of CometBFT, the address and the public
- * key are computed again from the private key, and must agree.
+ * Reads the key of a validator, for a move to threshold signing: CometBFT's own file
+ * (`privval/file.go`, `FilePVKey`), or a softsign key of tmkms
+ * (`src/keyring/ed25519/signing_key.rs`). In a file of CometBFT, the address and the public key are
+ * computed again from the private key, and must agree.
  */
 
 import { createHash, createPrivateKey, createPublicKey } from 'node:crypto';
@@ -32,15 +33,24 @@ const REMEDIES: Partial<Record<FileForm, string>> = {
 const WITH_KEY: readonly FileForm[] = ['key', 'generatedKey', 'oldKey'];
 
 export interface ValidatorKey {
-  /** First half of the expanded private key, 32 bytes (RFC 8032 section 5.1.5, step 1); the caller wipes it. */
+  /**
+   * First half of the expanded private key, 32 bytes (RFC 8032 section 5.1.5, step 1); the caller
+   * wipes it.
+   */
   readonly half: Uint8Array;
   /** Upper-case hexadecimal. Undefined if the file does not say whose key it is. */
   readonly address: string | undefined;
-  /** Undefined if the file has only the key, or says that nothing was signed when it was written. */
+  /**
+   * Undefined if the file has only the key, or says that nothing was signed when it was written.
+   */
   readonly state: ValidatorState | undefined;
 }
 
-/** Reads `priv_validator_key.json`, a file with key and state in one, or a softsign key of tmkms. @throws KeystoreError */
+/**
+ * Reads `priv_validator_key.json`, a file with key and state in one, or a softsign key of tmkms.
+ *
+ * @throws KeystoreError
+ */
 export async function importValidatorKey(file: string): Promise<ValidatorKey> {
   const content = await readKeyFile(file, false, CHECK_THE_PATH);
   try {
@@ -64,7 +74,10 @@ function tmkmsKey(key: Buffer): ValidatorKey {
   return { half, address, state: undefined };
 }
 
-/** Of 64 bytes, tmkms has the expanded key. But CometBFT's `priv_key.value` is the seed, with the public key behind it. */
+/**
+ * Of 64 bytes, tmkms has the expanded key. But CometBFT's `priv_key.value` is the seed, with the
+ * public key behind it.
+ */
 function isSeed(key: Buffer): boolean {
   if (key.length !== 64) return key.length === 32;
   return key.subarray(32).equals(publicKeyOf(key.subarray(0, 32)));

@@ -122,7 +122,9 @@ function killAfter(count: number): void {
   };
 }
 
-/** One share in each epoch of a home, all with the passphrase itself, as `keys split` makes them. */
+/**
+ * One share in each epoch of a home, all with the passphrase itself, as `keys split` makes them.
+ */
 async function copyShares(passphrase: string): Promise<string[]> {
   const { group, share } = deal();
   const folder = shareSetFolder(directory, epoch);

@@ -43,7 +43,10 @@ import { type PeerConnection, SEND_QUEUE_BYTES_MAX } from './transport.js';
 export const HANDSHAKE_TIMEOUT_MS = 3000;
 /** How long a goodbye may take to reach the peer. Then the socket is closed. */
 export const LINGER_MS = 250;
-/** Time from a write to the check for a reset, see {@link PacketStream.lookForReset}. Writes that are further apart need none. */
+/**
+ * Time from a write to the check for a reset, see {@link PacketStream.lookForReset}. Writes that
+ * are further apart need none.
+ */
 const LOOK_FOR_RESET_MS = 20;
 const GOODBYE_MESSAGE_MAX = 500;
 

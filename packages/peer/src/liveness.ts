@@ -109,8 +109,8 @@ export class Liveness {
     const bytes = this.#effects.bytesRead();
     const arriving = bytes > this.#bytesHeard;
     this.#bytesHeard = bytes;
-    // The timer is late, so this process itself hung. The data that the peer sent in that time is still
-    // unread in the socket.
+    // The timer is late, so this process itself hung. The data that the peer sent in that time is
+    // still unread in the socket.
     const hung = now - dueMs > graceMs;
     if (arriving || hung) {
       this.#watch(graceMs);

@@ -1,7 +1,7 @@
 /**
- * A pair of packet streams without a socket. The data that one end writes arrives at the other end, in
- * order, after the network's delay. Like TCP, a stream delivers everything or breaks. A packet that
- * is lost for good breaks it.
+ * A pair of packet streams without a socket. The data that one end writes arrives at the other end,
+ * in order, after the network's delay. Like TCP, a stream delivers everything or breaks. A packet
+ * that is lost for good breaks it.
  */
 
 import type { Clock } from '@quorumsign/runtime';

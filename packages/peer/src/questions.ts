@@ -1,6 +1,6 @@
 /**
- * Questions on one connection, in both directions. They are not part of signing. So a cosigner that is asked
- * too much leaves questions unanswered, and the asker has a time limit.
+ * Questions on one connection, in both directions. They are not part of signing. So a cosigner that
+ * is asked too much leaves questions unanswered, and the asker has a time limit.
  */
 
 import { type Answer, encodeAnswer, encodeQuestion, type Question } from './packet.js';

@@ -60,8 +60,8 @@ export interface PeerEvents {
   /**
    * A peer asks something that is not part of signing. Missing: no question is answered.
    *
-   * @param answer - must be called once: with the answer, at most `ANSWER_BYTES_MAX`, or with undefined if
-   *   there is none
+   * @param answer - must be called once: with the answer, at most `ANSWER_BYTES_MAX`, or with
+   *   undefined if there is none
    */
   question?(connection: PeerConnection, question: Uint8Array, answer: (answer: Uint8Array | undefined) => void): void;
 }
@@ -86,7 +86,8 @@ export interface PeerTransport {
    * After `stop`, it has no effect.
    *
    * - A new peer is dialled or accepted at once.
-   * - A peer that is no longer in the list is notified, and disconnected. From now on it is refused.
+   * - A peer that is no longer in the list is notified, and disconnected. From now on it is
+   *   refused.
    * - A new address is for the next dial, and an open connection stays. If there is none, the new
    *   address is dialled at once.
    * - Other peers notice nothing.

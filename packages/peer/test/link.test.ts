@@ -16,7 +16,10 @@ interface Attempt {
   readonly atMs: number;
 }
 
-/** A link with a bad peer. Every probe reports `failure` after `probeMs`. Every dial ends after `dialMs`. */
+/**
+ * A link with a bad peer. Every probe reports `failure` after `probeMs`. Every dial ends after
+ * `dialMs`.
+ */
 function startLink(failure: ProbeFailure | undefined, { probeMs = 0, dialMs = 0 } = {}) {
   const clock = new ManualClock();
   const peer = { failure, probeMs, looked: [] as Attempt[], dialled: [] as Attempt[] };

@@ -13,8 +13,8 @@ export interface RawPeer {
   printed(text: string): Promise<string>;
   signal(signal: 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'): void;
   /**
-   * Makes the process stop reading, send a frame, and hang. The data that the caller sends in `unread` stays
-   * unread.
+   * Makes the process stop reading, send a frame, and hang. The data that the caller sends in
+   * `unread` stays unread.
    */
   speakWithoutReading(unread: () => void): Promise<void>;
   /**

@@ -1,4 +1,6 @@
-/** Records a transport's events and lets a test wait for one, without polling and without a clock. */
+/**
+ * Records a transport's events and lets a test wait for one, without polling and without a clock.
+ */
 
 import type { PeerConnection, PeerEvents } from '../src/index.js';
 

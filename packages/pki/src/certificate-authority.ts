@@ -73,7 +73,8 @@ export async function createClusterAuthority(options: AuthorityOptions): Promise
 /**
  * Issues a certificate for one cosigner, with a new key.
  *
- * @throws PkiError `ARGUMENT`; `CERTIFICATE_MALFORMED`, `KEY_MALFORMED`, `KEY_MISMATCH`, `CHAIN` or `EXPIRED` for the authority
+ * @throws PkiError `ARGUMENT`; `CERTIFICATE_MALFORMED`, `KEY_MALFORMED`, `KEY_MISMATCH`, `CHAIN` or
+ *   `EXPIRED` for the authority
  */
 export async function issueCosignerCertificate(options: CosignerCertificateOptions): Promise<CertificateWithKey> {
   const { authority, cluster, cosigner, now, days = DAYS_DEFAULT } = options;

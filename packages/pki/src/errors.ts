@@ -1,6 +1,6 @@
 /**
- * The possible problems with a certificate, a key or their files. Every failure of this package is a
- * `PkiError`. Its `code` is stable, because operators search for it. Its message says what was
+ * The possible problems with a certificate, a key or their files. Every failure of this package is
+ * a `PkiError`. Its `code` is stable, because operators search for it. Its message says what was
  * expected, what was found, and what to do. It never contains key material.
  */
 
@@ -37,7 +37,10 @@ export type PkiErrorDetail =
   | { readonly code: 'NOT_YET_VALID'; readonly what: string; readonly notBefore: Date; readonly now: Date }
   /** A certificate made for something else (an authority, a web server). */
   | { readonly code: 'USAGE'; readonly what: string; readonly reason: string }
-  /** Not exactly one URI of the form `quorumsign://CLUSTER/NAME` among the subject alternative names. */
+  /**
+   * Not exactly one URI of the form `quorumsign://CLUSTER/NAME` among the subject alternative
+   * names.
+   */
   | { readonly code: 'SAN'; readonly what: string; readonly found: string }
   /** The certificate belongs to a cosigner of another cluster. */
   | { readonly code: 'CLUSTER'; readonly what: string; readonly expected: string; readonly found: string }

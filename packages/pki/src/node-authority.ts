@@ -94,7 +94,8 @@ export async function createNodeAuthority(options: NodeAuthorityOptions): Promis
 /**
  * Issues a certificate for one side of a connection between node and signer, with a new key.
  *
- * @throws PkiError `ARGUMENT`; `CERTIFICATE_MALFORMED`, `KEY_MALFORMED`, `KEY_MISMATCH`, `CHAIN` or `EXPIRED` for the authority
+ * @throws PkiError `ARGUMENT`; `CERTIFICATE_MALFORMED`, `KEY_MALFORMED`, `KEY_MISMATCH`, `CHAIN` or
+ *   `EXPIRED` for the authority
  */
 export async function issueNodeCertificate(options: NodeCertificateOptions): Promise<CertificateWithKey> {
   const { authority, role, now, days = DAYS_DEFAULT } = options;

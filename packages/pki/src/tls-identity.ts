@@ -53,7 +53,8 @@ const DAY_MS = 86_400_000;
  * Reads and checks the three files.
  *
  * @param directory - the folder, `tls/` in a home
- * @throws PkiError any code of {@link checkPeerCertificate}, and `FILE`, `KEY_PERMISSIONS`, `KEY_MALFORMED`, `KEY_MISMATCH`
+ * @throws PkiError any code of {@link checkPeerCertificate}, and `FILE`, `KEY_PERMISSIONS`,
+ *   `KEY_MALFORMED`, `KEY_MISMATCH`
  */
 export async function loadTlsIdentity(directory: string, expected: TlsIdentityExpectation): Promise<TlsIdentity> {
   const caPath = join(directory, 'ca.pem');

@@ -73,8 +73,8 @@ export interface SignerBackend {
    */
   signRaw(request: RawSignRequest, signal: AbortSignal): Promise<RawSignOutcome>;
   /**
-   * Hears of a request that nobody could sign, such as one for another chain, with the reason. The node only shows it
-   * in its own log.
+   * Hears of a request that nobody could sign, such as one for another chain, with the reason. The
+   * node only shows it in its own log.
    */
   unanswerable?(reason: string): void;
 }

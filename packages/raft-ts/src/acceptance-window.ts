@@ -2,22 +2,22 @@
  * How far ahead of this member's term and log index a message may be. Without a limit, one message
  * could use up the terms or the indexes of every member.
  *
- * A fixed distance is not enough. A lying leader can push one member's term or log index right up to
- * the limit. Members slightly behind then reject that member's messages for ever. So when a message
- * above the limit has arrived, the limit rises by one step after ten election timeouts. This bounds
- * how fast terms and indexes can be used up.
+ * A fixed distance is not enough. A lying leader can push one member's term or log index right up
+ * to the limit. Members slightly behind then reject that member's messages for ever. So when a
+ * message above the limit has arrived, the limit rises by one step after ten election timeouts.
+ * This bounds how fast terms and indexes can be used up.
  */
 import type { Message } from './message.js';
 
 /**
- * Terms that a message may be ahead of this member. With an election every third of a second it takes
- * half a year to get that far. To use up all terms takes tens of thousands of years.
+ * Terms that a message may be ahead of this member. With an election every third of a second it
+ * takes half a year to get that far. To use up all terms takes tens of thousands of years.
  */
 export const TERM_JUMP_MAX = 1n << 24n;
 
 /**
- * Indexes that a snapshot may be ahead of this member's log: a century at a thousand entries a second.
- * With an election timeout of 0.3 s, a liar needs two months to use up all indexes.
+ * Indexes that a snapshot may be ahead of this member's log: a century at a thousand entries a
+ * second. With an election timeout of 0.3 s, a liar needs two months to use up all indexes.
  */
 export const INDEX_JUMP_MAX = 1n << 42n;
 

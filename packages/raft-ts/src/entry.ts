@@ -8,7 +8,10 @@ import type { Configuration } from './configuration.js';
  */
 export type EntryKind = 'normal' | 'config';
 
-/** One replicated log entry. An empty `data` is the no-op that a leader appends when its term starts (§6.4). */
+/**
+ * One replicated log entry. An empty `data` is the no-op that a leader appends when its term starts
+ * (§6.4).
+ */
 export interface Entry {
   readonly index: bigint;
   readonly term: bigint;

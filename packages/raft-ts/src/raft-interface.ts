@@ -19,7 +19,8 @@ export interface Raft {
   tick(campaigns?: boolean): void;
   /**
    * Number of ticks until one of them sends something or campaigns, at least 1. It holds until the
-   * next call of another method. A caller can sleep meanwhile, and then pass all these ticks at once.
+   * next call of another method. A caller can sleep meanwhile, and then pass all these ticks at
+   * once.
    */
   readonly quietTicks: number;
   /**

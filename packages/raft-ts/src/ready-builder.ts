@@ -103,8 +103,8 @@ export class ReadyBuilder {
 
   /**
    * The hard state, if it must be written. A new commit index alone is not worth a write. It waits
-   * for the next entries, and must be part of that write: a config entry on disk means that the previous one is committed
-   * (docs/adr/0008).
+   * for the next entries, and must be part of that write: a config entry on disk means that the
+   * previous one is committed (docs/adr/0008).
    */
   #takeHardState(writes: boolean): HardState | undefined {
     const { term, vote, commit } = this.#state;

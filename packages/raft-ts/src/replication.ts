@@ -1,7 +1,7 @@
 /**
- * The work that a leader does. It appends entries, learns how far each follower is, and commits by counting
- * (dissertation §3.5, §3.6.2). It sends heartbeats and snapshots (§5.1). It hands over leadership
- * when it is asked to (§3.10).
+ * The work that a leader does. It appends entries, learns how far each follower is, and commits by
+ * counting (dissertation §3.5, §3.6.2). It sends heartbeats and snapshots (§5.1). It hands over
+ * leadership when it is asked to (§3.10).
  *
  * Appends are not sent at once, but when the next Ready is taken ({@link sendDue}). So proposals
  * that are made together are sent together. They leave before the leader's own write is done

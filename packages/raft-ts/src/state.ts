@@ -52,7 +52,9 @@ export interface Leadership {
   readRoundDue: boolean;
   /** Reads that came before an entry of this term was committed (§6.4, step 1). */
   heldReads: Pick<PendingRead, 'from' | 'context'>[];
-  /** Reads that wait for a quorum to confirm that this member still leads, ascending by sequence. */
+  /**
+   * Reads that wait for a quorum to confirm that this member still leads, ascending by sequence.
+   */
   pendingReads: PendingRead[];
   /** Number of the newest read. 0 if there was none in this term. */
   readSequence: bigint;

@@ -16,9 +16,9 @@ import type { Entry, Snapshot } from './entry.js';
 import type { Message } from './message.js';
 
 /**
- * The state that must survive a restart, besides the log (§3.8). Safety depends on `term` and `vote`.
- * `commit` alone is only an optimisation. But in a Ready that writes entries, it must be written
- * with them: a member with a second config entry in its log must know that the first one is
+ * The state that must survive a restart, besides the log (§3.8). Safety depends on `term` and
+ * `vote`. `commit` alone is only an optimisation. But in a Ready that writes entries, it must be
+ * written with them: a member with a second config entry in its log must know that the first one is
  * committed.
  */
 export interface HardState {

@@ -18,7 +18,8 @@ const CALM_ROUNDS_MAX = 120;
 const NETWORK_MAX = 400;
 
 /**
- * The events that happened in a schedule. Tests check the sums, so it is certain that the rare cases happen.
+ * The events that happened in a schedule. Tests check the sums, so it is certain that the rare
+ * cases happen.
  */
 export interface Outcome {
   readonly committed: number;

@@ -84,7 +84,10 @@ export class Solo {
     return ready;
   }
 
-  /** Takes and acknowledges Readys until none is left; returns every message in the order it may leave. */
+  /**
+   * Takes and acknowledges Readys until none is left; returns every message in the order it may
+   * leave.
+   */
   settle(): Message[] {
     const sent: Message[] = [];
     while (this.raft.hasReady()) {

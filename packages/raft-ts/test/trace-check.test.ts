@@ -10,7 +10,10 @@ import { Transcript } from './transcript.js';
 
 type Of<T extends TraceEvent['type']> = Extract<TraceEvent, { readonly type: T }>;
 
-/** A cluster of three with a restart, a change of leader, a read, a learner, a joint change and a snapshot. */
+/**
+ * A cluster of three with a restart, a change of leader, a read, a learner, a joint change and a
+ * snapshot.
+ */
 function record(): TraceEvent[] {
   const script = readFileSync(new URL('data/recorded.script', import.meta.url), 'utf8');
   const transcript = new Transcript();

@@ -11,7 +11,9 @@ const SENTINEL_PORT = 26379;
 const ANSWER_BYTES_MAX = 1_000_000;
 
 export interface RedisSettings {
-  /** `redis://HOST:PORT/DATABASE`, or `rediss://` with TLS. Several with `sentinel` or `cluster`. */
+  /**
+   * `redis://HOST:PORT/DATABASE`, or `rediss://` with TLS. Several with `sentinel` or `cluster`.
+   */
   readonly urls: readonly string[];
   /** What the Sentinels at `urls` call the master. */
   readonly sentinel: string | undefined;
@@ -37,7 +39,8 @@ export interface RedisClient {
 /**
  * Begins to connect, in the background, again and again.
  *
- * A server that is hostile can make the library throw where nobody catches it. So call this in a thread of its own.
+ * A server that is hostile can make the library throw where nobody catches it. So call this in a
+ * thread of its own.
  */
 export function connectRedis(settings: RedisSettings): RedisClient {
   let problem: string | undefined;

@@ -1,4 +1,7 @@
-/** Sends a history to a Redis stream, in the background. It reads the files, so an outage costs no memory. */
+/**
+ * Sends a history to a Redis stream, in the background. It reads the files, so an outage costs no
+ * memory.
+ */
 
 import { HistoryTail, historyName, type Line, type Place, parseEntry } from '@quorumsign/history';
 import type { Clock } from '@quorumsign/runtime';
@@ -21,8 +24,8 @@ export interface HistoryFeedOptions extends StreamOptions {
   /** Redis removes the oldest events above about this number. */
   readonly maxLength: number;
   /**
-   * When this process opened the history. Only messages that were signed from then on count for `readHighestSigned`,
-   * because a chain may have begun again.
+   * When this process opened the history. Only messages that were signed from then on count for
+   * `readHighestSigned`, because a chain may have begun again.
    */
   readonly openedAt: Date;
 }
@@ -30,7 +33,10 @@ export interface HistoryFeedOptions extends StreamOptions {
 export interface HistoryFeedDeps {
   readonly client: RedisClient;
   readonly clock: Clock;
-  /** Called when Redis begins to take nothing, with the reason, and with undefined when it takes everything again. */
+  /**
+   * Called when Redis begins to take nothing, with the reason, and with undefined when it takes
+   * everything again.
+   */
   readonly changed: (problem: string | undefined) => void;
 }
 
@@ -101,7 +107,10 @@ export class HistoryFeed {
     return this.#sending;
   }
 
-  /** Sends everything from the first entry on that Redis does not have. It may have been emptied or set back. */
+  /**
+   * Sends everything from the first entry on that Redis does not have. It may have been emptied or
+   * set back.
+   */
   async #sendAll(): Promise<void> {
     const { stream, cluster, cosigner, directory, maxLength, openedAt } = this.#options;
     const history = `${cluster}/${cosigner}/${await historyName(directory)}`;

@@ -1,6 +1,6 @@
 /**
- * The connection of a cosigner with Redis. It lives in a thread of its own. Then no answer, however long or wrong,
- * delays a signature or ends the process.
+ * The connection of a cosigner with Redis. It lives in a thread of its own. Then no answer, however
+ * long or wrong, delays a signature or ends the process.
  */
 
 import { Worker } from 'node:worker_threads';
@@ -49,7 +49,10 @@ export class RedisThread {
     this.#tell({ kind: 'wake' });
   }
 
-  /** @returns the highest signed message of each that Redis knows. Nothing about them was checked. Rejects after `msMax` */
+  /**
+   * @returns the highest signed message of each that Redis knows. Nothing about them was checked.
+   *   Rejects after `msMax`
+   */
   readSigned(wanted: readonly SignedBy[], msMax: number): Promise<readonly Signed[]> {
     return this.#ask({ kind: 'read-signed', id: ++this.#lastId, wanted }, msMax);
   }

@@ -1,6 +1,6 @@
 /**
- * The highest signed message of each key and chain, which Redis keeps beside the stream. It helps if the disks of
- * all cosigners were set back at once.
+ * The highest signed message of each key and chain, which Redis keeps beside the stream. It helps
+ * if the disks of all cosigners were set back at once.
  */
 
 import { type HistoryEntry, parseEntry } from '@quorumsign/history';

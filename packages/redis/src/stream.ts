@@ -14,12 +14,12 @@ export function keysOf(stream: string): { readonly stream: string; readonly sent
 }
 
 /**
- * Adds events, if everything before them is there. A script is one step for Redis. So the events and the
- * place are written together or not at all, also if the answer is lost.
+ * Adds events, if everything before them is there. A script is one step for Redis. So the events
+ * and the place are written together or not at all, also if the answer is lost.
  *
- * Keys: of {@link keysOf}. Arguments: cluster, cosigner, history, place before, place after, maximal length,
- * number of events, the events; then field, order and event of each chain's highest signed message.
- * Returns 1, or 0 if the place before is another one.
+ * Keys: of {@link keysOf}. Arguments: cluster, cosigner, history, place before, place after,
+ * maximal length, number of events, the events; then field, order and event of each chain's highest
+ * signed message. Returns 1, or 0 if the place before is another one.
  */
 export const ADD = `
 if (redis.call('HGET', KEYS[2], ARGV[3]) or '') ~= ARGV[4] then return 0 end

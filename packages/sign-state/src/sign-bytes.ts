@@ -22,7 +22,9 @@ import { encodeUtf8 } from './utf8.js';
  * fit several times.
  */
 export const SIGN_BYTES_MAX = 1024;
-/** Largest canonical extension: 1 MiB of extension and its frame (CometBFT `MaxVoteExtensionSize`). */
+/**
+ * Largest canonical extension: 1 MiB of extension and its frame (CometBFT `MaxVoteExtensionSize`).
+ */
 export const EXTENSION_SIGN_BYTES_MAX = 1024 * 1024 + 1024;
 /** Longest chain id, bytes (CometBFT `MaxChainIDLen`). */
 export const CHAIN_ID_BYTES_MAX = 50;
@@ -132,7 +134,11 @@ export function encodeProposalSignBytes(proposal: CanonicalProposal): Uint8Array
   return writer.delimited();
 }
 
-/** Encodes the delimited sign bytes of a vote extension. @throws SignBytesError `SIGN_BYTES_RANGE` */
+/**
+ * Encodes the delimited sign bytes of a vote extension.
+ *
+ * @throws SignBytesError `SIGN_BYTES_RANGE`
+ */
 export function encodeExtensionSignBytes(extension: CanonicalExtension): Uint8Array {
   assertHeightAndRound(extension);
   const writer = new ProtoWriter();
@@ -147,7 +153,8 @@ export function encodeExtensionSignBytes(extension: CanonicalExtension): Uint8Ar
  * Parses the sign bytes of a vote or proposal, strictly.
  *
  * @param bytes - delimited canonical protobuf, at most {@link SIGN_BYTES_MAX} bytes
- * @throws SignBytesError `SIGN_BYTES_SIZE`, `SIGN_BYTES_MALFORMED`, `SIGN_BYTES_RANGE` or `SIGN_BYTES_NOT_CANONICAL`
+ * @throws SignBytesError `SIGN_BYTES_SIZE`, `SIGN_BYTES_MALFORMED`, `SIGN_BYTES_RANGE` or
+ *   `SIGN_BYTES_NOT_CANONICAL`
  */
 export function parseSignBytes(bytes: Uint8Array): ParsedSignBytes {
   if (bytes.length > SIGN_BYTES_MAX) throw tooLarge(bytes.length, SIGN_BYTES_MAX);

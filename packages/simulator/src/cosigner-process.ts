@@ -143,7 +143,9 @@ export class CosignerProcess implements Endpoint {
     return this.isReady ? this.#statusNow : undefined;
   }
 
-  /** The operators, and the code that waits for them, ask for it again and again between two inputs. */
+  /**
+   * The operators, and the code that waits for them, ask for it again and again between two inputs.
+   */
   get #statusNow(): EpochedStatus | undefined {
     this.#status ??= this.#core?.status();
     return this.#status;

@@ -31,7 +31,10 @@ export interface OpenDisk {
 
 export interface Disk {
   readonly health: DiskHealth;
-  /** @param opened - called once, later or at once; an error means that the process must not start on this disk */
+  /**
+   * @param opened - called once, later or at once; an error means that the process must not start
+   *   on this disk
+   */
   open(opened: (disk: OpenDisk | Error) => void): void;
   /** The process is gone, but the machine goes on. */
   kill(): void;

@@ -1,4 +1,7 @@
-/** Chooses random changes of epoch for a simulation plan, and faults during these changes. To "draw" is to choose with the plan's seeded generator. */
+/**
+ * Chooses random changes of epoch for a simulation plan, and faults during these changes. To "draw"
+ * is to choose with the plan's seeded generator.
+ */
 
 import type { EpochOfPlan } from './epochs.js';
 import type { ChangePlan, Fault, Plan, Resharing } from './plan.js';
@@ -19,7 +22,8 @@ const CEREMONY_MS = 300;
 const FAULTS_MAX = 3;
 
 /**
- * Draws the first change of a plan. Returns undefined if no size in `SIZES` tolerates the plan's faulty cosigners.
+ * Draws the first change of a plan. Returns undefined if no size in `SIZES` tolerates the plan's
+ * faulty cosigners.
  */
 export function drawChange(plan: Omit<Plan, 'change' | 'isFirstStart'>, random: Random): ChangePlan | undefined {
   const { faulty, durationMs, members } = plan;
@@ -34,7 +38,10 @@ export function drawChange(plan: Omit<Plan, 'change' | 'isFirstStart'>, random: 
   };
 }
 
-/** Draws a second change that follows the first, with a chance of one half. A withdrawn change gets none. */
+/**
+ * Draws a second change that follows the first, with a chance of one half. A withdrawn change gets
+ * none.
+ */
 export function drawFollowing(
   { members, faulty }: Pick<Plan, 'members' | 'faulty'>,
   change: ChangePlan,
@@ -87,8 +94,8 @@ export function drawDealersAfter(
 }
 
 /**
- * Draws which new members are faulty. In half of the schedules none is. In the others, as many are faulty as the
- * new epoch can still tolerate.
+ * Draws which new members are faulty. In half of the schedules none is. In the others, as many are
+ * faulty as the new epoch can still tolerate.
  */
 export function drawFaultyNewcomers(
   { members, faulty }: Pick<Plan, 'members' | 'faulty'>,

@@ -37,7 +37,10 @@ export interface PlanOptions {
   readonly changes?: number;
   /** How often disks are lost, 0 to 1; default 1/6, or 0 if `faults` is given. */
   readonly lostDisks?: number;
-  /** How often all cosigners start for the first time, 0 to 1; default 0.1, or 0 if `faults` is given. */
+  /**
+   * How often all cosigners start for the first time, 0 to 1; default 0.1, or 0 if `faults` is
+   * given.
+   */
   readonly firstStarts?: number;
   /** How long things go wrong, ms; default drawn. */
   readonly durationMs?: number;

@@ -28,7 +28,11 @@ export function addressOf(name: string): string {
   return `${name}:7070`;
 }
 
-/** Makes the change that the operators authorise, from a member's key share set of the old epoch. @param nonce - 16 random bytes */
+/**
+ * Makes the change that the operators authorise, from a member's key share set of the old epoch.
+ *
+ * @param nonce - 16 random bytes
+ */
 export function resharingChange(shareSet: KeyShareSet, to: Resharing, nonce: Uint8Array): EpochChange {
   return changeFrom({ cluster: CLUSTER, shareSet, addressOf }, { ...to, renewed: [] }, nonce);
 }

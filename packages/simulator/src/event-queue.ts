@@ -34,7 +34,9 @@ export class EventQueue {
     heap[at] = added;
   }
 
-  /** Moves the clock to the next event and takes it out; undefined when there is none until `endMs`. */
+  /**
+   * Moves the clock to the next event and takes it out; undefined when there is none until `endMs`.
+   */
   next(endMs: number): (() => void) | undefined {
     const heap = this.#heap;
     const first = heap[0];

@@ -55,8 +55,8 @@ export function checkFastDeal(plan: ResharingPlan, dealer: number, holder: numbe
 }
 
 /**
- * The same deal with another polynomial. Its holder cannot notice that, because the deal verifies. Only
- * the members together can see that they were dealt different polynomials.
+ * The same deal with another polynomial. Its holder cannot notice that, because the deal verifies.
+ * Only the members together can see that they were dealt different polynomials.
  */
 export function dealDifferently({ commitments, subShare }: ResharingDeal, by: bigint): ResharingDeal {
   const coefficients = commitments.map(decodeLoosely);

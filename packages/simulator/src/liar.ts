@@ -69,7 +69,9 @@ export class Liar {
   #term = 1n;
   #index = 0n;
 
-  /** @param attest - attests a closing with the liar's own share; undefined: it is another member's */
+  /**
+   * @param attest - attests a closing with the liar's own share; undefined: it is another member's
+   */
   constructor(lies: readonly Lie[], chains: readonly string[], random: Random, attest: Attest) {
     this.#attest = attest;
     this.#lies = new Set(lies);
@@ -201,7 +203,10 @@ export class Liar {
     }
   }
 
-  /** Pretends in its own closing that it has signed less than it has, or something else, or far more. */
+  /**
+   * Pretends in its own closing that it has signed less than it has, or something else, or far
+   * more.
+   */
   #belittle(change: Uint8Array, closing: Closing): Closing {
     const content = ClosingContent.decode(closing.content);
     for (const { mark } of content.chains) {

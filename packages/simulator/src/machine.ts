@@ -15,8 +15,8 @@ export const WALL_MS = 1_700_000_000_000;
 /** Time until a process that ended by itself is started again, ms. */
 const SUPERVISED_MS = 300;
 /**
- * Time until an operator hears that a cosigner must be replaced, ms. Meanwhile the supervisor starts
- * it again and again, as Kubernetes does.
+ * Time until an operator hears that a cosigner must be replaced, ms. Meanwhile the supervisor
+ * starts it again and again, as Kubernetes does.
  */
 const HEARD_MS = [400, 2000] as const;
 
@@ -124,7 +124,9 @@ export class Machine {
     this.#clone = undefined;
   }
 
-  /** An operator gives the cosigner a new disk and a new home. A change of epoch takes it in again. */
+  /**
+   * An operator gives the cosigner a new disk and a new home. A change of epoch takes it in again.
+   */
   replace(): void {
     this.#isOperatorCalled = false;
     this.kill('killed', { afterEffects: 0, forMs: SUPERVISED_MS });

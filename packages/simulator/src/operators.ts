@@ -90,8 +90,8 @@ export class Operators {
   }
 
   /**
-   * Whether every cosigner that was informed of a change is done with it: in the next epoch, or out of
-   * the change for good.
+   * Whether every cosigner that was informed of a change is done with it: in the next epoch, or out
+   * of the change for good.
    */
   get isOver(): boolean {
     const { participants } = this;
@@ -143,7 +143,8 @@ export class Operators {
       (core, durable) => core.changeEpoch(change, durable),
       (problem) => {
         this.#tell(`the change to epoch ${change.epoch} is authorised on ${name}`, problem);
-        // If another change has begun this epoch, there is nothing more to authorise. A dealer that leaves is in no epoch then.
+        // If another change has begun this epoch, there is nothing more to authorise. A dealer that
+        // leaves is in no epoch then.
         const isMember = change.members.some((member) => member.name === name);
         const epoch = isMember ? process.epochs?.epoch.number : this.participants[0]?.epoch;
         const isDone = problem === undefined || (epoch ?? 0) >= change.epoch;

@@ -96,7 +96,10 @@ export interface Plan {
   readonly blockMs: number;
   readonly nodes: readonly NodePlan[];
   readonly liars: readonly { readonly name: string; readonly lies: readonly Lie[] }[];
-  /** Cosigners that lie, are cloned or come back on an older disk: never more than the safety margin. */
+  /**
+   * Cosigners that lie, are cloned or come back on an older disk: never more than the safety
+   * margin.
+   */
   readonly faulty: readonly string[];
   readonly faults: readonly Fault[];
   readonly change: ChangePlan | undefined;

@@ -24,8 +24,8 @@ const SETTLE_MS_MAX = 3000;
 const CHANGED_MS_MAX = 12_000;
 const LOOK_MS = 50;
 /**
- * Longest time that a write or a frame from before the healing takes. Everybody may have withdrawn from
- * a change, and all the same the log still ends the epoch, because that entry is under way.
+ * Longest time that a write or a frame from before the healing takes. Everybody may have withdrawn
+ * from a change, and all the same the log still ends the epoch, because that entry is under way.
  */
 const UNDER_WAY_MS_MAX = 1000;
 /** Longest time for each round of requests, ms. */

@@ -1,13 +1,13 @@
 /**
- * Operators replace cosigners that have no store any more: the disk is lost, or the fence has refused
- * it. As the manual says, the cosigner gets a new machine with the same name, and a change of epoch
- * takes it in.
+ * Operators replace cosigners that have no store any more: the disk is lost, or the fence has
+ * refused it. As the manual says, the cosigner gets a new machine with the same name, and a change
+ * of epoch takes it in.
  *
  * There is one change at a time. If another one is under way and comes to no end, the operators
  * withdraw from it. They also withdraw from their own if one more machine is lost meanwhile.
  *
- * A member can miss the beginning of its epoch, and a dealer can then be lost. That member never gets its
- * share. So the next change renews it too.
+ * A member can miss the beginning of its epoch, and a dealer can then be lost. That member never
+ * gets its share. So the next change renews it too.
  */
 
 import { type EpochChange, type KeyShareSet, planChange } from '@quorumsign/cosigner/core';
@@ -113,7 +113,8 @@ export class Replacements {
       this.#gone.add(name);
     }
     const planned = planChange(
-      // The dealers are chosen at random. With the same dealers, a change could fail again and again.
+      // The dealers are chosen at random. With the same dealers, a change could fail again and
+      // again.
       { cluster: CLUSTER, shareSet, present: random.some(present, shareSet.threshold), addressOf },
       { remove: [], add: [], renew: [...this.#lost], threshold: undefined },
       random.bytes(16),

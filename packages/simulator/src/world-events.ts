@@ -1,6 +1,6 @@
 /**
- * Everything that can be seen of a simulated world from outside the code under test. The checkers and
- * the printed story know nothing else.
+ * Everything that can be seen of a simulated world from outside the code under test. The checkers
+ * and the printed story know nothing else.
  */
 
 import type { CoreEvent, CoreRecord, Outcome, StorePosition } from '@quorumsign/cosigner/core';

@@ -222,8 +222,8 @@ class World {
       const liar = this.#liars.get(machine.name);
       if (liar === undefined) continue;
       liar.isLying = false;
-      // An operator has replaced its program. Otherwise a peer could still count it to an old epoch,
-      // because of a frame that it repeated.
+      // An operator has replaced its program. Otherwise a peer could still count it to an old
+      // epoch, because of a frame that it repeated.
       if (machine.process !== undefined) this.#network.reset(machine.process);
     }
     this.#network.heal();

@@ -39,8 +39,8 @@ export interface Recovered {
   readonly records: readonly LogRecord[];
   readonly position: Position;
   /**
-   * The data that was cut from the end of the log, as a text for the operator; undefined if the log ended
-   * cleanly.
+   * The data that was cut from the end of the log, as a text for the operator; undefined if the log
+   * ended cleanly.
    */
   readonly tornTail: string | undefined;
 }

@@ -11,7 +11,10 @@ import { StoreError } from './errors.js';
  */
 export const APPEND_BYTES_MAX = 32 * 1024 * 1024;
 
-/** Most bytes queued and not yet synced: 64 MiB. A disk that falls this far behind will not catch up. */
+/**
+ * Most bytes queued and not yet synced: 64 MiB. A disk that falls this far behind will not catch
+ * up.
+ */
 export const QUEUE_BYTES_MAX = 64 * 1024 * 1024;
 
 /** Most bytes of one snapshot: 256 MiB. Real ones are some kilobytes. */

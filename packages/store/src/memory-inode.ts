@@ -44,7 +44,11 @@ export class MemoryInode {
     this.#dirty.push({ file, offset: 0, lengthBytes: sizeBytes, fills: true, bytes: new Uint8Array(sizeBytes) });
   }
 
-  /** Writes into the cache. @returns the first synced block that this overwrites, undefined if none */
+  /**
+   * Writes into the cache.
+   *
+   * @returns the first synced block that this overwrites, undefined if none
+   */
   write(file: string, offset: number, bytes: Uint8Array): number | undefined {
     if (offset + bytes.length > this.cache.length) throw new RangeError(`write beyond the end of ${file}`);
     this.cache.set(bytes, offset);

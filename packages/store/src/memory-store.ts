@@ -8,7 +8,9 @@ import type { LogOptions } from './limits.js';
 import { createLog, openLog } from './log-opening.js';
 import { MemoryDisk } from './memory-disk.js';
 
-/** One store and the disk it is on. The methods are those of `node-store.ts`, without the directory. */
+/**
+ * One store and the disk it is on. The methods are those of `node-store.ts`, without the directory.
+ */
 export interface MemoryStore {
   readonly disk: MemoryDisk;
   /** @param storeId - 16 bytes; random in production, from the seed in a simulation */

@@ -14,7 +14,11 @@ import { errorCode, translateError } from './node-errors.js';
 import type { NodeFileSystem } from './node-file-system.js';
 import { LOCK_FILE } from './segment-name.js';
 
-/** Locks a directory until the returned handle is closed. @throws StoreError `STORE_LOCKED`, `STORE_IO` */
+/**
+ * Locks a directory until the returned handle is closed.
+ *
+ * @throws StoreError `STORE_LOCKED`, `STORE_IO`
+ */
 export async function lockDirectory(fs: NodeFileSystem, directory: string): Promise<FileHandle> {
   const { tryLock } = await import('fs-native-extensions');
   const path = join(directory, LOCK_FILE);

@@ -25,8 +25,8 @@ const RETIRED_MAX = 1000;
  * @param directory - of the store, or a link to it
  * @param newRecords - called after the old store is locked, so that nobody writes to it any more
  * @returns where the old store is now; undefined if there was none
- * @throws StoreError `STORE_LOCKED`, `STORE_PLACE`, `STORE_FULL`, `STORE_SYNC_FAILED`, `STORE_IO`; any error of
- *   `newRecords`, and then nothing was changed
+ * @throws StoreError `STORE_LOCKED`, `STORE_PLACE`, `STORE_FULL`, `STORE_SYNC_FAILED`, `STORE_IO`;
+ *   any error of `newRecords`, and then nothing was changed
  */
 export async function replaceStore(
   directory: string,

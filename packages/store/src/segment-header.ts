@@ -15,8 +15,8 @@
  *
  * The magic, the version and the CRC are at the same place in every version, so a newer format can
  * be told from damage. The header is written together with the segment's first batch, so a new
- * segment costs no sync of its own. A root segment begins with a snapshot of the store, and gets its
- * name only after a sync. So a broken header there is damage, and not an interrupted write.
+ * segment costs no sync of its own. A root segment begins with a snapshot of the store, and gets
+ * its name only after a sync. So a broken header there is damage, and not an interrupted write.
  */
 import { BLOCK_BYTES } from './block-directory.js';
 import { crc32c } from './crc32c.js';
@@ -101,7 +101,11 @@ export function decodeSegmentHeader(bytes: Uint8Array): HeaderVerdict {
   return { kind: 'intact', header };
 }
 
-/** Refuses a cluster or cosigner name that a header cannot hold. @throws StoreError `STORE_LIMIT` */
+/**
+ * Refuses a cluster or cosigner name that a header cannot hold.
+ *
+ * @throws StoreError `STORE_LIMIT`
+ */
 export function checkIdentity(identity: StoreIdentity): void {
   encodeName('cluster', identity.cluster);
   encodeName('cosigner', identity.cosigner);

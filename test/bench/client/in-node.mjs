@@ -1,4 +1,5 @@
-// Takes the same orders as `main.go`, and asks with a client in Node. It is for machines without Go.
+// Takes the same orders as `main.go`, and asks with a client in Node. It is for machines without
+// Go.
 
 import { createHash, randomBytes } from 'node:crypto';
 import { createInterface } from 'node:readline';

@@ -11,7 +11,8 @@ const PLAIN = '\u001b[0m';
 export function clusterText({ verdict, cosigners, chains, warnings }: ClusterView, hasColours: boolean): string {
   const width = Math.max(...cosigners.map(({ name }) => name.length));
   const line = ({ name, isFine, words }: Line, indent = '', pad = 0) => {
-    // Text from a peer must not control the terminal. So remove control characters first, and then add the colours.
+    // Text from a peer must not control the terminal. So remove control characters first, and then
+    // add the colours.
     const text = oneLine(`${indent}${name.padEnd(pad)}  ${words}`);
     return hasColours ? `${isFine ? GREEN : RED}${text}${PLAIN}` : text;
   };

@@ -1,4 +1,7 @@
-/** Cosigners exchange their status, so that an operator sees the whole cluster. The other side may lie, so each answer is checked. */
+/**
+ * Cosigners exchange their status, so that an operator sees the whole cluster. The other side may
+ * lie, so each answer is checked.
+ */
 
 import { type Answered, type ConsoleStatus, renderStatus } from '@quorumsign/console';
 import type { Cosigner, OthersAnswer } from '@quorumsign/cosigner';
@@ -14,7 +17,10 @@ const statusAnswerSchema = z.object({ now: z.iso.datetime(), status: reportedSch
 
 /** Another cosigner, with the difference between its clock and this one. */
 export interface Other extends Answered {
-  /** It is positive if the other cosigner's clock is ahead, and undefined if that cosigner did not answer. */
+  /**
+   * It is positive if the other cosigner's clock is ahead, and undefined if that cosigner did not
+   * answer.
+   */
   readonly clockMs?: number | undefined;
 }
 
@@ -33,7 +39,10 @@ export async function answerOther(
   return Buffer.from(JSON.stringify({ now: own.now().toISOString(), status: renderStatus(own.status()) }));
 }
 
-/** Asks all other cosigners for their status. A cosigner that has left the epoch is listed only if it still answers. */
+/**
+ * Asks all other cosigners for their status. A cosigner that has left the epoch is listed only if
+ * it still answers.
+ */
 export async function askOthers(cosigner: Pick<Cosigner, 'askOthers' | 'status'>, now: () => Date): Promise<Other[]> {
   const askedMs = now().getTime();
   const answers = await cosigner.askOthers(Buffer.from(JSON.stringify({ status: true })), ANSWER_MS_MAX);
@@ -45,7 +54,8 @@ export async function askOthers(cosigner: Pick<Cosigner, 'askOthers' | 'status'>
     const reported = parse(answer);
     if (reported === undefined)
       return { name, status: undefined, problem: 'expected its status, found something else', clockMs: undefined };
-    // The peer read its clock at an unknown moment of the round trip. Count only the difference beyond that uncertainty.
+    // The peer read its clock at an unknown moment of the round trip. Count only the difference
+    // beyond that uncertainty.
     const differenceMs = Date.parse(reported.now) - askedMs - halfMs;
     const clockMs = Math.sign(differenceMs) * Math.max(0, Math.abs(differenceMs) - halfMs);
     return { name, status: reported.status, problem: undefined, clockMs };

@@ -1,6 +1,6 @@
 /**
- * The status of a cosigner as another process reads it: a command, or another cosigner. The sender may lie, so
- * texts and lists have size limits, and unknown fields are dropped.
+ * The status of a cosigner as another process reads it: a command, or another cosigner. The sender
+ * may lie, so texts and lists have size limits, and unknown fields are dropped.
  */
 
 import { z } from 'zod';

@@ -22,7 +22,10 @@ async function readStatus(options: GlobalOptions): Promise<Reported> {
   return reportedSchema.parse(await ask(options, { method: 'GET', path: '/status' }));
 }
 
-/** The status of the running cosigner and of the others. A cosigner of an older version reports only its own. */
+/**
+ * The status of the running cosigner and of the others. A cosigner of an older version reports only
+ * its own.
+ */
 export async function readCluster(options: GlobalOptions): Promise<Cluster> {
   try {
     return clusterSchema.parse(await ask(options, { method: 'POST', path: '/cluster', body: {} }));
@@ -33,7 +36,10 @@ export async function readCluster(options: GlobalOptions): Promise<Cluster> {
   }
 }
 
-/** `status`: the cluster, as this cosigner and those that it reaches see it. With `watch`, it redraws until the process is stopped. */
+/**
+ * `status`: the cluster, as this cosigner and those that it reaches see it. With `watch`, it
+ * redraws until the process is stopped.
+ */
 export async function status(
   flags: { readonly watch: boolean },
   options: GlobalOptions,

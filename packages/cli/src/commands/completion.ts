@@ -1,4 +1,7 @@
-/** `completion`: a script that completes commands and flags in bash and zsh. It is made from the commands themselves. */
+/**
+ * `completion`: a script that completes commands and flags in bash and zsh. It is made from the
+ * commands themselves.
+ */
 
 import type { Command, Option } from 'commander';
 

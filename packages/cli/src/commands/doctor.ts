@@ -1,6 +1,6 @@
 /**
- * `doctor`: looks at everything around a cosigner that makes it slow or stops it, and says what to do. It works
- * before the first start too.
+ * `doctor`: looks at everything around a cosigner that makes it slow or stops it, and says what to
+ * do. It works before the first start too.
  */
 
 import { ConsoleError, parseListenAddress, viewCluster } from '@quorumsign/console';

@@ -26,7 +26,10 @@ const FOLLOW_MS = 1000;
 const EXPLAIN_MS_MAX = 10_000;
 const answerSchema = z.object({ told: z.array(heightReportSchema) });
 
-/** `history`: prints the events of this cosigner. With `follow`, also new ones until the process is stopped. */
+/**
+ * `history`: prints the events of this cosigner. With `follow`, also new ones until the process is
+ * stopped.
+ */
 export async function history(
   flags: { readonly since: string; readonly follow: boolean },
   options: GlobalOptions,

@@ -35,7 +35,10 @@ export interface Reloader {
    * @throws any error about the files; then nothing was changed
    */
   reload(): Promise<readonly string[]>;
-  /** The same if mounted files of the home have changed, or if a chain still waits; else does nothing. */
+  /**
+   * The same if mounted files of the home have changed, or if a chain still waits; else does
+   * nothing.
+   */
   reloadMounted(): Promise<void>;
 }
 
@@ -84,7 +87,8 @@ export function createReloader(options: ReloaderOptions, context: CommandContext
     const next = await loadHome({ home, config, now: context.now() });
     await checkBackupKeys(homePaths(home).shares, config.keys);
     const passphrase = await passphraseFor(config, added, further);
-    // First, because an added share is then open to the key of the home, and needs no second scrypt.
+    // First, because an added share is then open to the key of the home, and needs no second
+    // scrypt.
     const encrypted = await options.shares.setBackupKeys(config.keys.backup, passphrase);
     const chains = added.length === 0 ? [] : await loadAdded(config, added, further, passphrase);
     const changes = await cosigner.reload(next.cosigner, chains);

@@ -1,4 +1,7 @@
-/** For commands that go on until they are stopped: `status --watch`, `history --follow`, `members apply`. */
+/**
+ * For commands that go on until they are stopped: `status --watch`, `history --follow`,
+ * `members apply`.
+ */
 
 import type { CommandContext } from '../context.js';
 

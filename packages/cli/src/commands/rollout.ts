@@ -1,4 +1,7 @@
-/** `rollout`: replaces the pods of the Helm chart one after the other. The chart runs it after an upgrade. */
+/**
+ * `rollout`: replaces the pods of the Helm chart one after the other. The chart runs it after an
+ * upgrade.
+ */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseDurationMs } from '../config/duration.js';

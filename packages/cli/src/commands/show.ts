@@ -58,7 +58,8 @@ export async function stateShow(options: GlobalOptions, context: CommandContext)
  * a problem, the problem is an error. If a start would only warn of it, it is a warning. An
  * encrypted share is not opened. Only its presence, mode and form are checked.
  *
- * @throws CliError `CHECK_FAILED`; `RETIRED`; `FILE`, `CONFIG` if there is no configuration to check against
+ * @throws CliError `CHECK_FAILED`; `RETIRED`; `FILE`, `CONFIG` if there is no configuration to
+ *   check against
  */
 export async function configCheck(options: GlobalOptions, context: CommandContext): Promise<void> {
   const paths = homePaths(options.home);

@@ -28,7 +28,9 @@ import { memberCommands } from './members/answer.js';
 import { createReloader } from './reload.js';
 
 const READY_POLL_MS = 50;
-/** How often mounted files are looked at. Kubernetes itself takes up to a minute to bring new ones. */
+/**
+ * How often mounted files are looked at. Kubernetes itself takes up to a minute to bring new ones.
+ */
 const MOUNTED_POLL_MS = 5000;
 /** This cosigner asks the others for their status at most once in this time. */
 const OTHERS_MS = 900;

@@ -1,6 +1,6 @@
 /**
- * `store init`: makes the first store of a cosigner whose volume is still empty. It takes part when it
- * has heard from all others.
+ * `store init`: makes the first store of a cosigner whose volume is still empty. It takes part when
+ * it has heard from all others.
  */
 
 import { resolve } from 'node:path';

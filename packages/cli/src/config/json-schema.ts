@@ -1,4 +1,6 @@
-/** The shape of quorumsign.yaml as a JSON schema. Rules that such a schema cannot have are left out. */
+/**
+ * The shape of quorumsign.yaml as a JSON schema. Rules that such a schema cannot have are left out.
+ */
 
 import { z } from 'zod';
 import { configSchema } from './schema.js';

@@ -111,7 +111,8 @@ function rangeStart(node: unknown): number | undefined {
 }
 
 function configError(problems: readonly string[]): CliError {
-  // A private key in the wrong place can be in any message: as an unknown key, or in an error of YAML.
+  // A private key in the wrong place can be in any message: as an unknown key, or in an error of
+  // YAML.
   const shown = problems.map((problem) => problem.replace(/age-secret-key-[a-z0-9-]*/gi, 'AGE-SECRET-KEY-…'));
   return new CliError({ code: 'CONFIG', problems: shown });
 }

@@ -98,14 +98,20 @@ const floor = z
 
 const chain = z.strictObject({
   chainId: chainIdText,
-  /** This chain has the key of that one: it was upgraded, and has a new id. Ignored once it has a share. */
+  /**
+   * This chain has the key of that one: it was upgraded, and has a new id. Ignored once it has a
+   * share.
+   */
   keyOf: chainIdText.optional(),
   nodes: z.array(nodeEntry).max(NODES_MAX).default([]),
   limits,
   extensions: z.enum(SIGN_EXTENSIONS, `expected one of ${SIGN_EXTENSIONS.join(', ')}`).default('when-wanted'),
   rawBytes: rawBytesEntry,
   floor,
-  /** The cosigners make the key together: `quorumsign keys generate`. Without it, the home must have a share. */
+  /**
+   * The cosigners make the key together: `quorumsign keys generate`. Without it, the home must have
+   * a share.
+   */
   key: z.literal('generate', 'expected generate').optional(),
 });
 

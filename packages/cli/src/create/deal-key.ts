@@ -1,8 +1,8 @@
 /**
  * The key that is split: one from the operator's file, or a new one.
  *
- * A new key begins with a seed, as those of CometBFT do. Other signers expect the scalar of a seed. A
- * scalar that is only random fits half of the time, and `keys export` could not give it back.
+ * A new key begins with a seed, as those of CometBFT do. Other signers expect the scalar of a seed.
+ * A scalar that is only random fits half of the time, and `keys export` could not give it back.
  */
 
 import type { Frost } from '@quorumsign/frost';
@@ -26,7 +26,11 @@ export interface KeyPlan {
   readonly epoch: number;
 }
 
-/** The caller destroys the shares. @throws KeystoreError; CliError `USAGE` if the file has the public key of another one */
+/**
+ * The caller destroys the shares.
+ *
+ * @throws KeystoreError; CliError `USAGE` if the file has the public key of another one
+ */
 export async function dealKey(
   { keyFile, ...plan }: KeyPlan,
   frost: Frost,

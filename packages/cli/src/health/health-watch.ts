@@ -1,4 +1,7 @@
-/** Checks every minute for problems that an operator must fix, such as a disk that is nearly full. It logs each warning when it appears and when it clears. */
+/**
+ * Checks every minute for problems that an operator must fix, such as a disk that is nearly full.
+ * It logs each warning when it appears and when it clears.
+ */
 
 import type { ConsoleStatus } from '@quorumsign/console';
 import type { Logger } from '@quorumsign/runtime';
@@ -18,7 +21,9 @@ import {
 } from './warnings.js';
 
 const CHECK_INTERVAL_MS = 60_000;
-/** The numbers in a warning change between checks. So warnings are compared without their digits. */
+/**
+ * The numbers in a warning change between checks. So warnings are compared without their digits.
+ */
 const NUMBERS = /[0-9]+/g;
 
 export interface HealthWatchDeps {

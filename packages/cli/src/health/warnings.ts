@@ -17,10 +17,15 @@ export interface Warning {
 
 const FREE_MB_MIN = 200;
 const CLOCK_MS_MAX = 5000;
-/** A node counts as silent after this time. A node that votes sends several requests for each block. */
+/**
+ * A node counts as silent after this time. A node that votes sends several requests for each block.
+ */
 const SILENT_MS = 300_000;
 
-/** Warns of certificates that expire soon or that a start would refuse. It checks those for peers and those for nodes. */
+/**
+ * Warns of certificates that expire soon or that a start would refuse. It checks those for peers
+ * and those for nodes.
+ */
 export async function certificateWarnings(home: string, config: Config, now: Date): Promise<Warning[]> {
   const { cluster, cosigner, chains } = config;
   const found = await Promise.all([
@@ -38,7 +43,10 @@ export async function diskWarnings(home: string): Promise<Warning[]> {
   return [{ kind: 'disk', text: `${home} has ${freeMb} MB left; a cosigner stops when its disk is full: make room` }];
 }
 
-/** Warns if this clock differs from a peer's. The checks of certificates and of a chain's pace depend on the clock. */
+/**
+ * Warns if this clock differs from a peer's. The checks of certificates and of a chain's pace
+ * depend on the clock.
+ */
 export function clockWarnings(others: readonly Other[]): Warning[] {
   const off = others.filter(({ clockMs }) => Math.abs(clockMs ?? 0) > CLOCK_MS_MAX);
   const words = off.map(({ name, clockMs = 0 }) => {
@@ -61,7 +69,10 @@ export function peerWarnings({ peers }: Pick<ConsoleStatus, 'peers'>): Warning[]
     }));
 }
 
-/** Warns of chains that have no prepared nonces although the cosigner is ready. Each vote then takes one more round trip. */
+/**
+ * Warns of chains that have no prepared nonces although the cosigner is ready. Each vote then takes
+ * one more round trip.
+ */
 export function nonceWarnings({ chains, ready }: Pick<ConsoleStatus, 'chains' | 'ready'>): Warning[] {
   return chains
     .filter(({ nonces, publicKey }) => ready && publicKey !== undefined && nonces === 0)
@@ -71,7 +82,11 @@ export function nonceWarnings({ chains, ready }: Pick<ConsoleStatus, 'chains' | 
     }));
 }
 
-/** Warns if Redis does not get the history. @param problem - undefined if Redis works or is not configured */
+/**
+ * Warns if Redis does not get the history.
+ *
+ * @param problem - undefined if Redis works or is not configured
+ */
 export function redisWarnings(problem: string | undefined): Warning[] {
   if (problem === undefined) return [];
   return [{ kind: 'redis', text: `Redis gets no history: ${problem}. Signing goes on; see audit.redis` }];
@@ -83,7 +98,10 @@ export interface Asked {
   readonly atMs: number;
 }
 
-/** Warns of connected nodes that have stopped sending requests while the cluster signs higher heights. */
+/**
+ * Warns of connected nodes that have stopped sending requests while the cluster signs higher
+ * heights.
+ */
 export function nodeWarnings(
   { chains }: Pick<ConsoleStatus, 'chains'>,
   askedBy: (chainId: string, node: string) => Asked | undefined,

@@ -1,4 +1,7 @@
-/** Opens the history of a running cosigner. Events go to files in its home, and from there to Redis if one is configured. */
+/**
+ * Opens the history of a running cosigner. Events go to files in its home, and from there to Redis
+ * if one is configured.
+ */
 
 import type { ConsoleRecent } from '@quorumsign/console';
 import { foldRecords, type KeyShareSet } from '@quorumsign/cosigner';
@@ -19,7 +22,10 @@ export interface OpenHistory {
   recent(): ConsoleRecent;
   /** Returns, by chain id, the signed message in Redis if it is above the mark in the store. */
   signedAbove(store: DurableLog, shareSet: KeyShareSet | undefined): Promise<Map<string, MarkRecord>>;
-  /** Returns the reason why Redis does not get the history. It is undefined if Redis works or is not configured. */
+  /**
+   * Returns the reason why Redis does not get the history. It is undefined if Redis works or is not
+   * configured.
+   */
   redisProblem(): string | undefined;
   close(): Promise<void>;
 }
@@ -33,7 +39,8 @@ export async function openHistory(
 ): Promise<OpenHistory> {
   const { history: directory } = homePaths(home);
   const { megabytes, redis: settings } = config.audit;
-  // Load the client only if needed. Most clusters have no Redis, and the client takes 30 MB of memory.
+  // Load the client only if needed. Most clusters have no Redis, and the client takes 30 MB of
+  // memory.
   const redis = settings && (await import('./redis.js'));
   let problem: string | undefined;
   const thread =

@@ -1,13 +1,15 @@
 /**
- * Cosigners ask each other for the history of a height when an operator runs `explain`. Questions and answers are
- * JSON. The other side may lie, so both are checked.
+ * Cosigners ask each other for the history of a height when an operator runs `explain`. Questions
+ * and answers are JSON. The other side may lie, so both are checked.
  */
 
 import type { Cosigner, OthersAnswer } from '@quorumsign/cosigner';
 import { findHeight, type HistoryEntry, historyEntrySchema, isRequest, type Span } from '@quorumsign/history';
 import { z } from 'zod';
 
-/** The story includes the events shortly before the first request and shortly after the last one. */
+/**
+ * The story includes the events shortly before the first request and shortly after the last one.
+ */
 const BEFORE_MS = 3000;
 const AFTER_MS = 3000;
 /** The entries of all cosigners together may take this many bytes. */
@@ -36,7 +38,12 @@ export type HeightReport = z.output<typeof heightReportSchema>;
 export const heightSchema = heightQuestionSchema.pick({ chain: true, height: true });
 export type Height = z.output<typeof heightSchema>;
 
-/** Answers another cosigner. @param directory - the folder of the history. @throws Error for any other question */
+/**
+ * Answers another cosigner.
+ *
+ * @param directory - the folder of the history.
+ * @throws Error for any other question
+ */
 export async function answerQuestion(directory: string, question: unknown): Promise<Uint8Array> {
   const { chain, height, from, to } = questionSchema.parse(question).history;
   const span = from === undefined || to === undefined ? undefined : { from: new Date(from), to: new Date(to) };
@@ -45,8 +52,8 @@ export async function answerQuestion(directory: string, question: unknown): Prom
 }
 
 /**
- * Asks all cosigners twice: first for the requests, and then for the other events at that time. Not every
- * cosigner has a node that asked.
+ * Asks all cosigners twice: first for the requests, and then for the other events at that time. Not
+ * every cosigner has a node that asked.
  *
  * @param own - name and history of this cosigner
  */
@@ -70,7 +77,10 @@ export async function askForHeight(
   return all.map((each) => ({ ...each, entries: firstOf(each.entries, REPORTS_BYTES_MAX / all.length) }));
 }
 
-/** Keeps the first entries that fit. The admin socket carries one megabyte, and one cosigner must not use it up. */
+/**
+ * Keeps the first entries that fit. The admin socket carries one megabyte, and one cosigner must
+ * not use it up.
+ */
 function firstOf(entries: readonly HistoryEntry[], bytesMax: number): HistoryEntry[] {
   let left = bytesMax;
   return entries.filter((entry) => {
@@ -79,7 +89,10 @@ function firstOf(entries: readonly HistoryEntry[], bytesMax: number): HistoryEnt
   });
 }
 
-/** Returns the time span around the requests for a height, or around all entries if there was no such request. It is undefined without entries. */
+/**
+ * Returns the time span around the requests for a height, or around all entries if there was no
+ * such request. It is undefined without entries.
+ */
 export function spanOf(entries: readonly HistoryEntry[], height: string): Span | undefined {
   if (entries.length === 0) return undefined;
   const asked = entries.filter((entry) => isRequest(entry) && entry.height === height);

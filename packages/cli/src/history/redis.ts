@@ -1,4 +1,7 @@
-/** Connects to the Redis of `audit.redis`. Redis gets the history, and keeps the highest signed message of each chain. */
+/**
+ * Connects to the Redis of `audit.redis`. Redis gets the history, and keeps the highest signed
+ * message of each chain.
+ */
 
 import { resolve } from 'node:path';
 import { createVerifier, type KeyShareSet } from '@quorumsign/cosigner';
@@ -17,7 +20,10 @@ import type { Config } from '../config/schema.js';
 import { CliError } from '../errors.js';
 import { homePaths } from '../home/home-paths.js';
 
-/** A start waits at most this long for Redis. It is much quicker if Redis answers, or refuses the connection. */
+/**
+ * A start waits at most this long for Redis. It is much quicker if Redis answers, or refuses the
+ * connection.
+ */
 const START_MS_MAX = 3000;
 /** `state reset` waits longer, because it must not go on without an answer. */
 const FORGET_MS_MAX = 5000;
@@ -39,7 +45,11 @@ export async function readRedisSettings(home: string, cosigner: string, redis: R
   };
 }
 
-/** Begins to connect, and to send the history. @throws KeystoreError for a file that cannot be read */
+/**
+ * Begins to connect, and to send the history.
+ *
+ * @throws KeystoreError for a file that cannot be read
+ */
 export async function startRedis(
   home: string,
   { cluster, cosigner }: Config,
@@ -65,9 +75,11 @@ export interface RememberedOptions {
 }
 
 /**
- * Returns the signed messages in Redis that are above the marks in the store, by chain. If the disks of all cosigners were set back, only Redis
- * knows them. An attacker who can write to Redis can hide a signature, but cannot make one: each is checked with the
- * validator's key. A store without a mark is new, perhaps because the chain begins again. Redis is then ignored for that chain.
+ * Returns the signed messages in Redis that are above the marks in the store, by chain. If the
+ * disks of all cosigners were set back, only Redis knows them. An attacker who can write to Redis
+ * can hide a signature, but cannot make one: each is checked with the validator's key. A store
+ * without a mark is new, perhaps because the chain begins again. Redis is then ignored for that
+ * chain.
  *
  * @returns an empty map if Redis does not answer soon
  */
@@ -127,7 +139,11 @@ function readSigned(
   }
 }
 
-/** Deletes the signed message in Redis, for a chain that begins again with the same id. @throws CliError `REFUSED` if Redis does not answer */
+/**
+ * Deletes the signed message in Redis, for a chain that begins again with the same id.
+ *
+ * @throws CliError `REFUSED` if Redis does not answer
+ */
 export async function forgetInRedis(thread: RedisThread, chain: string, publicKey: Uint8Array): Promise<void> {
   try {
     await thread.forgetSigned([{ chain, key: Buffer.from(publicKey).toString('base64') }], FORGET_MS_MAX);

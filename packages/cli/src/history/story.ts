@@ -73,7 +73,10 @@ function unasked(height: bigint, near: readonly Request[]): string {
   return `no node asked for height ${height}, but ${nodes} asked for its neighbours. So no vote was tried: the node was catching up, or the others had decided before. Look at its log`;
 }
 
-/** Returns the time from the first request for a vote to its signature. It is infinite if the vote was not signed. */
+/**
+ * Returns the time from the first request for a vote to its signature. It is infinite if the vote
+ * was not signed.
+ */
 function signedAfterMs(asked: readonly Request[]): number {
   const signed = asked.find(({ kind }) => kind === 'signed');
   return signed === undefined ? Number.POSITIVE_INFINITY : Date.parse(signed.at) - Math.min(...asked.map(startOf));

@@ -4,8 +4,8 @@ import { KeystoreError, listShares, readGroup } from '@quorumsign/keystore';
 import type { Config } from '../config/schema.js';
 
 /**
- * Whether a chain has no key, and may wait for one. With any file of a share, it has one, and what is
- * missing is an error.
+ * Whether a chain has no key, and may wait for one. With any file of a share, it has one, and what
+ * is missing is an error.
  *
  * @param folder - the shares of the epoch
  * @throws KeystoreError as `listShares`

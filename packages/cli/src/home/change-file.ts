@@ -1,6 +1,7 @@
 /**
- * A change of epoch as a file: `members change --out` writes it, `members admit` and `members apply`
- * read it. It contains no secret. Its id says whether it is the change that the others know.
+ * A change of epoch as a file: `members change --out` writes it, `members admit` and
+ * `members apply` read it. It contains no secret. Its id says whether it is the change that the
+ * others know.
  */
 
 import { changeId, EpochChange, hashes, problemOf } from '@quorumsign/cosigner';
@@ -20,7 +21,9 @@ const changeFile = z.strictObject({
   id: z.string(),
   /** The `EpochChange` of cosigner.proto, base64. */
   change: z.string(),
-  /** The quorumsign.yaml of the cosigner on which it was proposed. Newcomers get the same settings. */
+  /**
+   * The quorumsign.yaml of the cosigner on which it was proposed. Newcomers get the same settings.
+   */
   configuration: z.string(),
 });
 
@@ -56,7 +59,11 @@ export async function readChangeFile(path: string): Promise<ChangeFile> {
   }
 }
 
-/** The change that has admitted a newcomer; undefined: this home has none. @throws CliError `FILE` */
+/**
+ * The change that has admitted a newcomer; undefined: this home has none.
+ *
+ * @throws CliError `FILE`
+ */
 export async function readAdmission(home: string): Promise<EpochChange | undefined> {
   try {
     return (await readChangeFile(homePaths(home).admission)).change;

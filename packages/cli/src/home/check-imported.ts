@@ -1,4 +1,6 @@
-/** Finds a home whose share is still a shard of Horcrux. Nothing is lost: one command is missing. */
+/**
+ * Finds a home whose share is still a shard of Horcrux. Nothing is lost: one command is missing.
+ */
 
 import { resolve } from 'node:path';
 import { isShareAwaited } from '@quorumsign/keystore';

@@ -14,8 +14,8 @@ export interface CurrentEpoch extends Omit<KeyShareSet, 'chains'> {
 }
 
 /**
- * @returns undefined for a newcomer, which is in no epoch yet. Without a readable store, the latest epoch
- *   of which there are shares
+ * @returns undefined for a newcomer, which is in no epoch yet. Without a readable store, the latest
+ *   epoch of which there are shares
  * @throws CliError `REMOVED`; `HOME` if the shares of the epoch are missing; KeystoreError
  */
 export async function readCurrentEpoch(home: string, config: Config): Promise<CurrentEpoch | undefined> {

@@ -20,8 +20,8 @@ export function firstMarks(config: Config, now: Date, neverSigned = false): Mark
 }
 
 /**
- * A new store knows no epoch. Since a change of the members, only another change gives a cosigner a new
- * store.
+ * A new store knows no epoch. Since a change of the members, only another change gives a cosigner a
+ * new store.
  *
  * @throws CliError `REFUSED`
  */

@@ -1,7 +1,7 @@
 /**
- * Chains of quorumsign.yaml that have the key of another one (`keyOf`), because a chain was upgraded and
- * has a new id. Each gets a share of its own once, where shares are loaded. From then on it is a chain
- * like any other.
+ * Chains of quorumsign.yaml that have the key of another one (`keyOf`), because a chain was
+ * upgraded and has a new id. Each gets a share of its own once, where shares are loaded. From then
+ * on it is a chain like any other.
  */
 
 import type { Epoch, RestoredStore } from '@quorumsign/cosigner';
@@ -13,7 +13,8 @@ import { CliError } from '../errors.js';
  * The chains that have no share yet, and get that of another one.
  *
  * @param folder - the shares of the current epoch
- * @throws CliError `HOME` if there is no share to take, or if the chain has another key; KeystoreError
+ * @throws CliError `HOME` if there is no share to take, or if the chain has another key;
+ *   KeystoreError
  */
 export async function findFurtherChains(folder: string, { chains }: Config): Promise<FurtherChain[]> {
   const found: FurtherChain[] = [];
@@ -37,8 +38,8 @@ export async function findFurtherChains(folder: string, { chains }: Config): Pro
 }
 
 /**
- * Chains that must wait for their share, because a change of epoch is under way that does not know them. When
- * it is over, they would have no share any more.
+ * Chains that must wait for their share, because a change of epoch is under way that does not know
+ * them. When it is over, they would have no share any more.
  *
  * @param epoch - the current one
  */

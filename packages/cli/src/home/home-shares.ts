@@ -1,6 +1,7 @@
 /**
- * The share files of a home, while a cosigner uses them. One thing is done after the other. Otherwise a
- * share that is destroyed could come back when it is encrypted to other keys at the same time.
+ * The share files of a home, while a cosigner uses them. One thing is done after the other.
+ * Otherwise a share that is destroyed could come back when it is encrypted to other keys at the
+ * same time.
  */
 
 import type { Epoch, ShareFiles } from '@quorumsign/cosigner';
@@ -23,11 +24,14 @@ import type { Config } from '../config/schema.js';
 import { CliError } from '../errors.js';
 
 export interface HomeShares extends ShareFiles {
-  /** Undefined before {@link setBackupKeys}, and if the shares are in the clear or each has the passphrase. */
+  /**
+   * Undefined before {@link setBackupKeys}, and if the shares are in the clear or each has the
+   * passphrase.
+   */
   homeKey(): HomeKey | undefined;
   /**
-   * From now on, shares are encrypted to these backup keys too. Those that are there are encrypted anew,
-   * unless they are already. The first call opens the key of the home.
+   * From now on, shares are encrypted to these backup keys too. Those that are there are encrypted
+   * anew, unless they are already. The first call opens the key of the home.
    *
    * @param passphrase - for the key of the home, and for shares that have the passphrase themselves
    * @returns how many shares were encrypted anew
@@ -37,7 +41,8 @@ export interface HomeShares extends ShareFiles {
   /**
    * Gives further chains the shares of others, locked as all shares of this home.
    *
-   * @param options - the epoch, this cosigner's identifier in it, and the passphrase if a share has it
+   * @param options - the epoch, this cosigner's identifier in it, and the passphrase if a share has
+   *   it
    * @throws KeystoreError
    */
   writeFurther(chains: readonly FurtherChain[], options: FurtherOptions): Promise<void>;

@@ -1,7 +1,7 @@
 /**
- * What a home knows if its cosigner is the last one: the whole key, and everything that was signed. Only
- * such a home can hand its validator to another signer. Its store stays locked meanwhile, so that no
- * cosigner starts here and signs more.
+ * What a home knows if its cosigner is the last one: the whole key, and everything that was signed.
+ * Only such a home can hand its validator to another signer. Its store stays locked meanwhile, so
+ * that no cosigner starts here and signs more.
  */
 
 import { Admission, foldRecords, type RestoredStore } from '@quorumsign/cosigner';

@@ -52,7 +52,10 @@ export interface LoadedShares {
   /** Chains whose cosigners have not made a key yet. */
   readonly keyless: readonly string[];
   readonly files: HomeShares;
-  /** Chains of quorumsign.yaml that get their shares only after a change of epoch, see `further-chains.ts`. */
+  /**
+   * Chains of quorumsign.yaml that get their shares only after a change of epoch, see
+   * `further-chains.ts`.
+   */
   readonly waiting: readonly string[];
 }
 
@@ -99,7 +102,8 @@ export async function loadShares(given: LoadSharesOptions): Promise<LoadedShares
     if (further.length > 0)
       await files.writeFurther(further, { epoch, identifier: identifierIn(current, config), passphrase, frost });
   }
-  // The change that a chain waits for passes on the share of its old id, also if that entry is gone already.
+  // The change that a chain waits for passes on the share of its old id, also if that entry is gone
+  // already.
   const passedOn = given.config.chains.flatMap(({ chainId, keyOf }) => (waiting.includes(chainId) && keyOf) || []);
   const chainIds =
     epoch.number === FIRST_EPOCH.number
@@ -137,8 +141,8 @@ export async function loadAddedChain(
 }
 
 /**
- * Chains with shares of the first epoch that may still be there in a later one. Only those that a change
- * or `members recover` passed on count: others were copied there for later.
+ * Chains with shares of the first epoch that may still be there in a later one. Only those that a
+ * change or `members recover` passed on count: others were copied there for later.
  */
 async function leftOfFirstEpoch(
   directory: string,
@@ -169,7 +173,8 @@ export function identifierIn({ members }: Pick<KeyShareSet, 'members'>, { cosign
 
 /**
  * @returns the chains that wait for a key
- * @throws CliError `HOME` for any other chain of quorumsign.yaml of which the current epoch has no share
+ * @throws CliError `HOME` for any other chain of quorumsign.yaml of which the current epoch has no
+ *   share
  */
 async function checkChains(directory: string, config: Config, current: KeyShareSet | undefined): Promise<string[]> {
   if (current === undefined) return [];

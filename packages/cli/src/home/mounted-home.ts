@@ -53,8 +53,8 @@ export async function copyMountedFiles(from: string, home: string): Promise<bool
 }
 
 /**
- * Makes the shares and the store of a home that has no store yet. A cosigner whose volume was emptied
- * gets a new store here too. Its peers remember the old one, and refuse it.
+ * Makes the shares and the store of a home that has no store yet. A cosigner whose volume was
+ * emptied gets a new store here too. Its peers remember the old one, and refuse it.
  *
  * If all volumes are emptied at once, nobody remembers. So this works only for some days after the
  * mounted files were made. Later an operator has to say so (`store init`, `members recover`).
@@ -85,8 +85,8 @@ export async function beginMountedHome(
 }
 
 /**
- * Copies the mounted shares into a home that has none, or only some of these because the copying was
- * interrupted.
+ * Copies the mounted shares into a home that has none, or only some of these because the copying
+ * was interrupted.
  *
  * @returns whether it had none
  */
@@ -124,8 +124,8 @@ async function assertFirstStart(from: string, { cosigner }: Config, now: Date): 
 }
 
 /**
- * Copies the mounted shares of chains that the home has no share of yet. Shares of another epoch are
- * left where they are.
+ * Copies the mounted shares of chains that the home has no share of yet. Shares of another epoch
+ * are left where they are.
  *
  * @param epoch - the current one
  */
@@ -139,7 +139,10 @@ export async function copyAddedShares({ from, home, config }: MountedHome, epoch
   }
 }
 
-/** Whether shares are still mounted. t of them are the key, and emptied homes could begin anew with them. */
+/**
+ * Whether shares are still mounted. t of them are the key, and emptied homes could begin anew with
+ * them.
+ */
 export async function hasMountedShares(from: string): Promise<boolean> {
   return (await filesIn(homePaths(from).shares)).some(isShare);
 }

@@ -1,9 +1,10 @@
 /**
- * The floor for a share that was a shard of Horcrux: above everything that Horcrux can have signed with it.
+ * The floor for a share that was a shard of Horcrux: above everything that Horcrux can have signed
+ * with it.
  *
- * Horcrux writes its state after a share has left, and does not sync it. So the floor is one height above
- * the highest of both state files. Horcrux also begins a new state, of height 0, if it cannot read the old
- * one. So a state of height 0 proves nothing.
+ * Horcrux writes its state after a share has left, and does not sync it. So the floor is one height
+ * above the highest of both state files. Horcrux also begins a new state, of height 0, if it cannot
+ * read the old one. So a state of height 0 proves nothing.
  */
 
 import { join } from 'node:path';
@@ -67,7 +68,8 @@ export async function horcruxFloor(
 }
 
 /**
- * Horcrux has the number of its process in `horcrux.pid` while it runs, and removes the file when it ends.
+ * Horcrux has the number of its process in `horcrux.pid` while it runs, and removes the file when
+ * it ends.
  *
  * @returns whether it has ended in order. @throws CliError `REFUSED` while it runs
  */

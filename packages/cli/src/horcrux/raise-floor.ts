@@ -1,6 +1,6 @@
 /**
- * Raises the floor in the store of a home that gets its share from Horcrux. The store stays the same
- * one. So other cosigners that have heard of it already go on to accept it.
+ * Raises the floor in the store of a home that gets its share from Horcrux. The store stays the
+ * same one. So other cosigners that have heard of it already go on to accept it.
  */
 
 import { Admission, foldRecords, markRecord } from '@quorumsign/cosigner';

@@ -1,6 +1,7 @@
 /**
- * The API of the Kubernetes cluster that this process runs in, as far as a rollout needs it. The pod's
- * service account says what it may do there. `NODE_EXTRA_CA_CERTS` has to name the account's `ca.crt`.
+ * The API of the Kubernetes cluster that this process runs in, as far as a rollout needs it. The
+ * pod's service account says what it may do there. `NODE_EXTRA_CA_CERTS` has to name the account's
+ * `ca.crt`.
  */
 
 import { readFile } from 'node:fs/promises';

@@ -1,8 +1,8 @@
 /**
  * Replaces pods that run an older version, one after the other. A running cosigner is replaced only
- * while all others are up, those in other Kubernetes clusters too. A disruption budget alone does not
- * do this: it does not know the other clusters, and Kubernetes ignores it when it updates a stateful
- * set.
+ * while all others are up, those in other Kubernetes clusters too. A disruption budget alone does
+ * not do this: it does not know the other clusters, and Kubernetes ignores it when it updates a
+ * stateful set.
  */
 
 import { CliError } from '../errors.js';
@@ -80,8 +80,9 @@ async function rankOf(api: KubernetesApi, pod: Pod): Promise<number> {
 /**
  * Whether all cosigners are up.
  *
- * @param next - is to be replaced, so it does not matter whether it is up. But then a newcomer counts as
- *   missing: perhaps it takes the place of a lost one, and the others are just enough to sign
+ * @param next - is to be replaced, so it does not matter whether it is up. But then a newcomer
+ *   counts as missing: perhaps it takes the place of a lost one, and the others are just enough to
+ *   sign
  */
 async function allUp(api: KubernetesApi, next?: string): Promise<Look<true>> {
   const [sets, pods] = await Promise.all([api.sets(), api.pods()]);

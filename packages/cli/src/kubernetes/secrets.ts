@@ -1,6 +1,6 @@
 /**
- * The Secrets of one cosigner: `NAME-tls` with its certificates, and `NAME-shares` with what its first
- * start needs. The Helm chart mounts both as a home without a store.
+ * The Secrets of one cosigner: `NAME-tls` with its certificates, and `NAME-shares` with what its
+ * first start needs. The Helm chart mounts both as a home without a store.
  */
 
 import { readdir, readFile, rm } from 'node:fs/promises';
@@ -26,8 +26,8 @@ export function checkObjectName(name: string): void {
 }
 
 /**
- * Turns a home into the file `NAME.yaml` beside it, and removes the home. Its store is left out: the
- * cosigner makes one at its first start.
+ * Turns a home into the file `NAME.yaml` beside it, and removes the home. Its store is left out:
+ * the cosigner makes one at its first start.
  *
  * @param now - the first start has to follow within some days
  * @throws CliError `USAGE`; KeystoreError
@@ -47,7 +47,8 @@ export async function turnIntoSecrets(folder: string, name: string, now: Date): 
 }
 
 /**
- * Turns the shares of an added chain into the file `NAME.yaml`, and removes the folder that they are in.
+ * Turns the shares of an added chain into the file `NAME.yaml`, and removes the folder that they
+ * are in.
  *
  * @param directory - below `folder`/`name`
  * @throws CliError `USAGE`; KeystoreError

@@ -1,8 +1,8 @@
 /**
  * Values of the Helm chart, made from the configuration of new homes. They contain no secret.
  *
- * `config` is the quorumsign.yaml of all cosigners. The chart itself adds what it decides: the name of
- * each cosigner, and where it listens.
+ * `config` is the quorumsign.yaml of all cosigners. The chart itself adds what it decides: the name
+ * of each cosigner, and where it listens.
  */
 
 import { type Document, parseDocument } from 'yaml';
@@ -35,7 +35,11 @@ cosigners:
 ${members.join('')}`;
 }
 
-/** The values for a newcomer, to be given to Helm after the others. @param config - its quorumsign.yaml */
+/**
+ * The values for a newcomer, to be given to Helm after the others.
+ *
+ * @param config - its quorumsign.yaml
+ */
 export function renderNewcomerValues(name: string, config: string): string {
   const document = parseDocument(config);
   document.commentBefore = null;

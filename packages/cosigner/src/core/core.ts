@@ -42,11 +42,16 @@ export class CosignerCore {
   readonly #frames: PeerFrames;
   readonly #step: Step;
   readonly #housekeeping: Housekeeping;
-  /** When the last tick was. A pause counts from there, so that no input can put off the next one. */
+  /**
+   * When the last tick was. A pause counts from there, so that no input can put off the next one.
+   */
   #tickedMs: number;
   #nextId = 1;
 
-  /** @param results - signatures that are known from the epoch before; each is verified before it counts */
+  /**
+   * @param results - signatures that are known from the epoch before; each is verified before it
+   *   counts
+   */
   constructor(options: CoreOptions, deps: CoreDeps, restored: RestoredCore, results: readonly Result[] = []) {
     assertOptions(options);
     this.#options = options;
@@ -122,8 +127,8 @@ export class CosignerCore {
   }
 
   /**
-   * A mark never falls. So after a mistyped floor far above the chain, this cosigner could not sign until
-   * the chain is there.
+   * A mark never falls. So after a mistyped floor far above the chain, this cosigner could not sign
+   * until the chain is there.
    *
    * @returns why this cannot be where the chain is; undefined: it can
    */
@@ -269,8 +274,8 @@ export class CosignerCore {
   }
 
   /**
-   * If this cosigner leads, it proposes to the others that the epoch ends so. There is one end in the
-   * log at most.
+   * If this cosigner leads, it proposes to the others that the epoch ends so. There is one end in
+   * the log at most.
    */
   proposeEnd(end: EpochEnd): void {
     const { log, state } = this.#components;

@@ -1,6 +1,6 @@
 /**
- * Does the work that no signature waits for. A leader does it with its heartbeats, because their frames leave
- * anyway. So it costs no process a frame of its own.
+ * Does the work that no signature waits for. A leader does it with its heartbeats, because their
+ * frames leave anyway. So it costs no process a frame of its own.
  */
 
 import { Admission } from '../gen/cosigner/cosigner.js';

@@ -1,7 +1,8 @@
 /**
  * Work that can wait until no signature is under way, one piece at a time.
  *
- * A node may ask without a pause. So work that has piled up, or that has waited for too long, is done while signatures are under way.
+ * A node may ask without a pause. So work that has piled up, or that has waited for too long, is
+ * done while signatures are under way.
  */
 
 /** Maximum number of waiting pieces of work. Above it a peer gets no answer, and asks again. */

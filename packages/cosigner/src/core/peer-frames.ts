@@ -129,7 +129,9 @@ export class PeerFrames {
     for (const id of frame.forwardWithdrawn) forwarding.withdrawn(connection, id);
   }
 
-  /** Puts a Raft message into its frame; votes and acknowledgements of this term carry the marks. */
+  /**
+   * Puts a Raft message into its frame; votes and acknowledgements of this term carry the marks.
+   */
   post(message: Message): void {
     if (!this.#deps.isConnected(message.to)) return;
     const { outbox, signer, log } = this.#deps.components;

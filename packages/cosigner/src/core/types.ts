@@ -1,4 +1,7 @@
-/** The inputs and outputs of the cosigner core: plain data, so that a shell or a simulator can drive it. */
+/**
+ * The inputs and outputs of the cosigner core: plain data, so that a shell or a simulator can drive
+ * it.
+ */
 
 import type { Frost, GroupPublic, SigningShare } from '@quorumsign/frost';
 import type {
@@ -40,7 +43,10 @@ export interface KeyShareSet {
 }
 
 export interface SharedChain extends Pick<CoreChain, 'chainId' | 'group' | 'share'> {
-  /** SHA-256 of the run in which all members made the key, in this epoch; undefined for any other share. */
+  /**
+   * SHA-256 of the run in which all members made the key, in this epoch; undefined for any other
+   * share.
+   */
   readonly transcript?: Uint8Array | undefined;
 }
 
@@ -61,7 +67,10 @@ export interface CoreOptions {
   readonly electionMs: number;
   /** Committed entries that make compaction of the log due; default 4096, at least 16. */
   readonly compactAfterEntries?: number;
-  /** Nonce pairs kept ready for each signer set while leading; a quarter of it otherwise, for the day it leads. Default 16. */
+  /**
+   * Nonce pairs kept ready for each signer set while leading; a quarter of it otherwise, for the
+   * day it leads. Default 16.
+   */
   readonly noncesReady?: number;
   /** See `requests/hand-over.ts`; default 10 s. */
   readonly leadsMsMin?: number;
@@ -113,9 +122,9 @@ export interface CoreDeps {
 }
 
 /**
- * An action that a step of the core requests. `Driver` performs the effects of a step in their order, when
- * the step is over. The core itself holds back whatever must wait for a sync: it sends and answers
- * only what is durable.
+ * An action that a step of the core requests. `Driver` performs the effects of a step in their
+ * order, when the step is over. The core itself holds back whatever must wait for a sync: it sends
+ * and answers only what is durable.
  */
 export type Effect =
   /** Give a node its answer, or tell an operator that a command is done. */
@@ -186,7 +195,10 @@ export interface Connection {
   readonly connectionId: string;
 }
 
-/** For logs and metrics; nothing depends on them. `label`: what was being signed, a height, round and step or raw bytes. */
+/**
+ * For logs and metrics; nothing depends on them. `label`: what was being signed, a height, round
+ * and step or raw bytes.
+ */
 export type CoreEvent =
   | { readonly kind: 'role'; readonly role: string; readonly term: bigint; readonly leader: string | undefined }
   | {
@@ -206,7 +218,10 @@ export type CoreEvent =
   | { readonly kind: 'bad-frame'; readonly peer: string; readonly reason: string }
   | { readonly kind: 'fenced'; readonly peer: string; readonly reason: string }
   | { readonly kind: 'hedged'; readonly chainId: string; readonly label: string }
-  /** With a new store this cosigner waits for these others. `isRecovered`: `members recover` made it. */
+  /**
+   * With a new store this cosigner waits for these others. `isRecovered`: `members recover` made
+   * it.
+   */
   | { readonly kind: 'waits'; readonly others: readonly string[]; readonly isRecovered: boolean }
   /** `epoch`: the number of the epoch to which it happens. */
   | {
@@ -228,7 +243,9 @@ export interface IncomingRequest extends Pick<HeldRequest, 'id' | 'node' | 'orig
 /** The follower that forwarded a request. */
 export interface Origin extends Connection {
   readonly forwardId: bigint;
-  /** Whether it says that it is connected with every member that this cosigner is connected with. */
+  /**
+   * Whether it says that it is connected with every member that this cosigner is connected with.
+   */
   readonly reachesAll: boolean;
 }
 

@@ -11,7 +11,10 @@ export class Contributions {
   readonly #generation: KeyGenerationPlan;
   readonly #holder: number;
   readonly #own: ReturnType<KeyGenerationDeps['frost']['contributeToKey']>;
-  /** The contributions so far, by the sender's identifier. Each contains the sub-share for this member. */
+  /**
+   * The contributions so far, by the sender's identifier. Each contains the sub-share for this
+   * member.
+   */
   readonly #given = new Map<number, DealtContribution>();
 
   /** @param holder - the identifier of this member */
@@ -25,14 +28,21 @@ export class Contributions {
     this.#given.set(holder, this.for(holder));
   }
 
-  /** Returns this member's contribution for one receiver. Only that receiver may see the sub-share in it. */
+  /**
+   * Returns this member's contribution for one receiver. Only that receiver may see the sub-share
+   * in it.
+   */
   for(identifier: number): KeyContribution {
     const { contribution, subShares } = this.#own;
     const subShare = subShares.get(identifier) ?? new Uint8Array();
     return { commitments: [...contribution.commitments], proof: contribution.proof, subShare: subShare.slice() };
   }
 
-  /** Checks and keeps a member's first contribution, and ignores later ones. @throws FrostError `CONTRIBUTION_INVALID` */
+  /**
+   * Checks and keeps a member's first contribution, and ignores later ones.
+   *
+   * @throws FrostError `CONTRIBUTION_INVALID`
+   */
   take(identifier: number, given: DealtContribution): void {
     if (this.#given.has(identifier)) return;
     this.#frost.checkKeyContribution(this.#generation, identifier, this.#holder, given);
@@ -47,7 +57,11 @@ export class Contributions {
     return this.#given.size === this.#plan.members.length;
   }
 
-  /** Computes this member's share. @throws FrostError if the contributions add up to an invalid key or share */
+  /**
+   * Computes this member's share.
+   *
+   * @throws FrostError if the contributions add up to an invalid key or share
+   */
   combine(sha256: KeyGenerationDeps['sha256']): GeneratedKey {
     const made = this.#frost.combineKeyContributions(this.#generation, this.#holder, this.#given);
     return { ...made, chainId: this.#plan.chainId, transcript: transcriptOf(this.#plan, this.#given, sha256) };

@@ -1,10 +1,11 @@
 /**
- * A cosigner's part in the generation of keys that nobody ever has whole. It is a state machine: the
- * caller brings questions, answers and ticks, and provides the network and the disk through `KeyGenerationDeps`.
+ * A cosigner's part in the generation of keys that nobody ever has whole. It is a state machine:
+ * the caller brings questions, answers and ticks, and provides the network and the disk through
+ * `KeyGenerationDeps`.
  *
- * The cosigner where the operator typed the command first asks all members whether they have a share for the
- * chain, and for random bytes. Then it tells all to begin. From then on it is a member like any other
- * (`run.ts`). It only waits for the end.
+ * The cosigner where the operator typed the command first asks all members whether they have a
+ * share for the chain, and for random bytes. Then it tells all to begin. From then on it is a
+ * member like any other (`run.ts`). It only waits for the end.
  *
  * A member takes part in one run at a time. Before it says that it is ready for another one, it has
  * given up the one before. It never gives up a share that it uses.

@@ -1,4 +1,6 @@
-/** Encodes and decodes the questions and answers that cosigners exchange during a key generation. */
+/**
+ * Encodes and decodes the questions and answers that cosigners exchange during a key generation.
+ */
 
 import { decodeFromPeer, PeerInputError } from '../core/errors.js';
 import { KeyAnswer, KeyQuestion } from '../gen/cosigner/key-generation.js';
@@ -25,7 +27,10 @@ export function encodeAnswer(answer: Partial<KeyAnswer>): Uint8Array {
   return KeyAnswer.encode({ problem: '', ready: undefined, progress: undefined, ...answer }).finish();
 }
 
-/** Decodes a peer's answer. For malformed bytes it returns an answer with `problem` set, and does not throw. */
+/**
+ * Decodes a peer's answer. For malformed bytes it returns an answer with `problem` set, and does
+ * not throw.
+ */
 export function decodeAnswer(bytes: Uint8Array): KeyAnswer {
   try {
     const answer = decodeFromPeer(KeyAnswer, bytes);

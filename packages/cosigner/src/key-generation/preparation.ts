@@ -1,11 +1,16 @@
-/** Decides from the members' existing shares whether to generate a new key, finish an earlier run, or refuse. */
+/**
+ * Decides from the members' existing shares whether to generate a new key, finish an earlier run,
+ * or refuse.
+ */
 
 import { equalBytes } from '@quorumsign/sign-state';
 import type { KeyReady } from '../gen/cosigner/key-generation.js';
 
 export type Decision =
   | { readonly kind: 'begins' }
-  /** All members have their shares of one key already. Only the last step of an earlier run is left. */
+  /**
+   * All members have their shares of one key already. Only the last step of an earlier run is left.
+   */
   | { readonly kind: 'finishes' }
   | { readonly kind: 'refused'; readonly problem: string };
 

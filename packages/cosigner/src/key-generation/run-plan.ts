@@ -15,9 +15,15 @@ export interface RunPlan {
   readonly epoch: number;
   /** The members, in ascending order of their identifiers. */
   readonly members: readonly Member[];
-  /** Whether this run only finishes an earlier one. All members then have their shares already, and none contributes. */
+  /**
+   * Whether this run only finishes an earlier one. All members then have their shares already, and
+   * none contributes.
+   */
   readonly finishes: boolean;
-  /** A 64-byte hash that identifies the run. It is unique, because it includes random bytes from every member. */
+  /**
+   * A 64-byte hash that identifies the run. It is unique, because it includes random bytes from
+   * every member.
+   */
   readonly context: Uint8Array;
 }
 
@@ -44,7 +50,10 @@ export function planRun(
   return { chainId, threshold, epoch: epoch.number, members, finishes, context: sha512(concat(LABEL, context)) };
 }
 
-/** Returns the SHA-256 of the context and of each member's commitments and proof, in the order of the members. */
+/**
+ * Returns the SHA-256 of the context and of each member's commitments and proof, in the order of
+ * the members.
+ */
 export function transcriptOf(
   { members, context }: RunPlan,
   contributions: ReadonlyMap<number, KeyContribution>,

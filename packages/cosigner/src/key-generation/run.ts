@@ -4,11 +4,11 @@
  * 1. The members ask each other for their contributions, again and again.
  * 2. A member that has all of them makes its share, puts it on its disk, and only then tells the
  *    others the transcript: the hash of all members' commitments and proofs.
- * 3. A member uses its share once all others have reported the same transcript as its own. So all members have
- *    their shares of this key on disk before anybody uses one.
+ * 3. A member uses its share once all others have reported the same transcript as its own. So all
+ *    members have their shares of this key on disk before anybody uses one.
  *
- * Anything else ends the run. A share on disk then stays there, not in use. The next run finishes with
- * it, or replaces it.
+ * Anything else ends the run. A share on disk then stays there, not in use. The next run finishes
+ * with it, or replaces it.
  */
 
 import { equalBytes } from '@quorumsign/sign-state';
@@ -23,7 +23,9 @@ import type { GeneratedKey, KeyGenerationDeps, KeyOutcome, Member } from './type
 export const TICK_MS = 500;
 /** A run fails after this many ticks. A normal run takes about two seconds. */
 export const RUN_TICKS_MAX = 60;
-/** A run fails when a member gives no answer, or does not know the run, this many times in a row. */
+/**
+ * A run fails when a member gives no answer, or does not know the run, this many times in a row.
+ */
 export const FAILURES_MAX = 6;
 
 type Step = 'contributes' | 'writes' | 'holds' | 'finishes' | 'uses';
@@ -78,7 +80,10 @@ export class KeyRun {
     return this.#step === 'uses' || this.#problem !== undefined;
   }
 
-  /** Whether the run still needs ticks. A member that uses its share still waits until all others use theirs. */
+  /**
+   * Whether the run still needs ticks. A member that uses its share still waits until all others
+   * use theirs.
+   */
   get isRunning(): boolean {
     return !this.#hasEnded;
   }
@@ -182,7 +187,10 @@ export class KeyRun {
     }
   }
 
-  /** Makes the share from all contributions. This member reports the transcript only when the share is on disk. */
+  /**
+   * Makes the share from all contributions. This member reports the transcript only when the share
+   * is on disk.
+   */
   #make(contributions: Contributions): void {
     const key = contributions.combine((bytes) => this.#deps.sha256(bytes));
     this.#step = 'writes';
@@ -219,7 +227,10 @@ export class KeyRun {
     });
   }
 
-  /** Continues after a disk write without waiting for a tick. The others may have made progress meanwhile. */
+  /**
+   * Continues after a disk write without waiting for a tick. The others may have made progress
+   * meanwhile.
+   */
   #goOn(): void {
     this.#compare();
     if (!this.#hasEnded) this.#look();

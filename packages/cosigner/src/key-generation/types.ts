@@ -47,7 +47,11 @@ export interface KeyGenerationDeps {
    * @param answered - takes the answer; or undefined and the reason
    */
   ask(peer: string, question: Uint8Array, answered: (answer: Uint8Array | undefined, reason: string) => void): void;
-  /** Stores a share separately from the shares in use. @param done - gets the problem if the write failed */
+  /**
+   * Stores a share separately from the shares in use.
+   *
+   * @param done - gets the problem if the write failed
+   */
   hold(key: GeneratedKey, done: (problem: string | undefined) => void): void;
   /** Stores a held share with the shares in use, and then starts to sign with it. */
   use(key: GeneratedKey, done: (problem: string | undefined) => void): void;

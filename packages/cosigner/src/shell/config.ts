@@ -35,13 +35,19 @@ export interface CosignerConfig {
     readonly rawBytes: RawBytesPolicy;
     /** Whether vote extensions are signed. */
     readonly signExtensions: SignExtensions;
-    /** The cosigner signs nothing at or below this mark. If it is undefined, only the marks in the store count. */
+    /**
+     * The cosigner signs nothing at or below this mark. If it is undefined, only the marks in the
+     * store count.
+     */
     readonly floor: MarkRecord | undefined;
     readonly nodes: readonly NodeEndpoint[];
     /** Whether the cosigners may generate a key together, if the chain has none. */
     readonly generatesKey: boolean;
   }[];
-  /** The interval between scheduled refreshes of the shares. It is undefined if there is no schedule. */
+  /**
+   * The interval between scheduled refreshes of the shares. It is undefined if there is no
+   * schedule.
+   */
   readonly refreshMs: number | undefined;
   readonly heartbeatMs: number;
   readonly electionMs: number;

@@ -3,8 +3,8 @@
  * writes the core's records, and schedules its curve arithmetic. The caller sends the frames
  * and looks after the nodes.
  *
- * A failed write is fatal, and so is an impossible state of the core: nothing leaves a process whose
- * memory and disk may differ.
+ * A failed write is fatal, and so is an impossible state of the core: nothing leaves a process
+ * whose memory and disk may differ.
  */
 
 import { randomBytes, randomInt } from 'node:crypto';
@@ -69,9 +69,13 @@ export class CoreHost {
     this.#ticker?.plan();
   }
 
-  /** Runs an input at once and returns its result. After a fatal error it runs nothing and returns `ended`. */
+  /**
+   * Runs an input at once and returns its result. After a fatal error it runs nothing and returns
+   * `ended`.
+   */
   ask<T>(run: (core: EpochedCore) => T, ended: T): T {
-    // No caller uses `ask` inside another input. So `input` runs this one before it returns, or never.
+    // No caller uses `ask` inside another input. So `input` runs this one before it returns, or
+    // never.
     let result = ended;
     this.input((core) => {
       result = run(core);
@@ -135,7 +139,8 @@ export class CoreHost {
       () => this.input((core) => core.persisted(ticket)),
       (error: unknown) => this.#fail(error),
     );
-    // The snapshot is a separate input. Between inputs, the core's state matches the appended records exactly.
+    // The snapshot is a separate input. Between inputs, the core's state matches the appended
+    // records exactly.
     if (log.snapshotDue()) this.input((core) => this.#snapshot(core));
   }
 
@@ -151,7 +156,10 @@ export class CoreHost {
     );
   }
 
-  /** Runs the curve arithmetic after the frames have left. It then overlaps with the work of the peers and the disk. */
+  /**
+   * Runs the curve arithmetic after the frames have left. It then overlaps with the work of the
+   * peers and the disk.
+   */
   #scheduleCompute(): void {
     if (this.#computeAsked) return;
     this.#computeAsked = true;

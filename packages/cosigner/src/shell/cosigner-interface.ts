@@ -17,17 +17,22 @@ import type { ShareFiles } from './share-keeper.js';
 export interface Cosigner {
   /** Resolves when the cosigner can take requests. */
   start(): Promise<void>;
-  /** Hands leadership over, waits briefly for running requests, and closes the connections and the store. */
+  /**
+   * Hands leadership over, waits briefly for running requests, and closes the connections and the
+   * store.
+   */
   stop(): Promise<void>;
   status(): CosignerStatus;
   /** @returns undefined when the hand-over has begun, else why not */
   transferLeadership(to?: string): string | undefined;
   /**
-   * Applies the settings that can change without a restart: chains and their limits, floors and policies, nodes, certificates.
+   * Applies the settings that can change without a restart: chains and their limits, floors and
+   * policies, nodes, certificates.
    *
    * @param added - the keys and shares of chains that are new in the configuration
    * @returns what changed, in words
-   * @throws Error naming each setting that needs a restart (then nothing was changed); PrivvalError for a server that cannot start
+   * @throws Error naming each setting that needs a restart (then nothing was changed); PrivvalError
+   *   for a server that cannot start
    */
   reload(config: CosignerConfig, added: readonly SharedChain[]): Promise<string[]>;
   /**
@@ -37,7 +42,11 @@ export interface Cosigner {
    * @throws Error for a chain that this cosigner does not sign for, or while it is in no epoch
    */
   allowJump(chainId: string, height: bigint): Promise<void>;
-  /** An operator proposes a change of epoch, and the others hear of it. @throws Error with the reason if that fails */
+  /**
+   * An operator proposes a change of epoch, and the others hear of it.
+   *
+   * @throws Error with the reason if that fails
+   */
   proposeChange(wanted: WantedChange): NamedChange;
   /**
    * An operator authorises a change of epoch on this cosigner.
@@ -46,12 +55,16 @@ export interface Cosigner {
    * @throws Error with the reason if the cosigner refuses
    */
   authoriseChange(change: EpochChange): Promise<void>;
-  /** An operator withdraws this cosigner from the current change. It resolves and throws like {@link authoriseChange}. */
+  /**
+   * An operator withdraws this cosigner from the current change. It resolves and throws like
+   * {@link authoriseChange}.
+   */
   withdrawFromChange(): Promise<void>;
   /**
    * All cosigners make a key together, for a chain with `key: generate`. Takes some seconds.
    *
-   * @returns the public key, 32 bytes, once all cosigners use their shares. A repeated call returns the same key
+   * @returns the public key, 32 bytes, once all cosigners use their shares. A repeated call returns
+   *   the same key
    * @throws Error with the reason if that fails
    */
   generateKey(chainId: string): Promise<Uint8Array>;
@@ -82,8 +95,8 @@ export interface CosignerDeps {
   /** The store, if the caller has already opened it. The cosigner then owns it and closes it. */
   readonly store?: DurableLog;
   /**
-   * For each chain, a signed message from outside the store (Redis). The caller has verified it. This cosigner signs nothing below it, whatever its
-   * own store says.
+   * For each chain, a signed message from outside the store (Redis). The caller has verified it.
+   * This cosigner signs nothing below it, whatever its own store says.
    */
   readonly signed?: ReadonlyMap<string, MarkRecord>;
   /** One set for each epoch of which this home has shares. */
@@ -91,8 +104,14 @@ export interface CosignerDeps {
   readonly shareFiles: ShareFiles;
   /** The shares that an unfinished key generation left on disk. */
   readonly heldKeys?: readonly GeneratedKey[];
-  /** Answers a question of another cosigner, which may lie. The peer gets no answer if this function is missing or rejects. */
+  /**
+   * Answers a question of another cosigner, which may lie. The peer gets no answer if this function
+   * is missing or rejects.
+   */
   readonly answer?: (question: Uint8Array) => Promise<Uint8Array>;
-  /** The change that has admitted this cosigner. Its operator has authorised it by starting this home. */
+  /**
+   * The change that has admitted this cosigner. Its operator has authorised it by starting this
+   * home.
+   */
   readonly admittedBy?: EpochChange | undefined;
 }

@@ -13,7 +13,9 @@ export interface CosignerStatus {
   /** The number of the epoch. It is 0 while this cosigner is in no epoch. */
   readonly epoch: number;
   readonly threshold: number;
-  /** 2t − n − 1: how many cosigners may lie, be cloned or rolled back without a double signature. */
+  /**
+   * 2t − n − 1: how many cosigners may lie, be cloned or rolled back without a double signature.
+   */
   readonly safetyMargin: number;
   readonly peers: readonly {
     readonly name: string;

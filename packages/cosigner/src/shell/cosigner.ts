@@ -1,7 +1,8 @@
 /**
- * Runs one cosigner from start to stop. It connects the core to the store, the peers and the nodes. It decides nothing
- * about signatures. It turns messages of peers and nodes into inputs of the core. It turns the core's effects into frames and
- * answers, in the order in which the core emits them.
+ * Runs one cosigner from start to stop. It connects the core to the store, the peers and the nodes.
+ * It decides nothing about signatures. It turns messages of peers and nodes into inputs of the
+ * core. It turns the core's effects into frames and answers, in the order in which the core emits
+ * them.
  */
 
 import { type Frost, type KeyGenerator, loadFrost } from '@quorumsign/frost';
@@ -256,7 +257,8 @@ class CosignerShell implements Cosigner {
     const before = this.#config;
     const changes = chainChanges(before, config);
     const fresh = newChains(before, config, added);
-    // Add new chains to the core first, because their nodes may send requests as soon as they connect.
+    // Add new chains to the core first, because their nodes may send requests as soon as they
+    // connect.
     for (const chain of fresh) this.#setChain(chain);
     this.#config = config;
     try {
@@ -345,7 +347,10 @@ class CosignerShell implements Cosigner {
     });
   }
 
-  /** Connects only the nodes of chains that have a key. Other nodes would wait for this cosigner in vain. */
+  /**
+   * Connects only the nodes of chains that have a key. Other nodes would wait for this cosigner in
+   * vain.
+   */
   #meetNodes(): Promise<string[]> {
     return this.#nodes.set(this.#config.chains.filter(({ chainId }) => this.#core.publicKey(chainId) !== undefined));
   }
@@ -360,7 +365,11 @@ class CosignerShell implements Cosigner {
     });
   }
 
-  /** Passes a chain's settings to the core. @throws Error if the core refuses them; nothing is changed then */
+  /**
+   * Passes a chain's settings to the core.
+   *
+   * @throws Error if the core refuses them; nothing is changed then
+   */
   #setChain(chain: Chain & Partial<SharedChain>): void {
     const { chainId, generatesKey, share, floor } = chain;
     const awaitsKey = generatesKey && share === undefined && this.#core.publicKey(chainId) === undefined;

@@ -1,7 +1,7 @@
 /**
- * Makes keys together with the other cosigners, for chains with `key: generate`. It gives the protocol
- * (`key-generation/`) its clock, the peers and the disk. The core gets a new share in the same way as a share
- * added by a reload.
+ * Makes keys together with the other cosigners, for chains with `key: generate`. It gives the
+ * protocol (`key-generation/`) its clock, the peers and the disk. The core gets a new share in the
+ * same way as a share added by a reload.
  */
 
 import { createHash, randomBytes } from 'node:crypto';
@@ -28,14 +28,21 @@ export interface KeyMakerDeps {
   readonly held: readonly GeneratedKey[];
   config(): CosignerConfig;
   ask(peer: string, question: Uint8Array, msMax: number): Promise<Uint8Array>;
-  /** Makes the cosigner sign for a chain from now on. @throws Error if the core refuses the chain */
+  /**
+   * Makes the cosigner sign for a chain from now on.
+   *
+   * @throws Error if the core refuses the chain
+   */
   add(chain: CosignerConfig['chains'][number] & SharedChain): void;
 }
 
 export class KeyMaker {
   readonly #deps: KeyMakerDeps;
   readonly #generation: KeyGeneration;
-  /** The new shares that are already stored with the epoch's shares, by chain id. During a change of epoch, the core may refuse one until the next start. */
+  /**
+   * The new shares that are already stored with the epoch's shares, by chain id. During a change of
+   * epoch, the core may refuse one until the next start.
+   */
   readonly #written = new Map<string, GeneratedKey>();
   #timer: NodeJS.Timeout | undefined;
   #isStopped = false;
@@ -125,7 +132,8 @@ export class KeyMaker {
     const chain = this.#deps.config().chains.find(({ chainId }) => chainId === key.chainId);
     if (chain === undefined) throw new Error(`chain ${key.chainId} is gone from quorumsign.yaml`);
     const { epoch, change } = this.#deps.core.status();
-    // Check this before the write. Otherwise the core would refuse a share that is already stored as in use.
+    // Check this before the write. Otherwise the core would refuse a share that is already stored
+    // as in use.
     if (change !== undefined || epoch.number !== key.group.epoch) throw new Error('a change of epoch has begun');
     await this.#deps.files.use(key, epoch);
     this.#written.set(key.chainId, key);

@@ -22,8 +22,8 @@ const SETTLED_MS = 5_000;
  */
 const TAKEN_MS = 10_000;
 /**
- * Time until the next try, if no other cosigner kept the node and none has connected since. The node
- * was then without a signer for a moment, in vain. That must not happen often.
+ * Time until the next try, if no other cosigner kept the node and none has connected since. The
+ * node was then without a signer for a moment, in vain. That must not happen often.
  */
 const AGAIN_MS = 600_000;
 

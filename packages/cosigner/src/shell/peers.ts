@@ -15,7 +15,10 @@ type Addresses = Pick<CosignerConfig, 'cosigner' | 'members' | 'addresses'>;
 export class Peers {
   readonly transport: GrpcPeerTransport;
   #config: Addresses;
-  /** The cosigners that the core wants to reach. While this is empty, the members of the first epoch are used. */
+  /**
+   * The cosigners that the core wants to reach. While this is empty, the members of the first epoch
+   * are used.
+   */
   #parties: readonly EpochMember[] = [];
 
   constructor(config: CosignerConfig, logger: Logger) {

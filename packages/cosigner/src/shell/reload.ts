@@ -1,6 +1,6 @@
 /**
- * Says which changes of the configuration a running cosigner can apply, and which need a restart or a
- * change of epoch.
+ * Says which changes of the configuration a running cosigner can apply, and which need a restart or
+ * a change of epoch.
  */
 
 import type { SharedChain } from '../core/types.js';
@@ -51,8 +51,8 @@ export function chainChanges(before: CosignerConfig, after: CosignerConfig): str
 }
 
 /**
- * The chains that are new, with their shares. A change of epoch may have left out a chain that only this
- * cosigner had. It is new again when it comes with a share.
+ * The chains that are new, with their shares. A change of epoch may have left out a chain that only
+ * this cosigner had. It is new again when it comes with a share.
  */
 export function newChains(
   before: CosignerConfig,

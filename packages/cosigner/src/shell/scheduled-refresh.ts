@@ -1,11 +1,11 @@
 /**
- * Makes new shares by schedule. The setting `keys.refresh` is the standing permission of each cosigner's
- * operator: for new shares of the same members, at the same addresses, with the same threshold, and for
- * nothing else.
+ * Makes new shares by schedule. The setting `keys.refresh` is the standing permission of each
+ * cosigner's operator: for new shares of the same members, at the same addresses, with the same
+ * threshold, and for nothing else.
  *
- * The leader proposes the change when the epoch is old enough and all members are connected. The others
- * see the proposal, and take part. A cosigner withdraws from a change that stalls, so that it does not block other
- * changes.
+ * The leader proposes the change when the epoch is old enough and all members are connected. The
+ * others see the proposal, and take part. A cosigner withdraws from a change that stalls, so that
+ * it does not block other changes.
  */
 
 import type { Logger } from '@quorumsign/runtime';
@@ -14,11 +14,16 @@ import type { EpochedStatus } from '../core/epochs/epoched-types.js';
 import type { EpochChange } from '../gen/cosigner/cosigner.js';
 
 const LOOK_MS = 1000;
-/** Clocks differ. So a cosigner accepts a proposal once this fraction of the interval has passed. */
+/**
+ * Clocks differ. So a cosigner accepts a proposal once this fraction of the interval has passed.
+ */
 const EARLY = 0.9;
 /** A cosigner withdraws from a change that has not closed the old epoch within this time. */
 const PATIENCE_MS = 60_000;
-/** The pause after the first failed change. It doubles with each failure, up to a tenth of the interval. */
+/**
+ * The pause after the first failed change. It doubles with each failure, up to a tenth of the
+ * interval.
+ */
 const REST_MS = 600_000;
 
 export interface ScheduledRefreshDeps {
@@ -41,7 +46,10 @@ export class ScheduledRefresh {
   #everyMs: number | undefined;
   #timer: NodeJS.Timeout | undefined;
   #isLooking = false;
-  /** The running scheduled change, the time when it was first seen, and the cosigners that have taken part in it. */
+  /**
+   * The running scheduled change, the time when it was first seen, and the cosigners that have
+   * taken part in it.
+   */
   #followed: { readonly id: string; readonly sinceMs: number; readonly tookPart: Set<string> } | undefined;
   /** The scheduled changes that failed in this epoch. */
   #failed: { readonly epoch: string; readonly ids: Set<string> } = { epoch: '', ids: new Set() };
@@ -88,7 +96,10 @@ export class ScheduledRefresh {
     }
   }
 
-  /** Records that a scheduled change has ended, and starts the pause. After a success, the pause ends before the next refresh is due. */
+  /**
+   * Records that a scheduled change has ended, and starts the pause. After a success, the pause
+   * ends before the next refresh is due.
+   */
   #rest(id: string): void {
     this.#followed = undefined;
     this.#failed.ids.add(id);
@@ -135,7 +146,10 @@ export class ScheduledRefresh {
   }
 }
 
-/** Whether a schedule made the change, and it gives the same members new shares and changes nothing else. */
+/**
+ * Whether a schedule made the change, and it gives the same members new shares and changes nothing
+ * else.
+ */
 function isPermitted(change: EpochChange, { epoch, members, threshold }: EpochedStatus): boolean {
   const isSame = ({ name, identifier, address }: EpochChange['members'][number], at: number) =>
     name === members[at]?.name && identifier === members[at].identifier && address === members[at].address;

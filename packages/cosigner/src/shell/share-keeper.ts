@@ -15,7 +15,10 @@ export interface ShareFiles {
   write(shareSet: KeyShareSet, members: readonly EpochMember[]): Promise<void>;
   /** Removes the shares that an epoch has of these chains. */
   remove(epoch: Epoch, chainIds: readonly string[]): Promise<void>;
-  /** Stores a new share separately from the shares in use. It replaces any held share of the same chain. */
+  /**
+   * Stores a new share separately from the shares in use. It replaces any held share of the same
+   * chain.
+   */
   hold(key: GeneratedKey): Promise<void>;
   /** Stores a held share with the epoch's shares, which puts it in use. */
   use(key: GeneratedKey, epoch: Epoch): Promise<void>;
@@ -40,8 +43,8 @@ export class ShareKeeper {
   }
 
   /**
-   * Writes shares, again and again if the disk refuses. Meanwhile the old epoch signs, so this is no
-   * reason to stop.
+   * Writes shares, again and again if the disk refuses. Meanwhile the old epoch signs, so this is
+   * no reason to stop.
    */
   write(shareSet: KeyShareSet, change: EpochChange): void {
     const { name, number } = shareSet.epoch;

@@ -1,6 +1,7 @@
 /**
- * Signs votes in an in-memory cluster with a throwaway key when the cosigner starts. So the engine compiles the JavaScript and WebAssembly before the first
- * real vote, including the code that only a leader runs. The warm-up uses no real share, no disk and no network.
+ * Signs votes in an in-memory cluster with a throwaway key when the cosigner starts. So the engine
+ * compiles the JavaScript and WebAssembly before the first real vote, including the code that only
+ * a leader runs. The warm-up uses no real share, no disk and no network.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -100,7 +101,11 @@ class WarmUpCluster {
     }
   }
 
-  /** Asks one cosigner to sign a vote. The cosigners take turns by height. @returns whether it signed within the step limit */
+  /**
+   * Asks one cosigner to sign a vote. The cosigners take turns by height.
+   *
+   * @returns whether it signed within the step limit
+   */
   sign(height: bigint): boolean {
     const name = this.#names[Number(height) % this.#names.length] ?? '';
     const hash = new Uint8Array(32).fill(Number(height & 0xffn));
@@ -118,7 +123,8 @@ class WarmUpCluster {
   }
 
   destroy(): void {
-    // Disconnecting frees the prepared nonce commitments. They use memory of the curve arithmetic, which the real cosigner shares.
+    // Disconnecting frees the prepared nonce commitments. They use memory of the curve arithmetic,
+    // which the real cosigner shares.
     for (const [name, driver] of this.#drivers) {
       for (const peer of this.#names) {
         if (peer !== name) driver.run((core) => core.peerDisconnected({ peer, connectionId: linkOf(name, peer) }));

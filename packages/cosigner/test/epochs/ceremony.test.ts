@@ -368,7 +368,8 @@ describe('a crash', () => {
       const isOver = areDone(cluster, ALL);
       for (const name of ALL) cluster.kill(name);
       for (const name of ALL) cluster.start(name);
-      // The operator got no confirmation for a command that was not on disk yet, and types it again.
+      // The operator got no confirmation for a command that was not on disk yet, and types it
+      // again.
       for (const name of ALL) {
         if (cluster.core(name).status().epoch.number < 2 && cluster.core(name).status().change === undefined)
           cluster.authorise(change, [name]);

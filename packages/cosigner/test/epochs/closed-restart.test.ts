@@ -18,7 +18,8 @@ for (const old of [
       cluster.until(() => NEXT.some((name) => cluster.member(name).shareSets.length > 0));
       cluster.kill('c');
     }
-    // From its agreement on, what a sends is still on its way when a closes the epoch and restarts. So it is lost.
+    // From its agreement on, what a sends is still on its way when a closes the epoch and restarts.
+    // So it is lost.
     const boot = cluster.member('a').boot;
     for (const to of ['b', ...NEXT]) {
       const core = cluster.core(to);

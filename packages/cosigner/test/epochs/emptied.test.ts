@@ -8,7 +8,8 @@ it('a cosigner whose volume is emptied after a change of epoch ends at each star
   const cluster = new EpochCluster(ABC, 2);
   expect(cluster.vote('a', 1n)).toBe('signed');
   const c = cluster.member('c');
-  // The home that `cluster create` wrote comes back with the empty volume, as from a Secret of Kubernetes.
+  // The home that `cluster create` wrote comes back with the empty volume, as from a Secret of
+  // Kubernetes.
   const first = c.shareSets.map((set) => ({ ...set, chains: set.chains.map((chain) => ({ ...chain })) }));
   cluster.authorise(cluster.change(ABC, 2, ['a', 'b']), ABC);
   cluster.until(() => cluster.epochs().every((epoch) => epoch === 2));

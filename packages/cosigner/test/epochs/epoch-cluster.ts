@@ -1,6 +1,6 @@
 /**
- * Cosigners over their epochs, in memory and in one thread. Everything happens in order, and disks are
- * quick.
+ * Cosigners over their epochs, in memory and in one thread. Everything happens in order, and disks
+ * are quick.
  */
 
 import { type Frost, type GroupPublic, loadFrost, type SigningShare } from '@quorumsign/frost';
@@ -321,7 +321,11 @@ export class EpochCluster {
     this.run(500);
   }
 
-  /** Deals the key of one more chain to the members of the first epoch. @returns the chain with each member's share */
+  /**
+   * Deals the key of one more chain to the members of the first epoch.
+   *
+   * @returns the chain with each member's share
+   */
   dealChain(chainId: string, names: readonly string[], threshold: number): Map<string, CoreChain> {
     const identifiers = names.map((_, at) => at + 1);
     const secret = frost.randomSecret(this.random);

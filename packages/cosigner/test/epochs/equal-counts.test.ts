@@ -10,7 +10,8 @@ for (const what of ['agreements', 'closings'] as const)
     const cluster = new EpochCluster(ABC, 2);
     expect(cluster.vote('a', 1n)).toBe('signed');
     cluster.run(500);
-    // These frames are on their way when the connections break. So they are lost, and the later ones of the ceremony too.
+    // These frames are on their way when the connections break. So they are lost, and the later
+    // ones of the ceremony too.
     const restore = ABC.map((to) => {
       const core = cluster.core(to);
       const take = core.frameReceived.bind(core);

@@ -10,7 +10,8 @@ it('the leader does not propose an end of the epoch that the others would refuse
   const cluster = new EpochCluster(ALL, 3);
   expect(cluster.vote('a', 1n)).toBe('signed');
   cluster.lead('a');
-  // a's operator authorises a change, withdraws from it, and authorises another one. Nobody else does anything.
+  // a's operator authorises a change, withdraws from it, and authorises another one. Nobody else
+  // does anything.
   const first = cluster.change(ALL, 3, ['a', 'b', 'c']);
   cluster.authorise(first, ['a']);
   cluster.run(100);

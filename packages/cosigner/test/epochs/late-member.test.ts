@@ -20,7 +20,8 @@ for (const restarts of [true, false])
       cluster.run(1000);
     }
     expect(cluster.vote('a', 2n)).toBe('signed');
-    // d's operator has not authorised the next change. c dies when the end is in the logs, before it agrees.
+    // d's operator has not authorised the next change. c dies when the end is in the logs, before
+    // it agrees.
     cluster.authorise(cluster.change(LAST, 2, ['a', 'b', 'c']), ['a', 'b', 'c', ...LAST]);
     const hasEntry = (name: string) =>
       foldRecords(cluster.member(name).disk).raft.entries.some(({ data }) => decodeEntryData(data)?.$case === 'end');

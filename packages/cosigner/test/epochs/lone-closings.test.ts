@@ -24,7 +24,8 @@ it('a member with an altered log follows the others when these have begun the ne
   expect(cluster.epochs()).toEqual([1, 1, 1, 1]);
   expect(cluster.vote('a', 2n)).toBe('signed');
   const end = endWith(cluster, first);
-  // The second change. d leads, and puts the end with the first one into c's log. The reports of a and b about the end are late at c.
+  // The second change. d leads, and puts the end with the first one into c's log. The reports of a
+  // and b about the end are late at c.
   const core = cluster.core('c');
   const take = core.frameReceived.bind(core);
   const late = new Set<string>();
@@ -37,7 +38,8 @@ it('a member with an altered log follows the others when these have begun the ne
   const second = cluster.change(ALL, 3, HONEST);
   cluster.authorise(second, ALL);
   cluster.until(() => ['a', 'b'].every((name) => cluster.core(name).status().epoch.number === 2));
-  // a and b restart, so c is on new connections with them, and hears everything. d says nothing any more.
+  // a and b restart, so c is on new connections with them, and hears everything. d says nothing any
+  // more.
   core.frameReceived = take;
   cluster.kill('d');
   for (const name of ['a', 'b']) cluster.kill(name);

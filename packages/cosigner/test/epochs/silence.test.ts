@@ -36,7 +36,10 @@ function slowLinksOf(cluster: EpochCluster, to: string) {
   };
 }
 
-/** New shares for 2 of 3. a and b have begun; c has closed too, and hears from them again after 600 ms only. */
+/**
+ * New shares for 2 of 3. a and b have begun; c has closed too, and hears from them again after 600
+ * ms only.
+ */
 function cIsLate() {
   const cluster = new EpochCluster(ALL, 2);
   expect(cluster.vote('a', 1n)).toBe('signed');

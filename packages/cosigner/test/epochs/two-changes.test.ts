@@ -18,7 +18,8 @@ for (const lie of LIES)
     expect(cluster.vote('a', 1n)).toBe('signed');
     const leads = lie === 'as leader' ? 'd' : 'a';
     cluster.lead(leads);
-    // Everybody holds its shares of the first change. Then the operators withdraw from it, just before it ends.
+    // Everybody holds its shares of the first change. Then the operators withdraw from it, just
+    // before it ends.
     const first = cluster.change(ALL, 3, HONEST);
     const named = nameChange(first, hashes.sha256);
     cluster.authorise(first, ALL);
@@ -44,7 +45,8 @@ for (const lie of LIES)
       { identifier: 4, position, peerStores: new Map(), marks: [], results: [], share },
       deps,
     );
-    // Another change, in which e takes c's place. The frames from a and b to c are late for a moment.
+    // Another change, in which e takes c's place. The frames from a and b to c are late for a
+    // moment.
     const core = cluster.core('c');
     const take = core.frameReceived.bind(core);
     const late: (() => void)[] = [];

@@ -17,7 +17,8 @@ it('everybody withdraws during an outage, and the new machines are set up anew: 
   cluster.authorise(cluster.change(NEXT, 2, ['a', 'b']), [...OLD, ...NEXT]);
   const hasEntry = (name: string) =>
     foldRecords(cluster.member(name).disk).raft.entries.some(({ data }) => decodeEntryData(data)?.$case === 'end');
-  // The network fails when the end of the epoch is in the logs, and nobody knows yet that it is committed.
+  // The network fails when the end of the epoch is in the logs, and nobody knows yet that it is
+  // committed.
   cluster.until(() => OLD.filter(hasEntry).length >= 2);
   for (const name of [...OLD, ...NEXT]) cluster.mute.add(name);
   cluster.cut();

@@ -1,6 +1,6 @@
 /**
- * Cosigners that make a key together, in memory and in one thread. Everything happens in order. Disks are
- * slow: what is written is there at the next tick.
+ * Cosigners that make a key together, in memory and in one thread. Everything happens in order.
+ * Disks are slow: what is written is there at the next tick.
  */
 
 import { createHash } from 'node:crypto';

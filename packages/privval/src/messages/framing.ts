@@ -53,7 +53,8 @@ export class DelimitedReader {
   /**
    * The next message, without its prefix, or undefined if more bytes are needed.
    *
-   * @throws PrivvalError `MESSAGE_TOO_LARGE`, `MESSAGE_MALFORMED` (a prefix padded with zeros or over 4 bytes)
+   * @throws PrivvalError `MESSAGE_TOO_LARGE`, `MESSAGE_MALFORMED` (a prefix padded with zeros or
+   *   over 4 bytes)
    */
   next(): Uint8Array | undefined {
     const prefix = this.#peekPrefix();

@@ -8,8 +8,8 @@ export interface KnownEntry {
 }
 
 /**
- * The entry that is committed at an index. Fields are undefined if the trace does not show them, because the
- * entry was compacted before.
+ * The entry that is committed at an index. Fields are undefined if the trace does not show them,
+ * because the entry was compacted before.
  */
 export interface Committed {
   readonly term: bigint | undefined;
@@ -25,7 +25,8 @@ export class ClusterModel {
   /** By index and term. */
   readonly entries = new Map<string, KnownEntry>();
   /**
-   * The entries that leaders have committed. The position in the array is the index. Index 0 is a placeholder.
+   * The entries that leaders have committed. The position in the array is the index. Index 0 is a
+   * placeholder.
    */
   readonly committed: Committed[] = [{ term: 0n, entry: undefined, committedIn: 0n }];
   /** Ascending by index, beginning with the first configuration. */

@@ -1,4 +1,7 @@
-/** Follows the events of the operators and the disks. Knows all epochs, and which one each cosigner is in. */
+/**
+ * Follows the events of the operators and the disks. Knows all epochs, and which one each cosigner
+ * is in.
+ */
 
 import { type Epoch, EpochRecord, RECORD_EPOCH } from '@quorumsign/cosigner/core';
 import type { EpochOfPlan } from '../epochs.js';
@@ -7,7 +10,10 @@ import { hex } from '../watched-frost.js';
 import type { WorldEvent } from '../world-events.js';
 
 export class EpochsSeen {
-  /** By number. Of several changes to the same epoch, the one that has begun it counts, and else the last. */
+  /**
+   * By number. Of several changes to the same epoch, the one that has begun it counts, and else the
+   * last.
+   */
   readonly #epochs: EpochOfPlan[];
   readonly #begun = new Set<number>();
   /** By name. */

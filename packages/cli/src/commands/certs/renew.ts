@@ -45,7 +45,10 @@ export interface RenewFlags {
   readonly days: string | undefined;
 }
 
-/** @throws CliError `USAGE`, `CONFIG`, `FILE`, `AUTHORITY_KEY_MISSING`, `WOULD_OVERWRITE`; PkiError, KeystoreError */
+/**
+ * @throws CliError `USAGE`, `CONFIG`, `FILE`, `AUTHORITY_KEY_MISSING`, `WOULD_OVERWRITE`; PkiError,
+ *   KeystoreError
+ */
 export async function certsRenew(flags: RenewFlags, options: GlobalOptions, context: CommandContext): Promise<void> {
   const { ca, certificate, out, from } = flags;
   const days = wholeNumber('--days', flags.days);

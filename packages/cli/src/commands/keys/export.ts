@@ -1,8 +1,9 @@
 /**
  * `keys export`: hands the whole key of the last cosigner to tmkms. The home is retired by it.
  *
- * First the home is retired, then the files are written and synced, and then the shares are destroyed. So a
- * crash never leaves two signers, and never loses the key: the same command goes on.
+ * First the home is retired, then the files are written and synced, and then the shares are
+ * destroyed. So a crash never leaves two signers, and never loses the key: the same command goes
+ * on.
  */
 
 import { realpath } from 'node:fs/promises';
@@ -28,7 +29,10 @@ export interface ExportFlags {
   readonly passphraseFile: string | undefined;
 }
 
-/** @throws CliError `USAGE`, `REFUSED`, `RETIRED`, `WOULD_OVERWRITE`, `FILE`; KeystoreError, StoreError */
+/**
+ * @throws CliError `USAGE`, `REFUSED`, `RETIRED`, `WOULD_OVERWRITE`, `FILE`; KeystoreError,
+ *   StoreError
+ */
 export async function keysExport(flags: ExportFlags, options: GlobalOptions, context: CommandContext): Promise<void> {
   // No cosigner can start here before the shares are gone.
   await withStoppedSigner(options.home, context.now(), (signer) => exportFrom(signer, flags, options, context));
@@ -94,7 +98,10 @@ async function exportFrom(
   });
 }
 
-/** Whether an earlier export has written its files. The shares may not be destroyed yet, or only some of them. */
+/**
+ * Whether an earlier export has written its files. The shares may not be destroyed yet, or only
+ * some of them.
+ */
 async function isDone(
   { to, chains }: Retirement,
   shares: string,

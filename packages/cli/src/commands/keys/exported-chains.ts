@@ -1,4 +1,7 @@
-/** The files of a validator that moves to tmkms: their names, their content, and whether they are right. */
+/**
+ * The files of a validator that moves to tmkms: their names, their content, and whether they are
+ * right.
+ */
 
 import { join } from 'node:path';
 import { clampedFromSecret, type Frost } from '@quorumsign/frost';

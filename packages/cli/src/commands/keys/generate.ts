@@ -1,4 +1,7 @@
-/** `keys generate` without `--out`: all running cosigners make a key together, and nobody ever has it whole. */
+/**
+ * `keys generate` without `--out`: all running cosigners make a key together, and nobody ever has
+ * it whole.
+ */
 
 import type { Cosigner } from '@quorumsign/cosigner';
 import { addressOf } from '@quorumsign/keystore';
@@ -25,7 +28,9 @@ export function keyCommands(
   };
 }
 
-/** @throws CliError `REFUSED` with the reason why there is no key; ConsoleError `ADMIN_UNREACHABLE` */
+/**
+ * @throws CliError `REFUSED` with the reason why there is no key; ConsoleError `ADMIN_UNREACHABLE`
+ */
 export async function keysGenerate(chainId: string, options: GlobalOptions, context: CommandContext): Promise<void> {
   const body = await ask(options, {
     method: 'POST',

@@ -1,6 +1,6 @@
 /**
- * `keys import --public`: what others may know of a shard of Horcrux. Horcrux may go on. The secret stays
- * where it is.
+ * `keys import --public`: what others may know of a shard of Horcrux. Horcrux may go on. The secret
+ * stays where it is.
  */
 
 import { resolve } from 'node:path';

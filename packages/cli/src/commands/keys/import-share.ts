@@ -1,9 +1,9 @@
 /**
- * `keys import`: a shard of Horcrux becomes the share of this home. Horcrux has to be stopped for good, on
- * every machine.
+ * `keys import`: a shard of Horcrux becomes the share of this home. Horcrux has to be stopped for
+ * good, on every machine.
  *
- * First the floor is raised, then the share is written. So after a crash, no share is there that could
- * sign below the floor, and the command can be run again.
+ * First the floor is raised, then the share is written. So after a crash, no share is there that
+ * could sign below the floor, and the command can be run again.
  */
 
 import { resolve } from 'node:path';

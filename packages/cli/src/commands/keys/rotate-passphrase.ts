@@ -18,8 +18,8 @@ export interface RotateFlags {
 /**
  * The cosigner may be running, unless the old passphrase is lost.
  *
- * @throws CliError `USAGE`, `FILE`, `CONFIG`; KeystoreError `KEY_FILE_LOCKED` for a wrong passphrase or key;
- *   StoreError `STORE_LOCKED`
+ * @throws CliError `USAGE`, `FILE`, `CONFIG`; KeystoreError `KEY_FILE_LOCKED` for a wrong
+ *   passphrase or key; StoreError `STORE_LOCKED`
  */
 export async function keysRotatePassphrase(
   flags: RotateFlags,

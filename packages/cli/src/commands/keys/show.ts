@@ -33,7 +33,9 @@ const AMINO_ED25519 = [0x16, 0x24, 0xde, 0x64, 0x20];
 /** BIP 173: bech32 has at most 90 characters. `PREFIXpub1` and 37 bytes leave 20 for the prefix. */
 const PREFIX_PATTERN = /^[a-z][a-z0-9]{0,19}$/;
 
-/** Public key, address and the fingerprint of this cosigner's verification share, for each chain. */
+/**
+ * Public key, address and the fingerprint of this cosigner's verification share, for each chain.
+ */
 export async function keysShow(flags: KeysShowFlags, options: GlobalOptions, context: CommandContext): Promise<void> {
   if (flags.nodeIdentity) {
     if (flags.prefix !== undefined) throw usageError('expected --prefix or --node-identity, found both');

@@ -1,7 +1,7 @@
 /**
- * `members admit`: makes a home for each cosigner that a change of epoch takes in. It runs where the
- * cluster's authority is. The homes have a certificate and an empty store, and no share: the newcomers
- * get theirs from the others.
+ * `members admit`: makes a home for each cosigner that a change of epoch takes in. It runs where
+ * the cluster's authority is. The homes have a certificate and an empty store, and no share: the
+ * newcomers get theirs from the others.
  */
 
 import { mkdir, readFile } from 'node:fs/promises';
@@ -39,7 +39,10 @@ export interface AdmitFlags {
   readonly plaintextShares: boolean;
 }
 
-/** @throws CliError `USAGE`, `FILE`, `WOULD_OVERWRITE`, `AUTHORITY_KEY_MISSING`; KeystoreError, PkiError, StoreError */
+/**
+ * @throws CliError `USAGE`, `FILE`, `WOULD_OVERWRITE`, `AUTHORITY_KEY_MISSING`; KeystoreError,
+ *   PkiError, StoreError
+ */
 export async function membersAdmit(
   file: string,
   flags: AdmitFlags,
@@ -133,7 +136,10 @@ async function writeHome(
   await writePrivateFile(paths.config, renderNewcomerConfig(admitted, newcomer, httpListen));
 }
 
-/** The configuration of the cosigner that proposed the change, with what is different for a newcomer. */
+/**
+ * The configuration of the cosigner that proposed the change, with what is different for a
+ * newcomer.
+ */
 function renderNewcomerConfig(
   { change, configuration }: ChangeFile,
   { name, address }: EpochMember,

@@ -1,4 +1,7 @@
-/** `members show`, `change`, `apply` and `withdraw`, and `keys refresh`: they ask the running cosigner. */
+/**
+ * `members show`, `change`, `apply` and `withdraw`, and `keys refresh`: they ask the running
+ * cosigner.
+ */
 
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
@@ -35,7 +38,11 @@ export async function membersShow(options: GlobalOptions, context: CommandContex
   printAnswer(context, options, { json: found, text: membersText(found) });
 }
 
-/** Proposes a change. Nothing begins before operators apply it. @throws CliError `USAGE`, `REFUSED` */
+/**
+ * Proposes a change. Nothing begins before operators apply it.
+ *
+ * @throws CliError `USAGE`, `REFUSED`
+ */
 export async function membersChange(
   flags: ChangeFlags,
   options: GlobalOptions,

@@ -2,11 +2,11 @@
  * `members recover`: new stores for a cluster that has too few old ones left, with the shares that
  * it has. The same command runs on every machine, while all cosigners are stopped.
  *
- * Nobody can prove any more what was signed. So the operator gives a height that the chain committed
- * after the last cosigner had stopped. Whatever was signed is not above it.
+ * Nobody can prove any more what was signed. So the operator gives a height that the chain
+ * committed after the last cosigner had stopped. Whatever was signed is not above it.
  *
- * The new epoch is named by what the operator typed. So the machines meet only if all of them got the same
- * command. Old shares stay until the next change of the members is over.
+ * The new epoch is named by what the operator typed. So the machines meet only if all of them got
+ * the same command. Old shares stay until the next change of the members is over.
  */
 
 import {
@@ -73,7 +73,8 @@ export async function membersRecover(
       options,
       context,
     );
-  // A cosigner that is still in one of these epochs learns from its peers that the epoch is over. The first is where the shares come from.
+  // A cosigner that is still in one of these epochs learns from its peers that the epoch is over.
+  // The first is where the shares come from.
   const over = [from.epoch, ...from.copies, ...all.map((each) => each.epoch), ...(before ? [before.epoch] : [])];
   const recoveredFrom = over.filter(
     ({ number, name }, at) => number > 0 && name !== epoch.name && over.findIndex((each) => each.name === name) === at,
@@ -154,7 +155,10 @@ function readFloors(floors: readonly string[], { chainIds }: ShareSet, now: Date
   });
 }
 
-/** The marks of the old store count too. Its floors do not: one of them may have been a typing mistake. */
+/**
+ * The marks of the old store count too. Its floors do not: one of them may have been a typing
+ * mistake.
+ */
 function withOlder(floors: readonly MarkRecord[], older: readonly MarkRecord[]): MarkRecord[] {
   const marks = new Map(older.filter(({ signBytes }) => signBytes !== undefined).map((mark) => [mark.chainId, mark]));
   for (const floor of floors) {

@@ -1,8 +1,8 @@
 /**
  * Which shares `members recover` uses, and whether another epoch could sign beside them.
  *
- * An epoch can sign if as many of its members come back as its threshold says. So the operator must be
- * able to say that enough of them never will.
+ * An epoch can sign if as many of its members come back as its threshold says. So the operator must
+ * be able to say that enough of them never will.
  */
 
 import type { EpochChange, RestoredStore } from '@quorumsign/cosigner';
@@ -15,7 +15,10 @@ import { FIRST_EPOCH, membersOf } from '../../home/load-shares.js';
 export interface ShareSet extends EpochDescription {
   /** How operators name the epoch: as its folder in `shares/`; the first one: 1. */
   readonly label: string;
-  /** Earlier recoveries have made these out of it. They have the same shares, and those of chains that came later. */
+  /**
+   * Earlier recoveries have made these out of it. They have the same shares, and those of chains
+   * that came later.
+   */
   readonly copies: readonly EpochName[];
   /** Chains of all of them. */
   readonly chainIds: readonly string[];

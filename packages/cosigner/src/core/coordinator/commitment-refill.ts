@@ -67,7 +67,11 @@ export class CommitmentRefill {
     return first === undefined ? 0 : this.#deps.pool.available(chainId, first);
   }
 
-  /** A peer publishes commitments for sessions of this cosigner. @param isUrgent - a signature waits for them */
+  /**
+   * A peer publishes commitments for sessions of this cosigner.
+   *
+   * @param isUrgent - a signature waits for them
+   */
   published(from: Connection, member: CoreMember, batch: NonceBatch, isUrgent: boolean): void {
     const { options, deps, self, idle } = this.#deps;
     const { chainId, signerSet } = batch;

@@ -65,7 +65,8 @@ export class MarkReports {
    * Takes a report from `member`'s own stream.
    *
    * @returns whether it says anything that was not known
-   * @throws PeerInputError `MARK_REFUSED` when its sign bytes are not canonical or it contradicts itself: a lie, or a bug of the peer
+   * @throws PeerInputError `MARK_REFUSED` when its sign bytes are not canonical or it contradicts
+   *   itself: a lie, or a bug of the peer
    */
   merge(member: string, report: MarkReport): boolean {
     if (report.term !== this.#term) return false;
@@ -155,7 +156,10 @@ export class MarkReports {
     return members;
   }
 
-  /** The known marks of a chain: this cosigner's own mark, and those of everyone who reported in this term. */
+  /**
+   * The known marks of a chain: this cosigner's own mark, and those of everyone who reported in
+   * this term.
+   */
   #marksOf(chainId: string): [string, KnownMark | undefined][] {
     const own = this.#own.latest(chainId);
     const found: [string, KnownMark | undefined][] = [

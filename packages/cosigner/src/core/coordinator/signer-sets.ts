@@ -1,4 +1,7 @@
-/** Which t cosigners are asked: every combination of the candidates, in the order of preference, up to a limit. */
+/**
+ * Which t cosigners are asked: every combination of the candidates, in the order of preference, up
+ * to a limit.
+ */
 
 /** Combinations considered for one signature. */
 export const SIGNER_SETS_MAX = 24;

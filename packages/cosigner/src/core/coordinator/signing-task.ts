@@ -10,7 +10,10 @@ import type { CoreChain, CoreMember } from '../types.js';
 /** Sessions started for one task before it waits for the next event. */
 export const SESSIONS_PER_TASK_MAX = 32;
 
-/** The behaviour that differs between the kinds of tasks. Sessions run in the same way for all of them. */
+/**
+ * The behaviour that differs between the kinds of tasks. Sessions run in the same way for all of
+ * them.
+ */
 export interface TaskRules {
   /** Names of the members that can sign this now. */
   willing(): readonly string[];

@@ -1,7 +1,7 @@
 /**
- * Which old members agree to end their epoch with a change. Each attests it with its old share, for one
- * change in an epoch. So t of them never agree with two changes, whatever a lying leader has put into
- * their logs. Nobody closes the epoch before.
+ * Which old members agree to end their epoch with a change. Each attests it with its old share, for
+ * one change in an epoch. So t of them never agree with two changes, whatever a lying leader has
+ * put into their logs. Nobody closes the epoch before.
  */
 
 import type { Frost, SigningShare } from '@quorumsign/frost';

@@ -7,8 +7,9 @@ import type { HeightBudget, RestoredStore } from '../storage/records.js';
 import type { NextEpoch } from './ceremony-deps.js';
 
 /**
- * The log begins anew. The marks stay, or rise to those with which the epoch begins. The reported positions
- * of the stores of the others are remembered: only the store that a member began with can take part.
+ * The log begins anew. The marks stay, or rise to those with which the epoch begins. The reported
+ * positions of the stores of the others are remembered: only the store that a member began with can
+ * take part.
  *
  * @param self - this cosigner's name, and its clock
  */
@@ -21,8 +22,8 @@ export function atEpoch(
   const marks = new Map([...old.marks, ...carried].map((mark) => [mark.chainId, mark]));
   const heights = new Map<string, HeightBudget>(old.heights);
   for (const { chainId } of chains) {
-    // A new member learns from the marks how high a chain is. If a chain was never signed for, it can
-    // have any height.
+    // A new member learns from the marks how high a chain is. If a chain was never signed for, it
+    // can have any height.
     const { height, timeMs } = marks.get(chainId) ?? { height: 0n, timeMs: 0 };
     if (!heights.has(chainId)) heights.set(chainId, beginBudget(height, timeMs));
   }

@@ -2,10 +2,10 @@
  * The rule by which marks pass from one epoch to the next (`docs/internals/epochs.md`).
  *
  * Every old signature had t shares, and after its closing a member releases none. So among any t
- * closings there is an honest member that has signed it, and its mark is at or above that signature.
- * A new member begins at the highest mark of t closings and its own. It keeps the bytes of that mark
- * only if all marks at this HRS have the same bytes. Otherwise it signs nothing at this HRS, only
- * above it.
+ * closings there is an honest member that has signed it, and its mark is at or above that
+ * signature. A new member begins at the highest mark of t closings and its own. It keeps the bytes
+ * of that mark only if all marks at this HRS have the same bytes. Otherwise it signs nothing at
+ * this HRS, only above it.
  */
 
 import { compareHrs, equalBytes, type MarkRecord } from '@quorumsign/sign-state';
@@ -61,9 +61,10 @@ export function markToBegin(
 }
 
 /**
- * The mark of a chain that the change does not pass on. The chain may come back later, and then the new
- * members must know what was signed. The same rule counts, but nobody waits for this chain. If more
- * closings were needed, the highest mark of all counts: it costs heights, and never a second signature.
+ * The mark of a chain that the change does not pass on. The chain may come back later, and then the
+ * new members must know what was signed. The same rule counts, but nobody waits for this chain. If
+ * more closings were needed, the highest mark of all counts: it costs heights, and never a second
+ * signature.
  */
 export function markOfOther(
   chainId: string,
@@ -102,8 +103,8 @@ export function highestMark(marks: readonly MarkRecord[], wallMs: number): MarkR
 /**
  * The first `count` closings that do not contradict each other. Two closings contradict each other
  * if one member remembers a newer or another store of the other one. Then one of them lies, or came
- * back on an older disk and has forgotten what it signed. A closing that more members contradict than
- * may lie is never chosen.
+ * back on an older disk and has forgotten what it signed. A closing that more members contradict
+ * than may lie is never chosen.
  */
 function firstWithoutContradiction(closings: readonly VerifiedClosing[], count: number): VerifiedClosing[] | undefined {
   const chosen: VerifiedClosing[] = [];

@@ -29,7 +29,10 @@ export function decodeCeremony(frame: Uint8Array): Ceremony | undefined {
   return decodeFromPeer(Frame, frame).ceremony;
 }
 
-/** Name of the epoch of any other frame, in hex. If the frame cannot be read, the name is none that exists. */
+/**
+ * Name of the epoch of any other frame, in hex. If the frame cannot be read, the name is none that
+ * exists.
+ */
 export function epochOfFrame(frame: Uint8Array): string {
   try {
     return bytesToHex(decodeFromPeer(Frame, frame).epoch);

@@ -1,13 +1,14 @@
 /**
- * The rules that decide when a change of epoch goes on, and when it is over. `docs/internals/epochs.md`
- * has the argument. In it, t and n are of the old epoch, and t′ and n′ of the next.
+ * The rules that decide when a change of epoch goes on, and when it is over.
+ * `docs/internals/epochs.md` has the argument. In it, t and n are of the old epoch, and t′ and n′
+ * of the next.
  */
 
 import type { EpochChange } from '../../gen/cosigner/cosigner.js';
 
 /**
- * How many new members must hold their shares before the old epoch is closed. The next epoch can then
- * sign even if one of them dies, or if as many lie as it tolerates.
+ * How many new members must hold their shares before the old epoch is closed. The next epoch can
+ * then sign even if one of them dies, or if as many lie as it tolerates.
  *
  * No operator watches a scheduled change. So it leaves nobody behind.
  */
@@ -20,7 +21,9 @@ export function holdersNeeded({
   return Math.min(members.length, threshold + Math.max(1, liarsOf(members.length, threshold)));
 }
 
-/** How many liars an epoch tolerates: at least one honest member is in any two sets that can sign. */
+/**
+ * How many liars an epoch tolerates: at least one honest member is in any two sets that can sign.
+ */
 export function liarsOf(members: number, threshold: number): number {
   return 2 * threshold - members - 1;
 }

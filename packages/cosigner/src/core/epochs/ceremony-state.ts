@@ -41,8 +41,9 @@ export function presentOf({ named, peers, holders, record }: CeremonyContext, se
 }
 
 /**
- * The states that the others have reported of themselves, each on its own connection. Only reports from a store
- * that was never put back count: a cosigner on an older disk has forgotten what it promised.
+ * The states that the others have reported of themselves, each on its own connection. Only reports
+ * from a store that was never put back count: a cosigner on an older disk has forgotten what it
+ * promised.
  */
 export class PeerStates {
   /** The last report on the current connection. */

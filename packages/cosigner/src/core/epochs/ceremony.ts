@@ -1,7 +1,8 @@
 /**
- * The ceremony that passes the keys from one epoch to the next (`docs/internals/epochs.md`). Dealers
- * deal new shares while the old epoch signs. When enough new members hold theirs, the old members
- * agree to end the old epoch, and close it. With t closings, a new member begins the next epoch.
+ * The ceremony that passes the keys from one epoch to the next (`docs/internals/epochs.md`).
+ * Dealers deal new shares while the old epoch signs. When enough new members hold theirs, the old
+ * members agree to end the old epoch, and close it. With t closings, a new member begins the next
+ * epoch.
  *
  * A peer can cause none of this. This cosigner's operator authorises a change, and withdraws from
  * it. Only when t others have passed the key on, this cosigner follows them.
@@ -39,7 +40,9 @@ import { StartProof } from './start-proof.js';
 
 /** Pause between two reports of this cosigner's state, if nothing changes. */
 const TELL_MS = 100;
-/** To verify a deal takes milliseconds. After an invalid one, a peer is not listened to for a while. */
+/**
+ * To verify a deal takes milliseconds. After an invalid one, a peer is not listened to for a while.
+ */
 const REFUSED_MS = 1000;
 const NOTHING = new Uint8Array();
 const BEGINNING = 'the next epoch begins here at this moment; try again';
@@ -113,7 +116,10 @@ export class Ceremony {
     return this.#underWay === undefined ? [] : progressOf(this.#underWay, self);
   }
 
-  /** Whether another change may follow: this one is withdrawn from, or its epoch has begun at t′ members. */
+  /**
+   * Whether another change may follow: this one is withdrawn from, or its epoch has begun at t′
+   * members.
+   */
   get isSettled(): boolean {
     const underWay = this.#underWay;
     if (underWay === undefined) return true;
@@ -154,8 +160,8 @@ export class Ceremony {
   }
 
   /**
-   * An operator withdraws this cosigner from the change: it does nothing more for it. If the members
-   * agree on the change at this moment all the same, this cosigner follows them.
+   * An operator withdraws this cosigner from the change: it does nothing more for it. If the
+   * members agree on the change at this moment all the same, this cosigner follows them.
    *
    * @param durable - called when that is on disk
    * @returns why it must not withdraw
@@ -256,7 +262,10 @@ export class Ceremony {
       );
   }
 
-  /** The others have heard that this cosigner had begun the epoch too. So its disk was emptied or put back. */
+  /**
+   * The others have heard that this cosigner had begun the epoch too. So its disk was emptied or
+   * put back.
+   */
   #isForgetful({ named: { change }, peers, isBegun, receiver }: UnderWay): boolean {
     const { name } = this.#deps;
     if (isBegun() || receiver === undefined || receiver.statement !== undefined) return false;

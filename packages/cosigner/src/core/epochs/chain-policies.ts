@@ -1,4 +1,7 @@
-/** What an operator's configuration says of each chain, whichever epoch its shares are of: limits, raw bytes, and a floor. */
+/**
+ * What an operator's configuration says of each chain, whichever epoch its shares are of: limits,
+ * raw bytes, and a floor.
+ */
 
 import type { MarkRecord } from '@quorumsign/sign-state';
 import type { CoreChain, KeyShareSet } from '../types.js';

@@ -19,7 +19,10 @@ export function findChange(
   return changes.find(({ change }) => change !== undefined && nameChange(change, sha256).id === id);
 }
 
-/** So many earlier epochs are remembered. A cosigner on an older disk is shown that its epoch is over. */
+/**
+ * So many earlier epochs are remembered. A cosigner on an older disk is shown that its epoch is
+ * over.
+ */
 const PAST_MAX = 16;
 
 /** The change is the current one from now on. The others from the same epoch are kept. */
@@ -71,14 +74,19 @@ export function withStart({ changes, left, past, start: before }: ChangeRecord, 
   return { ...NO_CHANGES, changes: changes.slice(-1), left, start, past: [...past, ...over].slice(-PAST_MAX) };
 }
 
-/** The current change is over. @param hasBegun - its epoch has begun here; otherwise this cosigner is in none */
+/**
+ * The current change is over.
+ *
+ * @param hasBegun - its epoch has begun here; otherwise this cosigner is in none
+ */
 export function withoutChange(record: ChangeRecord, { change }: NamedChange, hasBegun: boolean): ChangeRecord {
   return hasBegun ? { ...record, changes: [] } : { ...NO_CHANGES, left: change.epoch - 1 };
 }
 
 /**
- * Everybody that this cosigner has to reach: the members of its epoch, of the one before and of the next.
- * Empty: it is in the first epoch, whose members the configuration has, and knows of no change.
+ * Everybody that this cosigner has to reach: the members of its epoch, of the one before and of the
+ * next. Empty: it is in the first epoch, whose members the configuration has, and knows of no
+ * change.
  *
  * @param current - the key share set of its epoch
  */

@@ -1,10 +1,10 @@
 /**
- * A member of the old epoch closes it. From then on it releases no share of the old epoch. The others
- * hear of it when that is on disk.
+ * A member of the old epoch closes it. From then on it releases no share of the old epoch. The
+ * others hear of it when that is on disk.
  *
- * The members decide on that in their log. Each of them then agrees, and with t agreements all of them
- * close the epoch. Without these, a lying leader could make some members close it for one change and
- * some for another.
+ * The members decide on that in their log. Each of them then agrees, and with t agreements all of
+ * them close the epoch. Without these, a lying leader could make some members close it for one
+ * change and some for another.
  */
 
 import type { EpochMember, Holders } from '../../gen/cosigner/cosigner.js';

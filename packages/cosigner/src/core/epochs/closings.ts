@@ -1,7 +1,7 @@
 /**
- * Closings: statements of old members that they release no share of the old epoch any more. Each has
- * the member's marks at that time, and is attested with its old share. So anybody can pass it on, and
- * nobody can invent or change it.
+ * Closings: statements of old members that they release no share of the old epoch any more. Each
+ * has the member's marks at that time, and is attested with its old share. So anybody can pass it
+ * on, and nobody can invent or change it.
  */
 
 import type { Frost, SigningShare } from '@quorumsign/frost';
@@ -106,8 +106,8 @@ export class Closings {
   }
 
   /**
-   * Only the first closing of a member counts. A member that restarts makes another one, which is as
-   * good.
+   * Only the first closing of a member counts. A member that restarts makes another one, which is
+   * as good.
    *
    * @returns whether it is new
    * @throws PeerInputError `CLOSING_REFUSED`, `FRAME_MALFORMED`, `MARK_REFUSED`

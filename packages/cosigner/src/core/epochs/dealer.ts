@@ -1,9 +1,10 @@
 /**
- * A dealer gives each new member its part of the next epoch's shares. The old epoch signs meanwhile.
+ * A dealer gives each new member its part of the next epoch's shares. The old epoch signs
+ * meanwhile.
  *
  * A dealer remembers on disk to which store of a member it dealt, and deals to no other store of
- * that member. It deals until every member has begun, also when it is in the next epoch itself. A deal that
- * it repeats is the same (`packages/frost`, `resharing.ts`).
+ * that member. It deals until every member has begun, also when it is in the next epoch itself. A
+ * deal that it repeats is the same (`packages/frost`, `resharing.ts`).
  */
 
 import { equalBytes } from '@quorumsign/sign-state';

@@ -1,4 +1,6 @@
-/** Deals: what a dealer gives each new member, and the key share set that a member makes of them. */
+/**
+ * Deals: what a dealer gives each new member, and the key share set that a member makes of them.
+ */
 
 import type { Frost, ResharingDeal, SigningShare } from '@quorumsign/frost';
 import type { ChainDeal, Deal, ResharedChain } from '../../gen/cosigner/cosigner.js';

@@ -30,7 +30,10 @@ const HOLDER_BYTES = 128;
 /** Length of what one closing says of a member, and of a chain, at most. */
 const MEMBER_BYTES_MAX = 256;
 const CHAIN_BYTES_MAX = 4096;
-/** Marks of chains that a change does not pass on: how many a closing has, and the length of each at most. */
+/**
+ * Marks of chains that a change does not pass on: how many a closing has, and the length of each at
+ * most.
+ */
 export const OTHER_MARKS_MAX = 16;
 const OTHER_MARK_BYTES_MAX = 96;
 /** All closings together must fit into one record of the store. */
@@ -97,7 +100,10 @@ export function closingBytesMax({ fromMembers, chains }: Pick<EpochChange, 'from
   );
 }
 
-/** How long the log entry can be that ends an epoch with this change. It has the change and its holders. */
+/**
+ * How long the log entry can be that ends an epoch with this change. It has the change and its
+ * holders.
+ */
 function endBytesMax(change: EpochChange): number {
   return EpochChange.encode(change).finish().length + HOLDER_BYTES * (change.members.length + 2);
 }

@@ -1,7 +1,7 @@
 /**
  * The end of an epoch: the change that follows on it, and the proof that enough new members hold
- * their shares. It proves itself to every member of the epoch, no matter which cosigner forwards it. So no operator
- * has to authorise it there: t members have passed the key on already.
+ * their shares. It proves itself to every member of the epoch, no matter which cosigner forwards
+ * it. So no operator has to authorise it there: t members have passed the key on already.
  */
 
 import type { EpochEnd } from '../../gen/cosigner/cosigner.js';

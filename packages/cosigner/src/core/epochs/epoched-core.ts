@@ -1,6 +1,7 @@
 /**
- * The cosigner over all its epochs. Each epoch has a core of its own, with its members and its log. The
- * ceremony passes the keys from one epoch to the next. Pending requests of nodes go to the next core.
+ * The cosigner over all its epochs. Each epoch has a core of its own, with its members and its log.
+ * The ceremony passes the keys from one epoch to the next. Pending requests of nodes go to the next
+ * core.
  */
 
 import { equalBytes, type MarkRecord } from '@quorumsign/sign-state';
@@ -103,7 +104,8 @@ export class EpochedCore {
   }
 
   /**
-   * Adds a chain while running, or changes the limits and policies of one; its key and share stay what they are.
+   * Adds a chain while running, or changes the limits and policies of one; its key and share stay
+   * what they are.
    *
    * @param floor - as of {@link CosignerCore.setChain}
    * @returns why not; then nothing was changed
@@ -116,7 +118,8 @@ export class EpochedCore {
     const known = shareSet?.chains.find((each) => each.chainId === chainId);
     if (shareSet !== undefined && known === undefined) {
       if (group === undefined || share === undefined) return `expected a share of chain ${chainId}, found none`;
-      // The change would leave this chain out. If the epoch has begun here, or this cosigner has withdrawn, that is over.
+      // The change would leave this chain out. If the epoch has begun here, or this cosigner has
+      // withdrawn, that is over.
       if (!this.#ceremony.isSettled && (this.#ceremony.named?.change.epoch ?? 0) > shareSet.epoch.number)
         return `expected no change of epoch under way, found one; add ${chainId} when it is over (quorumsign members show)`;
       this.#shareSets.keep({ ...shareSet, chains: [...shareSet.chains, { chainId, group, share, transcript }] });
@@ -139,7 +142,11 @@ export class EpochedCore {
     return floor && this.#core?.floorProblem(floor);
   }
 
-  /** As {@link CosignerCore.allowJump}. @returns undefined when it is on its way to the disk, else why not */
+  /**
+   * As {@link CosignerCore.allowJump}.
+   *
+   * @returns undefined when it is on its way to the disk, else why not
+   */
   allowJump(chainId: string, height: bigint, durable: () => void): string | undefined {
     if (this.#core === undefined) return NO_LEADER;
     this.#core.allowJump(chainId, height, () => this.#answer(durable));
@@ -213,7 +220,11 @@ export class EpochedCore {
     this.#core?.advance({ any, away: away.filter((peer) => this.#current.isMember(peer)) });
   }
 
-  /** Hands leadership to `to`, or to the follower that is furthest. @returns undefined when begun, else why not */
+  /**
+   * Hands leadership to `to`, or to the follower that is furthest.
+   *
+   * @returns undefined when begun, else why not
+   */
   transferLeadership(to?: string): string | undefined {
     return this.#core === undefined ? NO_LEADER : this.#core.transferLeadership(to);
   }
@@ -370,8 +381,8 @@ export class EpochedCore {
   }
 
   /**
-   * Nobody needs the shares of the old epoch any more. A cosigner that is not in the next epoch is in
-   * none from now on.
+   * Nobody needs the shares of the old epoch any more. A cosigner that is not in the next epoch is
+   * in none from now on.
    */
   #leaveOldEpoch(changes: ChangeRecord, hasBegun: boolean, durable: () => void): void {
     if (hasBegun) {

@@ -1,4 +1,6 @@
-/** The inputs and outputs of a cosigner across epochs. Those of one epoch's core are in `types.ts`. */
+/**
+ * The inputs and outputs of a cosigner across epochs. Those of one epoch's core are in `types.ts`.
+ */
 
 import type { RawBytesPolicy } from '@quorumsign/sign-state';
 import type { EpochChange, EpochMember } from '../../gen/cosigner/cosigner.js';
@@ -21,7 +23,10 @@ export interface ChainPolicy {
   readonly rawBytes: RawBytesPolicy;
 }
 
-/** A chain as the configuration has it. It comes with its key and share when it is added while running. */
+/**
+ * A chain as the configuration has it. It comes with its key and share when it is added while
+ * running.
+ */
 export interface ConfiguredChain extends ChainPolicy, Partial<Omit<SharedChain, 'chainId'>> {
   readonly chainId: string;
 }

@@ -51,8 +51,8 @@ export class Follower {
   }
 
   /**
-   * A peer says how an epoch ends. If t of its members agree on another change than the current one,
-   * this cosigner follows them.
+   * A peer says how an epoch ends. If t of its members agree on another change than the current
+   * one, this cosigner follows them.
    *
    * @throws PeerInputError
    */
@@ -82,7 +82,10 @@ export class Follower {
   }
 }
 
-/** Whether the old members are about to end their epoch with this change, as far as this cosigner knows. */
+/**
+ * Whether the old members are about to end their epoch with this change, as far as this cosigner
+ * knows.
+ */
 export function isEnding(underWay: CeremonyContext, { agreed }: ChangeRecord, closedFor: string): boolean {
   const { named } = underWay;
   return equalBytes(agreed, named.idBytes) || closedFor === named.id || isDecided(underWay);
@@ -97,7 +100,10 @@ function isDecided({
   return agreements.areEnough || closings.size >= change.fromThreshold;
 }
 
-/** Without chains that were added on this cosigner alone. They must not keep it from following t others. */
+/**
+ * Without chains that were added on this cosigner alone. They must not keep it from following t
+ * others.
+ */
 function commonOf(shareSet: KeyShareSet | undefined, { change }: NamedChange): KeyShareSet | undefined {
   if (shareSet === undefined) return undefined;
   const isCommon = (chainId: string) => change.chains.some((each) => each.chainId === chainId);

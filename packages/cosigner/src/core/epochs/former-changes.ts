@@ -1,7 +1,7 @@
 /**
- * Changes that this cosigner has left for another one. The old members may still end their epoch with one of
- * them, because their log says so. They do it only when enough new members have their shares. So this
- * cosigner tells them that it has its own.
+ * Changes that this cosigner has left for another one. The old members may still end their epoch
+ * with one of them, because their log says so. They do it only when enough new members have their
+ * shares. So this cosigner tells them that it has its own.
  */
 
 import { equalBytes } from '@quorumsign/sign-state';

@@ -1,6 +1,6 @@
 /**
- * The key share sets of this cosigner: of the current epoch, of the next one before it begins, and of
- * the one before while others still need its deals.
+ * The key share sets of this cosigner: of the current epoch, of the next one before it begins, and
+ * of the one before while others still need its deals.
  */
 
 import { bytesToHex } from '../bytes.js';
@@ -41,15 +41,16 @@ export class KeyShareSets {
 }
 
 /**
- * Finds shares that a crash kept from being destroyed. Their epoch is over, and nothing is dealt from
- * it. Shares of a later epoch stay: a store that was put back to an older state does not know of it.
+ * Finds shares that a crash kept from being destroyed. Their epoch is over, and nothing is dealt
+ * from it. Shares of a later epoch stay: a store that was put back to an older state does not know
+ * of it.
  */
 export function isOrphaned(
   { epoch, changes: { changes, left, start } }: RestoredStore,
   sha256: (bytes: Uint8Array) => Uint8Array,
 ): (of: Epoch) => boolean {
-  // The operators have recovered this epoch, and may have chosen the wrong one. The next change destroys
-  // the other shares.
+  // The operators have recovered this epoch, and may have chosen the wrong one. The next change
+  // destroys the other shares.
   if (epoch.name !== '' && start === undefined) return () => false;
   const needed = new Set([epoch.name]);
   for (const { change } of changes) {

@@ -1,11 +1,11 @@
 /**
- * Which new members have their shares of the next epoch on disk. Each attests it with its new share,
- * so anybody can pass it on.
+ * Which new members have their shares of the next epoch on disk. Each attests it with its new
+ * share, so anybody can pass it on.
  *
  * `holdersNeeded` such statements about one key share set are a proof. Every old member that closes
  * the old epoch has seen one. So a liar that closes too early makes nobody follow. The proof also
- * shows that the dealers have passed the key on: an attacker cannot invent shares for so many, unless
- * it has the key.
+ * shows that the dealers have passed the key on: an attacker cannot invent shares for so many,
+ * unless it has the key.
  */
 
 import type { Frost } from '@quorumsign/frost';
@@ -60,8 +60,8 @@ export class KnownHolders {
   }
 
   /**
-   * A member states that it holds its shares. Only its first statement counts, because a member makes
-   * its shares once.
+   * A member states that it holds its shares. Only its first statement counts, because a member
+   * makes its shares once.
    *
    * @throws PeerInputError `HOLDERS_REFUSED`
    */

@@ -1,6 +1,6 @@
 /**
- * Carries the requests of nodes from one core to the next. During a change of epoch there is no core for a moment. Requests that wait
- * then are passed to the next core.
+ * Carries the requests of nodes from one core to the next. During a change of epoch there is no
+ * core for a moment. Requests that wait then are passed to the next core.
  */
 
 import type { CosignerCore } from '../core.js';

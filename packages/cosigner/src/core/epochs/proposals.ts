@@ -1,6 +1,6 @@
 /**
- * Changes that operators have proposed, here or on another cosigner. A proposal does nothing. It lets
- * an operator authorise the change by its id, without copying a file to each machine.
+ * Changes that operators have proposed, here or on another cosigner. A proposal does nothing. It
+ * lets an operator authorise the change by its id, without copying a file to each machine.
  */
 
 import type { EpochChange } from '../../gen/cosigner/cosigner.js';

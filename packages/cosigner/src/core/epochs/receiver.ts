@@ -1,6 +1,6 @@
 /**
- * A new member receives the deals of all dealers, and makes its shares of the next epoch. When these
- * are on disk, the member holds them, and tells the others so.
+ * A new member receives the deals of all dealers, and makes its shares of the next epoch. When
+ * these are on disk, the member holds them, and tells the others so.
  */
 
 import { FrostError } from '@quorumsign/frost';
@@ -22,7 +22,10 @@ export class Receiver {
   #held: KeyShareSet | undefined;
   #statement: Holders | undefined;
 
-  /** @throws Error if this cosigner has reported to the others that it holds its shares, and they are gone */
+  /**
+   * @throws Error if this cosigner has reported to the others that it holds its shares, and they
+   *   are gone
+   */
   constructor(deps: CeremonyDeps, context: CeremonyContext, identifier: number) {
     this.#deps = deps;
     this.#context = context;

@@ -1,6 +1,6 @@
 /**
- * Tells the others how far this cosigner is, and passes on why the old epoch ends and who has closed
- * it. It reports only state that is on disk. It sends lost messages again.
+ * Tells the others how far this cosigner is, and passes on why the old epoch ends and who has
+ * closed it. It reports only state that is on disk. It sends lost messages again.
  */
 
 import type { Ceremony, EpochEnd } from '../../gen/cosigner/cosigner.js';

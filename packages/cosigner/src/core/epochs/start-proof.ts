@@ -1,6 +1,7 @@
 /**
- * The proofs of how this epoch and earlier ones began. They are shown to a cosigner that was away, or came
- * back on an older disk. Such a cosigner closes its epoch, and begins the next if it has its shares.
+ * The proofs of how this epoch and earlier ones began. They are shown to a cosigner that was away,
+ * or came back on an older disk. Such a cosigner closes its epoch, and begins the next if it has
+ * its shares.
  */
 
 import type { ChangeRecord } from '../../gen/cosigner/cosigner.js';

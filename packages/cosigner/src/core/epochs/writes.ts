@@ -1,4 +1,7 @@
-/** Batches under way to the disk, those of every epoch's core and of the ceremony, in one row of tickets. */
+/**
+ * Batches under way to the disk, those of every epoch's core and of the ceremony, in one row of
+ * tickets.
+ */
 
 import type { CoreDeps, CoreRecord } from '../types.js';
 

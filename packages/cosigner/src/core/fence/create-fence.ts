@@ -1,4 +1,6 @@
-/** Builds the fence, and writes to disk what it finds out about this store and those of the peers. */
+/**
+ * Builds the fence, and writes to disk what it finds out about this store and those of the peers.
+ */
 
 import type { MarkRecord } from '@quorumsign/sign-state';
 import { Admission } from '../../gen/cosigner/cosigner.js';

@@ -12,8 +12,8 @@ import { Admission, type StorePosition } from '../../gen/cosigner/cosigner.js';
 import { bytesToHex } from '../bytes.js';
 
 /**
- * If liars are tolerated, nobody believes a mark that is this many heights above everything else that
- * is known. The chain would need too long to get there.
+ * If liars are tolerated, nobody believes a mark that is this many heights above everything else
+ * that is known. The chain would need too long to get there.
  */
 export const BELIEVED_AHEAD_MAX = 10_000n;
 const ID_BYTES = 16;
@@ -26,7 +26,8 @@ const PROOF_BYTES = 32;
  * by a change of epoch.
  *
  * @param known - what is remembered of the peer's store
- * @param takesPart - this cosigner takes part itself. So it has heard every store that is the first one of its cosigner
+ * @param takesPart - this cosigner takes part itself. So it has heard every store that is the first
+ *   one of its cosigner
  * @returns why the peer is refused; undefined: it is not
  */
 export function judgePosition(

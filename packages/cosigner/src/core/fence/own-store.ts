@@ -2,8 +2,8 @@
  * This cosigner's own store towards the others: what it tells of it, what it makes of their memory
  * of it, and whether shares may leave.
  *
- * Shares wait a moment after the start, so that a peer that knows better is heard first. A new store
- * takes part by the rule in `fence-rule.ts`.
+ * Shares wait a moment after the start, so that a peer that knows better is heard first. A new
+ * store takes part by the rule in `fence-rule.ts`.
  *
  * `members recover` makes new stores on all machines at once, when too few old ones are left. Each
  * begins at the highest mark that any of the others still has. Members that were lost for good are
@@ -43,7 +43,11 @@ export interface OwnStoreDeps {
   raise(floor: MarkRecord): void;
   /** Enough of the others were heard; to be remembered. */
   admitted(): void;
-  /** This store must not be signed with: the process has to end. @param isNew - to be remembered first */
+  /**
+   * This store must not be signed with: the process has to end.
+   *
+   * @param isNew - to be remembered first
+   */
   end(reason: string, isNew: boolean): void;
 }
 
@@ -131,7 +135,8 @@ export class OwnStore {
   /** A new store takes part as soon as all others were heard. */
   tryJoin(): void {
     if (!this.isJoining || this.#hasEnded) return;
-    // It may have gone on for a moment with a peer that knew less. Asked often enough it would pass what the others remember.
+    // It may have gone on for a moment with a peer that knew less. Asked often enough it would pass
+    // what the others remember.
     if (this.#admission === Admission.REFUSED) {
       this.#end(this.#refusal);
       return;
@@ -153,7 +158,10 @@ export class OwnStore {
     this.#deps.admitted();
   }
 
-  /** The floor is what makes a recovered store safe. So a liar need not be believed, and cannot use up many heights. */
+  /**
+   * The floor is what makes a recovered store safe. So a liar need not be believed, and cannot use
+   * up many heights.
+   */
   #isBelieved({ chainId, height }: MarkRecord): boolean {
     const { others, threshold, hasChain, mark } = this.#deps;
     const liars = 2 * threshold - others.length - 2;

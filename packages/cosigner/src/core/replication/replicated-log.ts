@@ -42,8 +42,8 @@ const ENTRY_BYTES = 64;
  */
 const CAMPAIGN_STAGGER_MS = 40;
 /**
- * Longest time between two ticks, ms. If more has passed, this process was stopped or had no processor.
- * The rest does not count, because frames of the others may lie unread.
+ * Longest time between two ticks, ms. If more has passed, this process was stopped or had no
+ * processor. The rest does not count, because frames of the others may lie unread.
  */
 const QUIET_MS_MAX = 150;
 
@@ -318,8 +318,8 @@ export class ReplicatedLog implements SignStateReplicator {
   #changed(soft: SoftState): void {
     const before = this.#soft;
     this.#soft = soft;
-    // In a newer term somebody else campaigns, or this member does. A slow disk must not make it look
-    // like a member that is gone.
+    // In a newer term somebody else campaigns, or this member does. A slow disk must not make it
+    // look like a member that is gone.
     if (soft.leader !== undefined || soft.term !== before.term) this.#campaignAtMs = undefined;
     const newTerm = soft.role !== before.role || soft.term !== before.term;
     if (newTerm || soft.leader !== before.leader) this.#deps.changed(newTerm);

@@ -1,6 +1,6 @@
 /**
- * The contents of the replicated log: the bytes that were fixed for each HRS (intents), the finished
- * signatures (results), and with which change of epoch this epoch ends.
+ * The contents of the replicated log: the bytes that were fixed for each HRS (intents), the
+ * finished signatures (results), and with which change of epoch this epoch ends.
  *
  * Entries count as soon as they are in the log, committed or not. That is safe. An intent is only a
  * preference, and the marks of t cosigners must still allow it. A result counts only after its
@@ -70,7 +70,9 @@ export interface ReplicatedStateDeps {
    * A valid signature from before would then push out all newer results.
    */
   isPossible(message: ParsedSignBytes): boolean;
-  /** Native Ed25519 verification against the chain's group key; false for a chain that is not ours. */
+  /**
+   * Native Ed25519 verification against the chain's group key; false for a chain that is not ours.
+   */
   verify(chainId: string, message: Uint8Array, signature: Uint8Array): boolean;
   /** Whether this epoch can end so. A lying leader may have made it up. */
   isValidEnd(end: EpochEnd): boolean;

@@ -77,7 +77,10 @@ export interface SignStateReplicator {
    * @returns its index; undefined if the log accepts no entries now
    */
   ensureIntent(message: ParsedSignBytes): bigint | undefined;
-  /** Whether this leader knows that a member has all its entries on disk. Then a transfer takes a moment only. */
+  /**
+   * Whether this leader knows that a member has all its entries on disk. Then a transfer takes a
+   * moment only.
+   */
   hasAll(peer: string): boolean;
   /**
    * Transfers leadership to `to`, or to the connected member with the longest matching log.

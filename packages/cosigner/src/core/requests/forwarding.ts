@@ -4,8 +4,8 @@
  * The follower keeps the request and its deadline. It believes the leader only as far as it can
  * check the answer. A refusal counts if it contains the signature that rules the request out, or if
  * the follower finds the reason itself. Any other refusal is no answer. The follower then keeps the
- * request and asks again. After several such answers it stands for election. A leader that gives up sends nothing,
- * and the follower keeps the request for the next leader.
+ * request and asks again. After several such answers it stands for election. A leader that gives up
+ * sends nothing, and the follower keeps the request for the next leader.
  */
 
 import {

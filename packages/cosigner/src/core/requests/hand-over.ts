@@ -1,9 +1,9 @@
 /**
  * Decides when a leader hands over to another cosigner, because the nodes are there (ADR 22).
  *
- * The vote of a node that the leader serves itself needs two hops less. A node chooses its cosigner,
- * so the leadership follows the node. If several cosigners serve nodes, their requests come in turn,
- * and the leadership stays where it is.
+ * The vote of a node that the leader serves itself needs two hops less. A node chooses its
+ * cosigner, so the leadership follows the node. If several cosigners serve nodes, their requests
+ * come in turn, and the leadership stays where it is.
  */
 
 import type { Sessions } from '../coordinator/sessions.js';

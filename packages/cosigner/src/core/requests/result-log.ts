@@ -58,7 +58,9 @@ export class ResultLog {
     return this.#results.length === 0;
   }
 
-  /** Writes results to the log, some time after their answers. They leave with the next heartbeat. */
+  /**
+   * Writes results to the log, some time after their answers. They leave with the next heartbeat.
+   */
   propose(): void {
     if (this.#results.length === 0) return;
     const results = this.#results;

@@ -25,7 +25,11 @@ export class EpochClosing {
     return this.#change;
   }
 
-  /** No share leaves after this call, whatever is under way. @param durable - called when it is on disk */
+  /**
+   * No share leaves after this call, whatever is under way.
+   *
+   * @param durable - called when it is on disk
+   */
   close(change: string, durable: () => void): void {
     this.#change = change;
     this.#batches.write([closingRecord(change)]);

@@ -76,8 +76,8 @@ export class NonceUse {
   }
 
   /**
-   * Takes the nonce pairs for all messages. If one message is refused, the pairs taken before it are
-   * destroyed.
+   * Takes the nonce pairs for all messages. If one message is refused, the pairs taken before it
+   * are destroyed.
    */
   take(from: Connection, chain: CoreChain, messages: readonly WantedNonce[]): readonly TakenNonce[] | Refusal {
     const taken: TakenNonce[] = [];

@@ -5,8 +5,9 @@
  *
  * `request` is the first gate, and one synchronous step. The intent's entry must be in this
  * cosigner's log with the leader's current term. The rule (`sign-state`) must allow the bytes, read
- * strictly from that entry. Then the nonce pair leaves the pool, and the mark moves. The caller, `share-answers.ts`,
- * writes the record of the mark in the same step, so the mark is never on disk before the entry.
+ * strictly from that entry. Then the nonce pair leaves the pool, and the mark moves. The caller,
+ * `share-answers.ts`, writes the record of the mark in the same step, so the mark is never on disk
+ * before the entry.
  *
  * `release` is the second gate, after that batch is synced. The term must be the same, the entry
  * must still be there, and the epoch must not be closed. The mark on disk must be exactly these
@@ -14,8 +15,9 @@
  * no share leaves.
  *
  * Raw bytes have no height, no entry and no mark. So `releaseRaw` has only one gate: this cosigner
- * must be allowed to release shares, and the rule of `raw-bytes.ts` in `sign-state` must allow the bytes. That rule
- * uses this cosigner's own configuration. It refuses raw bytes that could be a vote or a proposal. Their nonces are guarded like all others.
+ * must be allowed to release shares, and the rule of `raw-bytes.ts` in `sign-state` must allow the
+ * bytes. That rule uses this cosigner's own configuration. It refuses raw bytes that could be a
+ * vote or a proposal. Their nonces are guarded like all others.
  */
 
 import type { BoundSession } from '@quorumsign/frost';

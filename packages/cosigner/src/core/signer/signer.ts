@@ -1,7 +1,9 @@
 /**
- * This cosigner's own side of every signature: its marks, its nonces and its shares. It decides what leaves the cosigner, and when.
+ * This cosigner's own side of every signature: its marks, its nonces and its shares. It decides
+ * what leaves the cosigner, and when.
  *
- * A request for a share goes from `share-answers.ts` through `share-release.ts`, which asks the rule and moves the mark, to the disk.
+ * A request for a share goes from `share-answers.ts` through `share-release.ts`, which asks the
+ * rule and moves the mark, to the disk.
  */
 
 import type { MarkRecord } from '@quorumsign/sign-state';

@@ -1,7 +1,7 @@
 /**
- * Collects what the core writes for one input (a step), and what must wait until it is there: marks, Raft tickets,
- * messages, shares and callbacks. When a batch is on disk, everything that waited for it is
- * released.
+ * Collects what the core writes for one input (a step), and what must wait until it is there:
+ * marks, Raft tickets, messages, shares and callbacks. When a batch is on disk, everything that
+ * waited for it is released.
  *
  * A step may write nothing, but depend on earlier writes. Then its waiting items join the newest
  * batch that is not on disk yet. If there is no such batch, they are released at once.

@@ -70,7 +70,9 @@ export interface RestoredCore {
   readonly admission: Admission;
   /** Why the others have refused this store; empty: they have not. */
   readonly refusal: string;
-  /** Members that were lost for good when the cluster was recovered. No new store waits for them. */
+  /**
+   * Members that were lost for good when the cluster was recovered. No new store waits for them.
+   */
   readonly lost: readonly string[];
   /** The change for which the epoch is closed, SHA-256 in hexadecimal; empty: it is open. */
   readonly closedFor: string;
@@ -241,8 +243,8 @@ export function foldRecords(records: readonly CoreRecord[]): RestoredStore {
       }
       case RECORD_SNAPSHOT:
         now.snapshot = decodeSnapshot(LogSnapshot.decode(payload));
-        // A leader's snapshot replaces the whole log. In a store snapshot, the entries come after this
-        // record.
+        // A leader's snapshot replaces the whole log. In a store snapshot, the entries come after
+        // this record.
         now.entries = [];
         break;
       case RECORD_TRUNCATE: {

@@ -9,9 +9,9 @@ import { ImpossibleError, PeerInputError } from '../errors.js';
 import { decodeEntry, decodeSnapshot, encodeEntry, encodeSnapshot } from './log-codec.js';
 
 /**
- * Maximum length of an entry, in bytes. Intents and results have a few hundred, and the end of an epoch
- * some thousand (`epoch-change.ts`). Much larger entries would not fit into the frames of the next
- * leader.
+ * Maximum length of an entry, in bytes. Intents and results have a few hundred, and the end of an
+ * epoch some thousand (`epoch-change.ts`). Much larger entries would not fit into the frames of the
+ * next leader.
  */
 export const ENTRY_BYTES_MAX = 65_536;
 

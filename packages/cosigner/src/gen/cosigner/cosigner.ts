@@ -87,8 +87,8 @@ export interface Frame {
     | RememberedState
     | undefined;
   /**
-   * Name of the epoch that the sender signs in, 8 bytes; empty: the first one. A receiver in another
-   * epoch ignores the rest of the frame.
+   * Name of the epoch that the sender signs in, 8 bytes; empty: the first one. A receiver in
+   * another epoch ignores the rest of the frame.
    */
   epoch: Uint8Array;
   /** A frame with a ceremony has no other content. Receivers in every epoch handle it. */
@@ -124,15 +124,18 @@ export interface EpochChange {
   dealers: string[];
   threshold: number;
   /**
-   * A member that stays has the identifier that it had. A member with a new store has a new one, and
-   * so has a new member.
+   * A member that stays has the identifier that it had. A member with a new store has a new one,
+   * and so has a new member.
    */
   members: EpochMember[];
   /** All chains of the cluster. */
   chains: ResharedChain[];
   /** 16 random bytes. So the same change, proposed again, is another change. */
   nonce: Uint8Array;
-  /** A cosigner made it by its schedule. The others take part by theirs, and give it up by themselves. */
+  /**
+   * A cosigner made it by its schedule. The others take part by theirs, and give it up by
+   * themselves.
+   */
   scheduled: boolean;
 }
 
@@ -236,8 +239,8 @@ export interface Holder {
   /** FROST identifier in the next epoch. */
   member: number;
   /**
-   * Made by the member with its new share of the change's first chain, over SHA-256 of the change's id
-   * and the digest.
+   * Made by the member with its new share of the change's first chain, over SHA-256 of the change's
+   * id and the digest.
    */
   attestation: Uint8Array;
 }
@@ -304,8 +307,8 @@ export interface StorePosition {
   /** Synced batches now. */
   batches: bigint;
   /**
-   * HMAC-SHA-256 of store, boot and batches, with the store id as key. Only the sender can make it. So
-   * when a peer sends this position back, the sender knows that it is its own.
+   * HMAC-SHA-256 of store, boot and batches, with the store id as key. Only the sender can make it.
+   * So when a peer sends this position back, the sender knows that it is its own.
    */
   proof: Uint8Array;
   admission: Admission;
@@ -347,7 +350,10 @@ export interface LogSnapshot {
   data: Uint8Array;
 }
 
-/** One Raft message. `type` says which fields count. Its sender and receiver are those of the stream. */
+/**
+ * One Raft message. `type` says which fields count. Its sender and receiver are those of the
+ * stream.
+ */
 export interface RaftMessage {
   type: RaftMessage_Type;
   term: bigint;
@@ -476,8 +482,8 @@ export interface NonceBatch {
   signerSet: number[];
   commitments: NonceCommitment[];
   /**
-   * The sender will coordinate with these commitments, not the receiver. The receiver may check their
-   * points in advance.
+   * The sender will coordinate with these commitments, not the receiver. The receiver may check
+   * their points in advance.
    */
   forwarded: boolean;
 }
@@ -608,8 +614,8 @@ export interface ChangeRecord {
   /** Earlier changes from the current epoch. This cosigner's operator cannot authorise them again. */
   givenUp: GivenUp[];
   /**
-   * The change with which this cosigner has agreed to end the current epoch, SHA-256; empty: none. It
-   * never agrees with another one.
+   * The change with which this cosigner has agreed to end the current epoch, SHA-256; empty: none.
+   * It never agrees with another one.
    */
   agreed: Uint8Array;
   /** How the epochs before the current one began, without closings. The latest are kept. */

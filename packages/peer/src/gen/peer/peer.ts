@@ -12,11 +12,13 @@ export const protobufPackage = "quorumsign.peer.v1";
 export const protobufFileName = "peer/peer.proto";
 
 /**
- * What two cosigners say to each other. One call of Exchange is one connection; it lives as long as both processes do.
+ * What two cosigners say to each other. One call of Exchange is one connection; it lives as long as
+ * both processes do.
  *
- * Order: the side that dials sends a hello, the side that listens answers with its own (which accepts the connection) or
- * with a goodbye (which refuses it, in words). After both hellos: frames, pings and pongs in any order, until a goodbye or
- * the end of the stream. Fields are only ever added; a change of meaning is a new protocol version.
+ * Order: the side that dials sends a hello, the side that listens answers with its own (which
+ * accepts the connection) or with a goodbye (which refuses it, in words). After both hellos:
+ * frames, pings and pongs in any order, until a goodbye or the end of the stream. Fields are only
+ * ever added; a change of meaning is a new protocol version.
  */
 
 /** Exactly one kind is set. */

@@ -14,9 +14,10 @@ export const protobufFileName = "privval/privval.proto";
 /**
  * Messages between a Tendermint or CometBFT node and its remote signer ("privval").
  *
- * One definition for every family, v0.34 to v0.40 and v1.0: field numbers never clash between them, and each side skips
- * the fields it does not know. Package and message names do not go over the wire. Field numbers and types are those of
- * cometbft/cometbft v0.38.25 proto/tendermint/privval/types.proto and v1.0.1 proto/cometbft/privval/v1/types.proto.
+ * One definition for every family, v0.34 to v0.40 and v1.0: field numbers never clash between them,
+ * and each side skips the fields it does not know. Package and message names do not go over the
+ * wire. Field numbers and types are those of cometbft/cometbft v0.38.25
+ * proto/tendermint/privval/types.proto and v1.0.1 proto/cometbft/privval/v1/types.proto.
  */
 
 export const SignedMsgType = {
@@ -130,8 +131,8 @@ export interface PingResponse {
 }
 
 /**
- * From v1.0: `value` alone. Celestia's fork of v0.38 has SignRawBytesRequest at the same place: field 1 is the chain id, then the other two.
- * Which of the two a chain speaks is configuration.
+ * From v1.0: `value` alone. Celestia's fork of v0.38 has SignRawBytesRequest at the same place:
+ * field 1 is the chain id, then the other two. Which of the two a chain speaks is configuration.
  */
 export interface SignBytesRequest {
   value: Uint8Array;
