@@ -28,6 +28,8 @@ export class Ticker {
     const quietMs = Math.max(0, this.#deps.quietMs());
     const dueMs = clock.nowMs() + quietMs;
     if (this.#dueMs !== undefined && Math.abs(dueMs - this.#dueMs) < 1) return;
+    // An overdue timer fires next. A new one would wait again, and the next input would cancel it.
+    if (this.#dueMs !== undefined && quietMs === 0 && this.#dueMs <= dueMs) return;
     this.#cancel();
     this.#dueMs = dueMs;
     this.#cancel = clock.setTimer(Math.ceil(quietMs), () => {
