@@ -24,7 +24,7 @@ export const NONCES_BUGS = [
     {
       file: 'packages/cosigner/src/core/coordinator/commitment-pool.ts',
       from: '  /** Sessions that could be had now. */',
-      to: '  peek(chainId: string, signerSet: readonly number[]) { const pool = this.#pools.get(poolKey(chainId, signerSet)); return new Map(signerSet.map((member) => [member, pool?.queues.get(member)?.[0]])); }\n  /** Sessions that could be had now. */',
+      to: '  peek(chainId: string, signerSet: readonly number[]) { const pool = this.#pools.get(poolKey(chainId, signerSet)); return this.available(chainId, signerSet) === 0 ? undefined : new Map(signerSet.map((member) => [member, pool!.queues.get(member)![0]!])); }\n  /** Sessions that could be had now. */',
     },
   ]),
   bug(
