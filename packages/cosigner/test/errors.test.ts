@@ -147,8 +147,8 @@ describe('a frame of a peer', () => {
     ['FRAME_MALFORMED', 'premature EOF', () => Uint8Array.of(0x0a, 0x7f, 0x01)],
     [
       'FRAME_TOO_LONG',
-      'found 70000',
-      (head) => frameOf({ raft: Array(70_000).fill(encodeRaftMessage({ ...head, type: 'heartbeat', commit: 0n })) }),
+      'found 5000',
+      (head) => frameOf({ raft: Array(5000).fill(encodeRaftMessage({ ...head, type: 'heartbeat', commit: 0n })) }),
     ],
     [
       'ENTRY_REFUSED',

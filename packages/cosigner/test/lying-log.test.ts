@@ -58,9 +58,21 @@ it('with 300,000 empty entries in one frame', async () => {
   expect(signsWithout(cluster, liar)).toBe(true);
 });
 
+it('with more empty entries than one frame may have, the next leader passes them on', async () => {
+  const { cluster, liar, victim, log, send } = await attacked();
+  for (let frames = 0; frames < 3; frames++) send(15_000, new Uint8Array());
+  expect(log().length).toBeGreaterThan(45_000);
+  // Without the liar every vote is needed. So only the longest log can win.
+  cluster.kill(liar);
+  expect(cluster.run(10_000, () => cluster.leader() === victim)).toBe(true);
+  expect(cluster.ask(victim, cluster.vote({ height: 1n })).kind).toBe('signed');
+  const events = cluster.names.flatMap((name) => cluster.member(name).events);
+  expect(events.filter(({ kind }) => kind === 'bad-frame')).toEqual([]);
+});
+
 it.each([
   ['long', 2000, 1900],
-  ['empty', 300_000, 0],
+  ['empty', 20_000, 0],
 ])('with %s entries until the log would no longer fit into the store', async (_, count, length) => {
   const { cluster, liar, victim, log, send } = await attacked();
   const data = new Uint8Array(length).fill(255);

@@ -72,7 +72,7 @@ describe('a frame', () => {
     const outbox = new Outbox(new Uint8Array());
     const refusal = Refusal.BY_RULE;
     const reply = (session: bigint, bytes: number) => ({ session, shares: [], refused: 'x'.repeat(bytes), refusal });
-    for (let session = 1n; session <= 5n; session++) outbox.urgentFrame('a').shareReplies.push(reply(session, 1 << 20));
+    for (let session = 1n; session <= 5n; session++) outbox.urgentFrame('a').shareReplies.push(reply(session, 40_000));
     outbox.urgentFrame('b').shareReplies.push(reply(1n, 1), reply(2n, 5 << 20), reply(3n, 1));
     const sent: [string, bigint[]][] = [];
     const cut = outbox.flush(false, (peer, bytes) => {
@@ -89,14 +89,14 @@ describe('a frame', () => {
   });
 
   it.each([
-    ['too many empty share requests', Array(140_000).fill({ session: 1n, index: 0n, term: 0n, messages: [] }), []],
+    ['too many empty share requests', Array(4097).fill({ session: 1n, index: 0n, term: 0n, messages: [] }), []],
     [
       'a forwarded request that names too many members',
       [],
       [
         {
           ...{ id: 1n, chainId: '', signBytes: new Uint8Array(), extensionSignBytes: new Uint8Array(), deadlineMs: 1 },
-          ...{ wantsExtension: false, node: '', reached: Array(140_000).fill(1) },
+          ...{ wantsExtension: false, node: '', reached: Array(4097).fill(1) },
         },
       ],
     ],
@@ -111,7 +111,7 @@ describe('a frame', () => {
     expect(cluster.member(leader).events).toContainEqual({
       kind: 'bad-frame',
       peer: liar,
-      reason: 'FRAME_TOO_LONG: expected at most 4096 requests or replies of a kind, found 140000',
+      reason: 'FRAME_TOO_LONG: expected at most 4096 requests or replies of a kind, found 4097',
     });
     expect(cluster.ask(leader, cluster.vote({ height: 1n })).kind).toBe('signed');
   });

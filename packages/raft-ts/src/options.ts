@@ -37,7 +37,7 @@ export interface RaftOptions {
   readonly preVote?: boolean;
   /**
    * Maximum entry data in one append message, in bytes; default 1 MiB. A single larger entry is
-   * still sent.
+   * still sent. An append never has more than 4,096 entries.
    */
   readonly appendBytesMax?: number;
   /** Maximum number of appends to one follower that wait for a reply; default 256. */

@@ -23,6 +23,11 @@ import type { ProposeResult } from './types.js';
 import { greater, lesser, successor } from './uint63.js';
 
 /**
+ * Maximum number of entries in one append. A limit in bytes alone lets any number of empty ones in.
+ */
+const APPEND_ENTRIES_MAX = 4096n;
+
+/**
  * Election timeouts to wait for the reply to a snapshot, which is large. After that, the leader
  * asks whether it has arrived.
  */
@@ -224,7 +229,8 @@ function sendAppend(state: RaftState, progress: Progress, bytesMax: number): boo
     sendSnapshot(state, progress);
     return false;
   }
-  const entries = bytesMax === 0 ? [] : log.sliceBytes(progress.next, bytesMax);
+  const last = lesser(log.lastIndex, previousIndex + APPEND_ENTRIES_MAX);
+  const entries = bytesMax === 0 ? [] : log.sliceBytes(progress.next, bytesMax, last);
   const { commit } = state;
   const body = { type: 'append', ...head(state, progress.name), previousIndex, previousTerm, entries, commit } as const;
   send(state, body, 'term-durable');

@@ -13,11 +13,14 @@ import { FrostError, type FrostErrorDetail } from '@quorumsign/frost';
 import { MarkRecordError, SignBytesError } from '@quorumsign/sign-state';
 import { RaftError, type RaftErrorCode } from 'raft-ts';
 
+/** A description may quote the peer, and goes to the log. */
+const PROBLEM_CHARS_MAX = 1000;
+
 /** Problems in a peer's input that need no data besides a description. */
 type ProblemCode =
-  /** Bytes that are not a protobuf message. */
+  /** Bytes that are not a protobuf message, or one with too many fields. */
   | 'FRAME_MALFORMED'
-  /** A node's name that is longer than any address. */
+  /** A name of a node, an epoch or a change that is too long. */
   | 'NAME_REFUSED'
   /** A log entry of another kind or size than leaders append. */
   | 'ENTRY_REFUSED'
@@ -155,22 +158,8 @@ export function readFromPeer<T>(code: ProblemCode, isTheirs: (error: unknown) =>
   }
 }
 
-/**
- * Decodes protobuf that a peer sent. The decoder has no error class of its own. So every error of
- * `decode` counts as the peer's fault, and `decode` must do nothing else.
- *
- * @throws PeerInputError `FRAME_MALFORMED`
- */
-export function decodeFromPeer<T>(message: { decode(bytes: Uint8Array): T }, bytes: Uint8Array): T {
-  return readFromPeer(
-    'FRAME_MALFORMED',
-    (error): error is Error => error instanceof Error,
-    () => message.decode(bytes),
-  );
-}
-
 function describe(detail: PeerInputErrorDetail): string {
   return detail.code === 'FRAME_TOO_LONG'
     ? `expected at most ${detail.limit} requests or replies of a kind, found ${detail.found}`
-    : detail.problem;
+    : detail.problem.slice(0, PROBLEM_CHARS_MAX);
 }

@@ -9,12 +9,13 @@
 
 import { equalBytes } from '@quorumsign/sign-state';
 import type { Message } from 'raft-ts';
-import { Frame } from '../gen/cosigner/cosigner.js';
+import type { Frame } from '../gen/cosigner/cosigner.js';
 import { bytesToHex, hexToBytes } from './bytes.js';
 import type { Components } from './components.js';
-import { decodeFromPeer, PeerInputError } from './errors.js';
+import { PeerInputError } from './errors.js';
 import type { Connection, CoreDeps, CoreMember, CoreOptions } from './types.js';
 import { decodeRaftMessage, encodeRaftMessage } from './wire/frame-codec.js';
+import { decodeFrame } from './wire/peer-decoding.js';
 
 /**
  * Maximum length of each list in a frame. One step needs far fewer items, and this many are
@@ -63,7 +64,7 @@ export class PeerFrames {
     const member = options.members.find(({ name }) => name === connection.peer);
     if (member === undefined) return;
     this.#guard(connection, () => {
-      const frame = decodeFromPeer(Frame, bytes);
+      const frame = decodeFrame(bytes);
       if (!equalBytes(frame.epoch, this.#epoch)) {
         this.#deps.isElsewhere(connection);
         this.#deps.emit({
@@ -154,13 +155,14 @@ function assertBounded(frame: Frame): void {
   const { raft, shareRequests, shareReplies, rawShareRequests, nonceRequests, nonceBatches } = frame;
   const { forwardRequests, forwardReplies, forwardWithdrawn, askedHeights } = frame;
   const lists = [raft, shareRequests, shareReplies, rawShareRequests, nonceRequests, nonceBatches];
-  const longest = Math.max(
-    ...[...lists, forwardRequests, forwardReplies, forwardWithdrawn, askedHeights].map(({ length }) => length),
-    ...forwardRequests.map(({ reached }) => reached.length),
-  );
-  if (longest > ITEMS_MAX) throw new PeerInputError({ code: 'FRAME_TOO_LONG', limit: ITEMS_MAX, found: longest });
+  for (const list of [...lists, forwardRequests, forwardReplies, forwardWithdrawn, askedHeights]) assertShort(list);
+  for (const { reached } of forwardRequests) assertShort(reached);
   const named = [...forwardRequests, ...askedHeights].find(({ node }) => node.length > NAME_MAX);
   if (named === undefined) return;
   const problem = `expected a node's name of at most ${NAME_MAX} characters, found ${named.node.length}`;
   throw new PeerInputError({ code: 'NAME_REFUSED', problem });
+}
+
+function assertShort({ length }: readonly unknown[]): void {
+  if (length > ITEMS_MAX) throw new PeerInputError({ code: 'FRAME_TOO_LONG', limit: ITEMS_MAX, found: length });
 }

@@ -2,7 +2,8 @@
  * Encodes and decodes the questions and answers that cosigners exchange during a key generation.
  */
 
-import { decodeFromPeer, PeerInputError } from '../core/errors.js';
+import { PeerInputError } from '../core/errors.js';
+import { decodeFromPeer } from '../core/wire/peer-decoding.js';
 import { KeyAnswer, KeyQuestion } from '../gen/cosigner/key-generation.js';
 
 /** The byte `{`. All other questions between cosigners are JSON objects, so they begin with it. */

@@ -2,7 +2,8 @@
 
 import { type Ceremony, Frame } from '../../gen/cosigner/cosigner.js';
 import { bytesToHex } from '../bytes.js';
-import { decodeFromPeer, PeerInputError } from '../errors.js';
+import { PeerInputError } from '../errors.js';
+import { decodeFrame } from '../wire/peer-decoding.js';
 import { emptyFrame } from '../wire/split-frame.js';
 
 /** Field 15, and nothing before it. */
@@ -26,7 +27,7 @@ export function encodeCeremony(ceremony: Ceremony): Uint8Array {
 
 /** @throws PeerInputError `FRAME_MALFORMED` */
 export function decodeCeremony(frame: Uint8Array): Ceremony | undefined {
-  return decodeFromPeer(Frame, frame).ceremony;
+  return decodeFrame(frame).ceremony;
 }
 
 /**
@@ -35,7 +36,7 @@ export function decodeCeremony(frame: Uint8Array): Ceremony | undefined {
  */
 export function epochOfFrame(frame: Uint8Array): string {
   try {
-    return bytesToHex(decodeFromPeer(Frame, frame).epoch);
+    return bytesToHex(decodeFrame(frame).epoch);
   } catch (error) {
     if (error instanceof PeerInputError) return '00';
     throw error;

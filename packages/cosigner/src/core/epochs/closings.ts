@@ -15,9 +15,10 @@ import {
   type StorePosition,
 } from '../../gen/cosigner/cosigner.js';
 import { concat } from '../bytes.js';
-import { decodeFromPeer, PeerInputError } from '../errors.js';
+import { PeerInputError } from '../errors.js';
 import { isWellFormedPosition } from '../fence/fence-rule.js';
 import { isWellFormed } from '../replication/entry-data.js';
+import { decodeFromPeer } from '../wire/peer-decoding.js';
 import { markFromPeer, reportedMark } from '../wire/reported-mark.js';
 import { oldMember } from './agreements.js';
 import { closingBytesMax, type NamedChange, OTHER_MARKS_MAX } from './epoch-change.js';

@@ -5,7 +5,8 @@
 
 import type { ParsedSignBytes } from '@quorumsign/sign-state';
 import { EntryData, type EpochEnd, type Intent, ReplicatedSnapshot, type Result } from '../../gen/cosigner/cosigner.js';
-import { decodeFromPeer, PeerInputError } from '../errors.js';
+import { PeerInputError } from '../errors.js';
+import { decodeFromPeer } from '../wire/peer-decoding.js';
 
 const SNAPSHOT_VERSION = 1;
 const SIGNATURE_BYTES = 64;
@@ -56,12 +57,13 @@ export function encodeSnapshotData({ intents, results, end }: SnapshotData): Uin
 /**
  * Decodes the data of a Raft snapshot. Empty data is the start of a new log.
  *
+ * @param numbersMax - see `decodeFromPeer`
  * @throws PeerInputError `FRAME_MALFORMED`, `SNAPSHOT_REFUSED`: the leader that made the snapshot
  *   is at fault
  */
-export function decodeSnapshotData(data: Uint8Array): SnapshotData {
+export function decodeSnapshotData(data: Uint8Array, numbersMax?: number): SnapshotData {
   if (data.length === 0) return { intents: [], results: [], end: undefined };
-  const snapshot = decodeFromPeer(ReplicatedSnapshot, data);
+  const snapshot = decodeFromPeer(ReplicatedSnapshot, data, numbersMax);
   if (snapshot.version !== SNAPSHOT_VERSION) {
     const problem = `expected replicated snapshot version ${SNAPSHOT_VERSION}, found ${snapshot.version}`;
     throw new PeerInputError({ code: 'SNAPSHOT_REFUSED', problem });

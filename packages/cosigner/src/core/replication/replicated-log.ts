@@ -29,13 +29,13 @@ import type { LogView, SignStateReplicator } from './sign-state-replicator.js';
  */
 const COMPACT_AFTER_ENTRIES = 4096;
 /**
- * Maximum size of the log, in bytes. An honest leader keeps a hundredth of that. A lying leader can
+ * Maximum size of the log, in bytes. An honest leader keeps a tenth of that. A lying leader can
  * send entries without end. The whole log goes into each snapshot of the store, which has a limit
  * too. Above this limit, the log begins anew (ADR 11).
  */
 const LOG_BYTES_MAX = 64 * 1024 * 1024;
-/** Added for each entry, because empty entries need space too. */
-const ENTRY_BYTES = 64;
+/** Added for each entry, because even an empty one takes some hundred bytes of the heap. */
+const ENTRY_BYTES = 1024;
 /**
  * When the leader is gone, the other members stand for election one after another, with this time
  * between them.

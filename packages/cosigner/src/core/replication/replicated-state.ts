@@ -204,7 +204,8 @@ export class ReplicatedState {
 
   /** Loads the data of a snapshot. It replaces all intents, and only adds results. */
   restoreSnapshot(data: Uint8Array): void {
-    const snapshot = decodeSnapshotData(data);
+    // A peer's snapshot was limited when it came. This cosigner's own must load at any size.
+    const snapshot = decodeSnapshotData(data, Number.POSITIVE_INFINITY);
     this.truncate(0n);
     for (const { index, term, intent } of snapshot.intents) {
       const message = this.#parseOrUndefined(intent?.signBytes ?? new Uint8Array());

@@ -9,10 +9,15 @@
 
 import { BinaryWriter } from '@bufbuild/protobuf/wire';
 import { Frame } from '../../gen/cosigner/cosigner.js';
+import { NUMBERS_MAX } from './peer-decoding.js';
 import { emptyFrame, splitFrame } from './split-frame.js';
 
 /** Maximum length of an encoded frame, in bytes. The transport accepts no longer ones. */
 export const FRAME_BYTES_MAX = 4 * 1024 * 1024;
+/**
+ * A longer frame is split into its items, because it could have too many fields for its receiver.
+ */
+const FRAGMENT_BYTES = NUMBERS_MAX;
 
 export class Outbox {
   readonly #frames = new Map<string, Frame>();
@@ -75,7 +80,7 @@ export class Outbox {
       if (!all && !this.#urgent.has(peer)) continue;
       this.#frames.delete(peer);
       const bytes = this.#encode(frame);
-      const fragments = bytes.length <= FRAME_BYTES_MAX ? [bytes] : this.#encodeFragments(frame);
+      const fragments = bytes.length <= FRAGMENT_BYTES ? [bytes] : this.#encodeFragments(frame);
       // An item may be too large even for a frame of its own. No honest peer asks for such an item.
       // So it is not sent.
       const fitting = fragments.filter((fragment) => fragment.length <= FRAME_BYTES_MAX);
@@ -88,7 +93,7 @@ export class Outbox {
 
   #encodeFragments(frame: Frame): Uint8Array[] {
     const sizeOf = (fragment: Frame) => this.#encode(fragment).length;
-    return splitFrame(frame, FRAME_BYTES_MAX, sizeOf).map((fragment) => this.#encode(fragment));
+    return splitFrame(frame, FRAGMENT_BYTES, sizeOf).map((fragment) => this.#encode(fragment));
   }
 
   #encode(frame: Frame): Uint8Array {

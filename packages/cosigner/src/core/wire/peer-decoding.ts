@@ -1,0 +1,88 @@
+/**
+ * Decodes protobuf that a peer sent, in bounded memory.
+ *
+ * An empty message costs its sender two bytes, but costs this process some hundred. So one frame
+ * could fill the heap before any check of its lists. The reader counts while it decodes instead.
+ */
+
+import { BinaryReader } from '@bufbuild/protobuf/wire';
+import { Frame } from '../../gen/cosigner/cosigner.js';
+import { PeerInputError, readFromPeer } from '../errors.js';
+
+/**
+ * Maximum number of tags, lengths and integers in a message, at all depths. Each takes at least one
+ * byte, so a message of this many bytes is always within the limit.
+ */
+export const NUMBERS_MAX = 131_072;
+/**
+ * The fields of a longer message are copied out of it. Otherwise one short field that is kept would
+ * keep the whole message in memory.
+ */
+const SHARED_BYTES_MAX = 2048;
+/** No name of an epoch, id of a change or digest is longer than a SHA-256. */
+const NAME_BYTES_MAX = 32;
+
+/**
+ * The decoder has no error class of its own. So every error of `decode` counts as the peer's fault,
+ * and `decode` must do nothing else.
+ *
+ * @throws PeerInputError `FRAME_MALFORMED`
+ */
+export function decodeFromPeer<T>(
+  message: { decode(input: BinaryReader | Uint8Array): T },
+  bytes: Uint8Array,
+  numbersMax = NUMBERS_MAX,
+): T {
+  return readFromPeer(
+    'FRAME_MALFORMED',
+    (error): error is Error => error instanceof Error,
+    () => message.decode(bytes.length <= SHARED_BYTES_MAX ? bytes : new BoundedReader(bytes, numbersMax)),
+  );
+}
+
+/**
+ * Also limits the names in the frame, because they are turned into text.
+ *
+ * @throws PeerInputError `FRAME_MALFORMED`, `NAME_REFUSED`
+ */
+export function decodeFrame(bytes: Uint8Array): Frame {
+  const frame = decodeFromPeer(Frame, bytes);
+  assertName(frame.epoch);
+  if (frame.ceremony === undefined) return frame;
+  const { change, recovered, proposal, end, state } = frame.ceremony;
+  const names = [change, recovered?.name, proposal?.from, end?.change?.from];
+  for (const name of [...names, end?.holders?.digest, state?.holds?.digest]) assertName(name);
+  return frame;
+}
+
+function assertName(name: Uint8Array | undefined): void {
+  if (name === undefined || name.length <= NAME_BYTES_MAX) return;
+  const problem = `expected a name or digest of at most ${NAME_BYTES_MAX} bytes, found ${name.length}`;
+  throw new PeerInputError({ code: 'NAME_REFUSED', problem });
+}
+
+class BoundedReader extends BinaryReader {
+  readonly #numbersMax: number;
+  #numbers = 0;
+
+  constructor(bytes: Uint8Array, numbersMax: number) {
+    super(bytes);
+    this.#numbersMax = numbersMax;
+    // In the library this one is a property, not a method.
+    const uint32 = this.uint32.bind(this);
+    this.uint32 = () => this.#counted(uint32());
+  }
+
+  override uint64(): bigint | string {
+    return this.#counted(super.uint64());
+  }
+
+  override bytes(): Uint8Array<ArrayBuffer> {
+    return new Uint8Array(super.bytes());
+  }
+
+  #counted<T>(value: T): T {
+    if (++this.#numbers <= this.#numbersMax) return value;
+    throw new RangeError(`expected at most ${this.#numbersMax} numbers in a message, found more`);
+  }
+}
