@@ -70,6 +70,14 @@ it('with more empty entries than one frame may have, the next leader passes them
   expect(events.filter(({ kind }) => kind === 'bad-frame')).toEqual([]);
 });
 
+it('with a log just below its limit, the cluster signs when that log wins the election', async () => {
+  const { cluster, liar, log, send } = await attacked();
+  const entriesMax = (64 * MIB) / 1024;
+  for (let frames = 0; frames < 4; frames++) send(Math.min(20_000, entriesMax - log().length), new Uint8Array());
+  expect(log()).toHaveLength(entriesMax);
+  expect(signsWithout(cluster, liar)).toBe(true);
+});
+
 it.each([
   ['long', 2000, 1900],
   ['empty', 20_000, 0],

@@ -133,6 +133,9 @@ export class ReplicatedLog implements SignStateReplicator {
     const mayVote = this.#deps.mayVote();
     this.#count(now, Number.POSITIVE_INFINITY, mayVote);
     if (!mayVote) return;
+    // A liar can fill this log right up to the limit. It then wins every election, but no follower
+    // can take it with one more entry. So the limit holds for this member's own entries too.
+    this.#dropIfTooLong();
     if (this.#campaignAtMs !== undefined && now >= this.#campaignAtMs) {
       this.#campaignAtMs = undefined;
       if (this.#raft.leader === undefined) this.#raft.campaign();
@@ -219,13 +222,18 @@ export class ReplicatedLog implements SignStateReplicator {
   /** @throws PeerInputError `LOG_TOO_LONG` */
   #limitLog(appended: readonly Entry[]): void {
     this.#logBytes += sizeOf(appended);
-    if (this.#logBytes <= LOG_BYTES_MAX) return;
-    this.#logBytes = sizeOf(this.#entries());
-    if (this.#logBytes <= LOG_BYTES_MAX) return;
-    const problem = `expected a log of at most ${LOG_BYTES_MAX} bytes, found ${this.#logBytes}`;
+    if (!this.#dropIfTooLong()) return;
+    const problem = `expected a log of at most ${LOG_BYTES_MAX} bytes, found a longer one`;
+    throw new PeerInputError({ code: 'LOG_TOO_LONG', problem });
+  }
+
+  /** @returns whether the log was above its limit, and has begun anew */
+  #dropIfTooLong(): boolean {
+    if (this.#logBytes > LOG_BYTES_MAX) this.#logBytes = sizeOf(this.#entries());
+    if (this.#logBytes <= LOG_BYTES_MAX) return false;
     this.#logBytes = 0;
     this.#raft.startOver();
-    throw new PeerInputError({ code: 'LOG_TOO_LONG', problem });
+    return true;
   }
 
   drain(): void {
@@ -247,6 +255,7 @@ export class ReplicatedLog implements SignStateReplicator {
       }
       this.#committed = ready.committed.at(-1)?.index ?? this.#committed;
       if (ready.softState !== undefined) this.#changed(ready.softState);
+      if (this.isLeader) this.#logBytes += sizeOf(ready.entries);
     }
   }
 
