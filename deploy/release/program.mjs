@@ -64,7 +64,9 @@ export function isNeeded(path, { installed, platform }) {
   if (path.includes('node_modules/.')) return false;
   if (installed[path]?.link === true) return true;
   const compiledFor = COMPILED.exec(path)?.[1];
-  return compiledFor === undefined ? NEEDED.test(path) : compiledFor === platform && path.endsWith('.node');
+  if (compiledFor === undefined) return NEEDED.test(path);
+  // Without its build for Alpine, a package would look for one in the folders above the program.
+  return [platform, `${platform}-musl`].includes(compiledFor) && path.endsWith('.node');
 }
 
 function readJson(file) {

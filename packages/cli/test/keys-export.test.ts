@@ -1,6 +1,6 @@
 /** `keys export` and `state export`: the way back to one signer. */
 
-import { cp, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { markRecord } from '@quorumsign/cosigner';
@@ -158,9 +158,18 @@ describe('keys export', () => {
     expect(await exportKeys('--yes')).toBe(3);
     expect(await sharesLeft()).toBe(0);
     await putBack();
-    await rm(out, { recursive: true });
+    const unfinished = `${out}.0123456789ab.tmp`;
+    await rename(out, unfinished);
     expect(await exportKeys('--yes'), context.err).toBe(0);
     expect(await readdir(out)).toContain('one-consensus.key');
+    await expect(readdir(unfinished)).rejects.toThrow(/ENOENT/);
+  });
+
+  it('takes a folder whose name begins with two dots for a part of the home', async () => {
+    await alone({ one: seeded() });
+    await mkdir(join(home, '..data'));
+    expect(await exportKeys('--yes', '--out', join(home, '..data', 'out'))).toBe(2);
+    expect(context.err).toContain('expected a folder outside');
   });
 
   it('never destroys a key that it does not write', async () => {

@@ -5,7 +5,7 @@
  */
 
 import { lstat, mkdir, readdir, rename, rm, rmdir } from 'node:fs/promises';
-import { resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import type { CommandContext } from '../context.js';
 import { CliError } from '../errors.js';
 
@@ -56,6 +56,16 @@ export async function writeFreshFolder(
     await rm(building, { recursive: true, force: true });
     throw error;
   }
+  for (const left of await unfinishedFolders(out))
+    context.stderr.write(`warning: an unfinished run has left ${left}, which may hold keys or shares; delete it\n`);
+}
+
+/** The folders that runs for the absolute path `out` have left because they were killed. */
+export async function unfinishedFolders(out: string): Promise<string[]> {
+  const names: readonly string[] = await readdir(dirname(out)).catch(() => []);
+  return names
+    .filter((name) => /^(.*)\.[0-9a-f]{12}\.tmp$/.exec(name)?.[1] === basename(out))
+    .map((name) => join(dirname(out), name));
 }
 
 function errnoOf(error: unknown): string {

@@ -6,12 +6,12 @@
  * on.
  */
 
-import { realpath } from 'node:fs/promises';
-import { dirname, isAbsolute, relative, resolve } from 'node:path';
+import { realpath, rm } from 'node:fs/promises';
+import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import { type Frost, loadFrost } from '@quorumsign/frost';
 import { groupKeyOf, listAllShares, listShares, removeAllShares, syncFolder } from '@quorumsign/keystore';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
-import { assertNothingThere, writeFreshFolder } from '../../create/fresh-folder.js';
+import { assertNothingThere, unfinishedFolders, writeFreshFolder } from '../../create/fresh-folder.js';
 import { CliError, usageError } from '../../errors.js';
 import type { CurrentEpoch } from '../../home/current-epoch.js';
 import { homePaths } from '../../home/home-paths.js';
@@ -68,6 +68,9 @@ async function exportFrom(
       options,
       context,
     );
+  // A killed run may have left the whole key. The shares were just opened, so that is not its last
+  // copy.
+  for (const left of await unfinishedFolders(before?.to ?? out)) await rm(left, { recursive: true });
   const exported = chains.map(({ chainId, address }) => ({ chainId, address }));
   await writeRetirement(home, { at: context.now().toISOString(), to: out, chains: exported });
   try {
@@ -121,7 +124,7 @@ async function assertOutside(home: string, out: string): Promise<void> {
   const around = await realpath(dirname(out)).catch(() => undefined);
   if (around === undefined) throw usageError(`--out: expected a folder in one that exists, found no ${dirname(out)}`);
   const inside = relative(await realpath(home), around);
-  if (inside.startsWith('..') || isAbsolute(inside)) return;
+  if (inside.split(sep)[0] === '..' || isAbsolute(inside)) return;
   throw usageError(`--out: expected a folder outside of ${home}, which is retired, found ${out}`);
 }
 
