@@ -5,13 +5,18 @@ import { EpochCluster } from './epoch-cluster.js';
 
 const ABC = ['a', 'b', 'c'];
 
-for (const what of ['agreements', 'closings'] as const)
-  it(`all connections break once, when each member has only its own of the ${what}: the change goes on`, () => {
+// A member drops frames about a change while another one is its current one.
+const CASES = (['agreements', 'closings'] as const).flatMap((what) => [
+  { what, event: 'all connections break once', breaks: true },
+  { what, event: 'frames are dropped on connections that stay', breaks: false },
+]);
+
+for (const { what, event, breaks } of CASES)
+  it(`${event}, when each member has only its own of the ${what}: the change goes on`, () => {
     const cluster = new EpochCluster(ABC, 2);
     expect(cluster.vote('a', 1n)).toBe('signed');
     cluster.run(500);
-    // These frames are on their way when the connections break. So they are lost, and the later
-    // ones of the ceremony too.
+    // These frames are lost, and the later ones of the ceremony too.
     const restore = ABC.map((to) => {
       const core = cluster.core(to);
       const take = core.frameReceived.bind(core);
@@ -33,7 +38,7 @@ for (const what of ['agreements', 'closings'] as const)
     cluster.until(() => ABC.every(isThere));
     cluster.run(20);
     for (const each of restore) each();
-    cluster.cut();
+    if (breaks) cluster.cut();
     cluster.run(60_000);
     const closed = ABC.map((name) => cluster.core(name).status().isClosed);
     const signed = ABC.map((name) => cluster.vote(name, 2n));

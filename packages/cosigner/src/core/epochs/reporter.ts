@@ -20,11 +20,13 @@ export class Reporter {
   readonly #receiver: Receiver | undefined;
   /** How many agreements and closings a peer was sent on the current connection, and when. */
   readonly #sent = new Map<string, { readonly count: number; readonly atMs: number }>();
+  readonly #startedMs: number;
 
   constructor(deps: CeremonyDeps, context: CeremonyContext, receiver: Receiver | undefined) {
     this.#deps = deps;
     this.#context = context;
     this.#receiver = receiver;
+    this.#startedMs = deps.monotonicMs();
   }
 
   disconnected(peer: string): void {
@@ -46,10 +48,23 @@ export class Reporter {
     const known = { agreements: agreements.size, closings: closings.size };
     send({ state: { position, takesPart, received, holds, begun: isBegun(), ...known, over: false, complete: false } });
     const { proof } = holders;
-    if (proof === undefined || !this.#lacksSome(peer)) return;
+    if (proof === undefined || !(this.#lacksSome(peer) || this.#isStuck(peer))) return;
     this.#sent.set(peer, { count: agreements.size + closings.size, atMs: this.#deps.monotonicMs() });
     const end: EpochEnd = { change: named.change, holders: proof };
     send({ end, agreements: agreements.all, closings: [...closings.all] });
+  }
+
+  /**
+   * Whether a peer still has too few after a pause. It reports only how many it has. They may be as
+   * many as this cosigner has, but those of other members.
+   */
+  #isStuck(peer: string): boolean {
+    const { named, agreements, closings, peers } = this.#context;
+    const { fromThreshold } = named.change;
+    const state = peers.of(peer);
+    if (state === undefined || state.begun || state.closings >= fromThreshold) return false;
+    const canHelp = closings.size > 0 || (agreements.size > 0 && state.agreements < fromThreshold);
+    return canHelp && this.#deps.monotonicMs() - (this.#sent.get(peer)?.atMs ?? this.#startedMs) >= AGAIN_MS;
   }
 
   #lacksSome(peer: string): boolean {
