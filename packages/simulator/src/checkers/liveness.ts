@@ -1,6 +1,7 @@
 /**
  * Rule 7: the cluster signs again after the faults have stopped. A cosigner is useful if it is up
- * and still has everything it ever wrote.
+ * and still has everything it ever wrote. A first store is not useful while it waits for a member
+ * that is down: then only `members recover` helps.
  *
  * - Every honest cosigner that has its store is up.
  * - If at least t cosigners are useful, each of them gets a signature for a new height.
@@ -18,6 +19,7 @@ import { type Plan, struckBy } from '../plan.js';
 import { PROBE_NEW, PROBE_TOUCHED } from '../prober.js';
 import { hrsLabel, readSignBytes } from '../read-sign-bytes.js';
 import { type Checker, Violation, type WorldEvent } from '../world-events.js';
+import { isAdmitted } from './admissions.js';
 import { AskedFirst } from './asked-first.js';
 import { EpochsSeen } from './epochs-seen.js';
 
@@ -33,6 +35,8 @@ export class Liveness implements Checker {
   readonly #replaced = new Set<string>();
   /** Cosigners that a change has removed. Their nodes go to the others. */
   readonly #removed = new Set<string>();
+  /** By cosigner whose first store takes no part yet: the members that it waits for. */
+  readonly #awaited = new Map<string, readonly string[]>();
   readonly #epochs: EpochsSeen;
   /** A liar can block a change of epoch, and with it all votes. */
   #mayBeBlocked = false;
@@ -76,6 +80,9 @@ export class Liveness implements Checker {
     }
     if (event.kind === 'core' && event.core.kind === 'epoch' && event.core.what === 'left')
       this.#removed.add(event.cosigner);
+    if (event.kind === 'core' && event.core.kind === 'waits') this.#awaited.set(event.cosigner, event.core.others);
+    if (event.kind === 'replaced' || (event.kind === 'synced' && isAdmitted(event.records)))
+      this.#awaited.delete(event.cosigner);
     if (event.kind !== 'asked' && event.kind !== 'answered') return;
     const { node, cosigner } = event;
     const hasGivenUp = event.kind === 'answered' && event.outcome.kind === 'gave-up';
@@ -113,7 +120,8 @@ export class Liveness implements Checker {
     if (down !== undefined) throw new Violation('an honest cosigner can always start again', down);
     if (this.#mayBeBlocked) return;
     const { members, threshold } = this.#asked;
-    const useful = members.filter((name) => this.#up.has(name) && !this.#forgetful.has(name));
+    const waitsInVain = (name: string) => this.#awaited.get(name)?.some((other) => this.#down.has(other)) === true;
+    const useful = members.filter((name) => this.#up.has(name) && !this.#forgetful.has(name) && !waitsInVain(name));
     // A liar may have reported to a new machine a height that the chain has not reached. It signs
     // nothing until the chain is there.
     const signers = useful.filter((name) => this.#plan.liars.length === 0 || !this.#replaced.has(name));
