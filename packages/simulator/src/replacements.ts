@@ -90,8 +90,10 @@ export class Replacements {
 
   /** Members of the latest epoch that are not in it are renewed, too. */
   #leaveBehind(present: readonly string[]): void {
-    for (const name of this.#shareSet(present)?.members.map((member) => member.name) ?? [])
-      if (!present.includes(name)) this.#lost.add(name);
+    const shareSet = this.#shareSet(present);
+    // A process that hangs for a while is not present, but it may well be in the epoch.
+    for (const { name } of shareSet?.members ?? [])
+      if (this.#process(name)?.epoch?.number !== shareSet?.epoch.number) this.#lost.add(name);
   }
 
   #giveUp(): void {
