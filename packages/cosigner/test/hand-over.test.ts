@@ -25,7 +25,7 @@ function leader(state: { leads?: boolean; busy?: boolean; lags?: boolean; joins?
   );
   const ask = (cosigners: readonly string[], reachesAll = true) => {
     for (const peer of cosigners)
-      handOver.asked(peer === 'a' ? undefined : { peer, connectionId: peer, forwardId: 1n, reachesAll });
+      handOver.asked(peer === 'a' ? undefined : { peer, connectionId: peer, forwardId: 1n, reachesAll }, 0);
   };
   /** Looks twice, because the first look only begins to measure how fast the other one is. */
   const look = (nowMs: number) => {
@@ -45,9 +45,25 @@ describe('a leader hands over', () => {
     expect(to).toEqual(['b']);
   });
 
+  it('to one of two others that serve nodes, even if they ask in turn while it measures', () => {
+    const { handOver, to, ask } = leader();
+    ask([...'cbcbcbcb']);
+    handOver.look(LONG_MS);
+    ask(['c']);
+    handOver.look(LONG_MS);
+    expect(to).toEqual(['b']);
+  });
+
+  it('but not within ten seconds after a request of its own nodes', () => {
+    const { handOver, look, to, ask } = leader();
+    handOver.asked(undefined, LONG_MS);
+    ask(eight('b'));
+    look(LONG_MS + 9999);
+    expect(to).toEqual([]);
+  });
+
   it.each([
     ['its own nodes ask too', {}, [...eight('b').slice(1), 'a', 'b'], LONG_MS],
-    ['two others serve nodes', {}, ['b', 'c', 'b', 'c', 'b', 'c', 'b', 'c', 'b', 'c'], LONG_MS],
     ['only its own nodes ask', {}, eight('a'), LONG_MS],
     ['it has led for a short time only', {}, eight('b'), 9999],
     ['a node waits for an answer', { busy: true }, eight('b'), LONG_MS],
@@ -131,6 +147,17 @@ it.each([
     expect(cluster.leader()).toBe(leader);
   },
 );
+
+it('a leader without a node gives the leadership to a cosigner of two sentries, where it stays', async () => {
+  const { cluster, served, others } = await ledByAnother(3, 2);
+  const leaders = new Set<string | undefined>();
+  for (let height = 1n; height <= 160n; height++) {
+    for (const name of [served, ...others]) expect(cluster.ask(name, cluster.vote({ height })).kind).toBe('signed');
+    cluster.run(250);
+    if (height > 60n) leaders.add(cluster.leader());
+  }
+  expect([[served], others]).toContainEqual([...leaders]);
+});
 
 it('a cosigner with a slow disk does not get the leadership, because every vote would wait for it', async () => {
   const { cluster, served } = await ledByAnother(3, 2);

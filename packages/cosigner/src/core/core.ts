@@ -383,7 +383,7 @@ export class CosignerCore {
       asked.answer({ kind: 'denied', message: request.message });
       return;
     }
-    handOver.asked(asked.origin);
+    handOver.asked(asked.origin, request.arrivedMs);
     requests.add(request);
   }
 

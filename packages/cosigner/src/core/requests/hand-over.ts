@@ -2,17 +2,19 @@
  * Decides when a leader hands over to another cosigner, because the nodes are there (ADR 22).
  *
  * The vote of a node that the leader serves itself needs two hops less. A node chooses its
- * cosigner, so the leadership follows the node. If several cosigners serve nodes, their requests
- * come in turn, and the leadership stays where it is.
+ * cosigner, so the leadership follows the nodes. A leader that serves one of them stays.
  */
 
 import type { Sessions } from '../coordinator/sessions.js';
 import type { SignStateReplicator } from '../replication/sign-state-replicator.js';
 import type { Origin } from '../types.js';
 
-/** Number of requests that must come from the same cosigner, with no other between. */
+/** Number of requests that must come through other cosigners, with no own one between. */
 const IN_A_ROW = 8;
-/** Minimum time from one leader to the next. Each of them needs the marks of the others first. */
+/**
+ * So long a cosigner must have led without a request of its own nodes. Leaders must not change
+ * often, because each of them needs the marks of the others first.
+ */
 const LEADS_MS_MIN = 10_000;
 /**
  * The next hand-over of a leader comes after so many of these times. The other one may be unable to
@@ -34,54 +36,50 @@ export interface HandOverDeps {
 export class HandOver {
   readonly #deps: HandOverDeps;
   readonly #leadsMsMin: number;
-  #leadsSinceMs: number;
+  /** Since when this cosigner leads, and none of its nodes has asked. */
+  #unaskedSinceMs: number;
   #lastMs = Number.NEGATIVE_INFINITY;
-  /** The cosigner through which the last request came; undefined: this one. */
-  #origin: Origin | undefined;
-  #inARow = 0;
-  /** Whether its speed is being measured. */
-  #isMeasured = false;
+  /** Where the last requests in that time came from, the newest last. */
+  #origins: Origin[] = [];
+  /** The cosigner whose speed is being measured. */
+  #measured: string | undefined;
 
   constructor(deps: HandOverDeps, nowMs: number) {
     this.#deps = deps;
     this.#leadsMsMin = deps.leadsMsMin ?? LEADS_MS_MIN;
-    this.#leadsSinceMs = nowMs;
+    this.#unaskedSinceMs = nowMs;
   }
 
   /** Another term has begun, or this cosigner has another role. */
   restart(nowMs: number): void {
-    this.#leadsSinceMs = nowMs;
-    this.#inARow = 0;
-    this.#isMeasured = false;
+    this.#unaskedSinceMs = nowMs;
+    this.#origins = [];
+    this.#measured = undefined;
   }
 
   /** A node has asked. @param origin - undefined for a node of this cosigner */
-  asked(origin: Origin | undefined): void {
-    if (origin?.peer !== this.#origin?.peer) {
-      this.#inARow = 0;
-      this.#isMeasured = false;
-    }
-    this.#inARow++;
-    this.#origin = origin;
+  asked(origin: Origin | undefined, nowMs: number): void {
+    if (origin === undefined) this.restart(nowMs);
+    else this.#origins = [...this.#origins, origin].slice(-IN_A_ROW);
   }
 
   /** Hands over, if it is time. */
   look(nowMs: number): void {
     const { log, sessions, isBusy, isAdmitted } = this.#deps;
-    const origin = this.#origin;
-    if (!log.isLeader || origin === undefined || this.#inARow < IN_A_ROW || isBusy()) return;
-    if (nowMs - this.#leadsSinceMs < this.#leadsMsMin || nowMs - this.#lastMs < AGAIN * this.#leadsMsMin) return;
+    const origin = this.#origins.findLast(({ peer }) => peer === this.#measured) ?? this.#origins.at(-1);
+    if (!log.isLeader || origin === undefined || this.#origins.length < IN_A_ROW || isBusy()) return;
+    if (nowMs - this.#unaskedSinceMs < this.#leadsMsMin || nowMs - this.#lastMs < AGAIN * this.#leadsMsMin) return;
     // Without these connections it could win the election, and then lack signers.
     if (!isAdmitted(origin.peer) || !origin.reachesAll || !log.hasAll(origin.peer)) return;
     // A leader waits for its own disk at each vote. So one with a slow disk must not lead.
-    if (!this.#isMeasured) {
-      this.#isMeasured = true;
+    if (this.#measured !== origin.peer) {
+      this.#measured = origin.peer;
       sessions.measureAnew(origin.peer);
       return;
     }
     const isQuick = sessions.isQuick(origin.peer);
     if (isQuick === undefined) return;
-    this.#isMeasured = false;
+    this.#measured = undefined;
     this.#lastMs = nowMs;
     if (isQuick) log.transferLeadership(origin.peer);
   }
