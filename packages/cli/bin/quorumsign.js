@@ -15,8 +15,8 @@
 // This launcher is plain JavaScript and committed, so that npm can link it before anything is
 // built.
 import { existsSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
-import { setFlagsFromString } from 'node:v8';
 
 // An older Node would end somewhere with a message that names another reason. The file ends with a
 // promise that nobody awaits, because Node 12 does not know `await` there.
@@ -26,11 +26,6 @@ if (major < 20 || (major === 20 && minor < 19)) {
   process.exit(2);
 }
 
-// Makes V8 optimise a function sooner. Full speed then comes after some 750 votes instead of 2,000.
-// From V8 12 on (Node 22), another flag sets this.
-const v8Major = Number(process.versions.v8.split('.')[0]);
-setFlagsFromString(v8Major < 12 ? '--interrupt-budget=30000' : '--invocation-count-for-turbofan=700');
-
 // Tools that rotate logs send these two signals. With a handler, SIGUSR1 no longer reaches the
 // debugger, even if `node` runs this file without the options of its first line. And SIGUSR2 no
 // longer ends the process.
@@ -38,6 +33,9 @@ for (const signal of ['SIGUSR1', 'SIGUSR2']) process.on(signal, () => {});
 
 const built = new URL('../dist/bin.js', import.meta.url);
 if (existsSync(fileURLToPath(built))) {
+  // `require` reads the program's many modules without a trip through the thread pool for each. That
+  // saves a fifth of a command's time. Node 22 can do it from 22.12 on.
+  if (process.features.require_module) createRequire(built)('./main.js');
   import(built.href);
 } else {
   process.stderr.write('quorumsign: not built yet; run npm run build first\n');

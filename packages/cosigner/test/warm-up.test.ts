@@ -9,7 +9,7 @@ const random = (length: number) => crypto.getRandomValues(new Uint8Array(length)
 
 describe('the warm-up', () => {
   it('signs every vote with a cluster of its own', () => {
-    expect(warmUp(frost, { threshold: 2, members: 3, verify: createVerifier(), nowMs: () => 0 })).toBe(100);
+    expect(warmUp(frost, { threshold: 2, members: 3, verify: createVerifier(), nowMs: () => 0 })).toBe(10);
   });
 
   it('releases the memory for prepared commitments', () => {

@@ -19,8 +19,8 @@ import { hashes } from './hashes.js';
 import { createVerifier } from './verifier.js';
 
 const CHAIN = 'warm-up';
-/** Each vote has its own height. The height budget allows no more heights in so short a time. */
-const VOTES = 100;
+/** So many votes run all the code. More of them delay the start, and make no real vote faster. */
+const VOTES = 10;
 /** The warm-up ends after this time, even if a slow machine has not signed all votes. */
 const WARM_UP_MS_MAX = 2000;
 const TICK_MS = 10;
