@@ -1,6 +1,7 @@
 // Refreshes the shares of a 2-of-3 cluster again and again, with the commands that an operator
 // types, while five chains ask for votes. `--changes N`, default 20, or `--minutes N`. `--every S`:
 // seconds from one refresh to the next, default 0. `--pace MS`: between two heights of a chain.
+// `--pace-between MS`: the same while no refresh is under way, if it is to be another.
 // Exit code 0 only if no vote was missed, refused or doubled. The goals for the longest gap between
 // two signatures of a chain during one change are printed, not checked, because they depend on the
 // machine.
@@ -21,6 +22,7 @@ const { values } = parseArgs({
     minutes: { type: 'string' },
     every: { type: 'string', default: '0' },
     pace: { type: 'string', default: '50' },
+    'pace-between': { type: 'string' },
   },
 });
 const everyMs = Number(values.every) * 1000;
@@ -29,18 +31,21 @@ const everyMs = Number(values.every) * 1000;
  * sentries.
  */
 const paceMs = Number(values.pace);
+const paceBetweenMs = Number(values['pace-between'] ?? paceMs);
 const endMs =
   values.minutes === undefined ? Number.POSITIVE_INFINITY : performance.now() + Number(values.minutes) * 60_000;
 const changesMax = Number(values.changes ?? (values.minutes === undefined ? 20 : Number.POSITIVE_INFINITY));
 if (!(endMs > performance.now() && changesMax > 0))
   throw new Error('expected a number above 0 after --changes or --minutes');
-if (!(everyMs >= 0 && paceMs >= 0)) throw new Error('expected a number after --every and --pace');
+if (!(everyMs >= 0 && paceMs >= 0 && paceBetweenMs >= 0))
+  throw new Error('expected a number after --every, --pace and --pace-between');
 
 const validators = CHAINS.map((chainId) => new Validator({ chainId, checker: new Checker() }));
 const [first, ...others] = validators;
 const cluster = await Cluster.create({ chainId: CHAINS[0], nodes: await first.start() });
 const gaps = [];
 let isVoting = true;
+let isRefreshing = false;
 try {
   await cluster.startAll();
   for (const [at, validator] of others.entries()) await cluster.addChain(CHAINS[at + 1], await validator.start());
@@ -64,17 +69,28 @@ async function vote(validator) {
   for (let height = 1n; isVoting; height++) {
     await validator.vote('prevote', height);
     await validator.vote('precommit', height);
-    await sleep(paceMs);
+    await sleep(isRefreshing ? paceMs : paceBetweenMs);
   }
 }
 
 /** @returns the longest time between two signatures of one chain during the change, ms */
 async function refresh() {
+  isRefreshing = true;
+  await nextVotes();
   for (const validator of validators) validator.longestGapMs = 0;
   const epoch = await refreshShares(cluster);
+  // A gap counts when it has ended, and cosigners are ready before their first signature.
+  await nextVotes();
+  isRefreshing = false;
   const gapMs = Math.max(...validators.map(({ longestGapMs }) => longestGapMs));
   console.log(`epoch ${epoch}: longest gap ${gapMs.toFixed(0)} ms`);
   return gapMs;
+}
+
+async function nextVotes() {
+  const sinceMs = performance.now();
+  const haveVoted = async () => validators.every(({ lastSignedMs }) => lastSignedMs > sinceMs);
+  await cluster.until(haveVoted, 'a vote of each chain');
 }
 
 function report() {
