@@ -3,13 +3,13 @@
 // `--quick`: a short run. `--report`: also writes docs/reports/speed.md. Results are in
 // bench-results/bench.json.
 
-import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { cpus, tmpdir, totalmem } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { percentile } from '../support/checker.mjs';
 import { root, sleep } from '../support/cluster.mjs';
+import { provenance } from '../support/provenance.mjs';
 import { startFloor } from './floor.mjs';
 import { buildClient, FOLLOWER, LEADER, Measured, REFERENCE, SMALL } from './measured.mjs';
 import { render } from './table.mjs';
@@ -169,13 +169,11 @@ async function measureFloor() {
 }
 
 function writeReport() {
-  const commit = execFileSync('git', ['log', '-1', '--format=%h of %cs'], { cwd: root, encoding: 'utf8' }).trim();
-  const machine = `${cpus().length} processors (${cpus()[0]?.model.trim()}), ${Math.round(totalmem() / 2 ** 30)} GiB, Node ${process.versions.node}`;
   const page = `# How fast it signs
 
 CometBFT's own client asked a cluster of real processes for votes, and in turn the signer that comes with CometBFT,
 which has the whole key in one process. All ran on one machine. So look at the ratios.
-Made by \`npm run bench -- --report\` at ${commit}: ${machine}.
+Made by \`npm run bench -- --report\` at ${provenance()}.
 
 The processor time is that of all cosigners together. A vote every 25 ms also pays for what they do anyway.
 

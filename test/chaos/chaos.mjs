@@ -6,8 +6,10 @@
 // `--apart MS`: a round trip between two cosigners. `--seed S` repeats the same faults.
 // `--minutes M`: goes on with random scenarios. `--bug`: the cosigners report a mark as written
 // before it is. Exit code 0 only if the judges see what comes of it. `--may-miss`: late votes are
-// told, and do not fail the run; for machines with other work. `--report` writes
-// docs/reports/chaos.md; `--kills N`: how often it has the leader killed, default 100.
+// told, and do not fail the run; for machines with other work.
+//
+// `--report` writes docs/reports/chaos.md, in about two hours. `--section NAME` (repeatable) renews
+// only that part of it; see sections.mjs. Each section has its own default for `--rounds`.
 
 import { parseArgs } from 'node:util';
 import { isGood, percentile, SCENARIOS } from 'quorumsign-chaos';
@@ -22,7 +24,7 @@ const { values } = parseArgs({
   options: {
     only: { type: 'string', multiple: true, default: [] },
     list: { type: 'boolean', default: false },
-    rounds: { type: 'string', default: '3' },
+    rounds: { type: 'string' },
     size: { type: 'string', default: '2-of-3' },
     apart: { type: 'string', default: '0' },
     seed: { type: 'string', default: String(Date.now() % 1_000_000) },
@@ -30,11 +32,13 @@ const { values } = parseArgs({
     bug: { type: 'boolean', default: false },
     'may-miss': { type: 'boolean', default: false },
     report: { type: 'boolean', default: false },
-    kills: { type: 'string', default: '100' },
+    section: { type: 'string', multiple: true, default: [] },
   },
 });
 const unknown = values.only.find((name) => !SCENARIOS.some((each) => each.name === name));
-if (!(Number(values.rounds) >= 1)) throw new Error(`--rounds: expected a number above 0, found ${values.rounds}`);
+const rounds = values.rounds === undefined ? undefined : Number(values.rounds);
+if (rounds !== undefined && !(rounds >= 1))
+  throw new Error(`--rounds: expected a number above 0, found ${values.rounds}`);
 const [, threshold, members] = /^(\d+)-of-(\d+)$/.exec(values.size) ?? [];
 if (unknown !== undefined || threshold === undefined) {
   console.log(
@@ -52,9 +56,9 @@ if (unknown !== undefined || threshold === undefined) {
 
 /** @returns whether everything was as it should be */
 async function main() {
-  const random = prng(Number(values.seed));
-  const rounds = Number(values.rounds);
-  if (values.report) return writeReport({ kills: Number(values.kills), rounds, random, seed: values.seed, told: tell });
+  const seed = Number(values.seed);
+  if (values.report) return writeReport({ names: values.section, rounds, seed, told: tell });
+  const random = prng(seed);
   const chosen = SCENARIOS.filter(({ name }) => values.only.length === 0 || values.only.includes(name)).map((each) =>
     values['may-miss'] ? { ...each, mayMiss: true } : each,
   );
@@ -62,7 +66,7 @@ async function main() {
   const options = {
     size: [Number(threshold), Number(members)],
     apartMs: Number(values.apart),
-    rounds,
+    rounds: rounds ?? 3,
     random,
     told: tell,
     bug: values.bug ? LATE_MARKS : undefined,

@@ -16,6 +16,9 @@ const NODE_FLAGS = ['--max-semi-space-size=4', '--single-threaded-gc', '--max-ol
 const OUT = '3';
 
 export class Machines {
+  /** Whether the next fault may come while one cosigner serves all sentries. */
+  isHasty = false;
+
   /**
    * @param options `needs`: `links`, a network that can be disturbed, or `build`, the test build;
    *   `apartMs`: a round trip between two cosigners; `asker`: whose nodes the cosigners dial;
@@ -67,7 +70,8 @@ export class Machines {
     await cluster.until(async () => {
       const statuses = await Promise.all(names.map((name) => cluster.status(name)));
       const served = statuses.map((status) => status?.chains[0].nodes.filter(({ connected }) => connected).length ?? 0);
-      return served.reduce((sum, each) => sum + each, 0) >= sentries && served.every((each) => each < sentries);
+      const areSpread = this.isHasty || served.every((each) => each < sentries);
+      return served.reduce((sum, each) => sum + each, 0) >= sentries && areSpread;
     }, 'both sentries to be served, by two cosigners');
   }
 

@@ -1,96 +1,122 @@
-// Runs everything that `docs/reports/chaos.md` shows, and writes that page with its plots.
+// Runs the sections of `docs/reports/chaos.md`, and writes that page with its plots.
 
-import { execFileSync } from 'node:child_process';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { cpus, totalmem } from 'node:os';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { loadavg } from 'node:os';
 import { join } from 'node:path';
-import { isGood, percentile, SCENARIOS } from 'quorumsign-chaos';
+import { isGood, percentile } from 'quorumsign-chaos';
 import { root } from '../support/cluster.mjs';
-import { runOnChain } from './on-chain.mjs';
+import { prng } from '../support/prng.mjs';
+import { provenance } from '../support/provenance.mjs';
+import { runCommandOnChain, runOnChain } from './on-chain.mjs';
 import { plot } from './plot.mjs';
 import { needsOf, runOnCluster, runOnSingle } from './run.mjs';
+import { SECTIONS } from './sections.mjs';
 
 const folder = join(root, 'docs', 'reports');
 /** So much of a run is plotted, ms. */
 const PLOTTED_MS = 60_000;
 
-const named = (...names) => SCENARIOS.filter(({ name }) => names.includes(name));
-const [THREE, FIVE] = [
-  [2, 3],
-  [3, 5],
-];
+const HEAD = `# What happens when things go wrong
+
+Everything here was done to real cosigner processes, with real disks and certificates. A validator
+with two sentries asked for the next vote 20 to 40 ms after each one. A judge that shares no code
+with the product saw every signature, and read the stores at the end. On a CometBFT network the
+judge reads the blocks. \`npm run chaos -- --report\` makes this page.
+
+- **Without a signature** is the longest time between two signatures in a round. A round lasts until
+  the cluster is whole again, so it includes the restart.
+- **Recovery** is the time from a fault to the first signature that was asked for after it.
+- A vote is **missed** if it took more than a second. Brackets mean that too few signers were left.
+- All processes share one machine. With a load above its number of processors, they waited for them.
+`;
+
+/** Each returns paragraphs and whether all was fine, or the reason why it cannot run here. */
+const RUNS = { cluster: onCluster, chain: onChain, command: byCommand, single: onSingle };
 
 /**
- * @param options `kills`: how often the leader is killed in the longest run; `rounds`: of each
- *   other scenario
+ * @param options `names`: of the sections to renew, or none for all; `rounds`: instead of their own
+ * @returns whether everything was as it should be
  */
-export async function writeReport({ kills, rounds, random, seed, told }) {
-  // Who makes a report has nothing else running. A fault that keeps the machine busy is no excuse
-  // for a late vote.
-  const options = { random, told, rounds, isMachineBusy: () => false };
-  mkdirSync(folder, { recursive: true });
-  const tables = [];
-  const on = async (title, scenarios, more) => {
+export async function writeReport({ names, rounds, seed, told }) {
+  const known = SECTIONS.map(({ name }) => name);
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown !== undefined) throw new Error(`--section: expected one of ${known.join(', ')}, found ${unknown}`);
+  const origin = provenance();
+  let isAllFine = true;
+  for (const { name, title, on, scenarios, options } of SECTIONS) {
+    if (names.length > 0 && !names.includes(name)) continue;
     console.log(`\n== ${title}`);
-    const outcomes = [];
-    const notes = [];
-    for (const needs of new Set(scenarios.map(needsOf))) {
-      const alike = scenarios.filter((each) => needsOf(each) === needs);
-      const { outcomes: some, votes, faults, stores, usage } = await runOnCluster(alike, { ...options, ...more });
-      outcomes.push(...some);
-      notes.push(
-        ...stores.map((each) => `**${each}**`),
-        latencies(votes),
-        usageText('start', usage.before),
-        usageText('end', usage.after),
-      );
-      const [{ name, event }] = alike;
-      if (more.isPlotted) writePlot(name, event, votes, faults);
+    // In a report, a busy machine is no excuse for a late vote.
+    const own = { rounds: rounds ?? options.rounds, random: prng(seed), told, isMachineBusy: () => false };
+    const { paragraphs, isFine, reason } = await RUNS[on](scenarios, { ...options, ...own });
+    if (reason !== undefined) {
+      console.log(`!! SKIPPED ${title}: ${reason}`);
+      continue;
     }
-    tables.push({
-      title,
-      outcomes,
-      notes: [...new Set(notes)],
-      plots: more.isPlotted ? scenarios.map(({ name }) => name) : [],
-    });
-  };
-  for (const name of ['leader-killed', 'leader-hangs', 'leader-cut-off', 'all-killed'])
-    await on(`2-of-3: ${name}`, named(name), {
-      size: THREE,
-      isPlotted: true,
-      rounds: name === 'leader-killed' ? kills : rounds,
-    });
-  const plotted = tables.flatMap(({ outcomes }) => outcomes.map(({ scenario }) => scenario.name));
-  await on(
-    '2-of-3: everything else',
-    SCENARIOS.filter(({ name }) => !plotted.includes(name)),
-    { size: THREE },
-  );
-  await on('3-of-5', named('leader-killed', 'leader-hangs', 'leader-cut-off', 'all-killed'), { size: FIVE });
-  for (const apartMs of [20, 80])
-    await on(`2-of-3, cosigners ${apartMs} ms apart`, named('leader-cut-off', 'connections-reset'), {
-      size: THREE,
-      apartMs,
-    });
-  for (const commit of ['1s', '200ms']) {
-    const title = `A CometBFT network of four validators, ${commit} between blocks`;
-    console.log(`\n== ${title}`);
-    const chain = await runOnChain(named('leader-killed', 'follower-killed', 'leader-hangs'), { ...options, commit });
-    if (chain.reason === undefined)
-      tables.push({ title, outcomes: chain.outcomes, notes: [`${chain.heights} heights.`], plots: [] });
-    else console.log(`!! SKIPPED ${title}: ${chain.reason}`);
+    const flags = `--section ${name} --rounds ${own.rounds} --seed ${seed}`;
+    writeSection(title, [...paragraphs, `Made with \`${flags}\` at ${origin}, load ${loadavg()[0].toFixed(1)}.`]);
+    isAllFine &&= isFine;
   }
-  const title = "For comparison: CometBFT's own signer, one process with the whole key";
-  console.log(`\n== ${title}`);
-  const single = await runOnSingle(
-    named('leader-killed', 'leader-hangs').map((each) => ({ ...each, mayMiss: true })),
-    options,
+  return isAllFine;
+}
+
+/** Replaces one section of the page, and keeps the others. */
+function writeSection(title, paragraphs) {
+  const file = join(folder, 'chaos.md');
+  const before = existsSync(file) ? readFileSync(file, 'utf8').split(/\n(?=## )/) : [];
+  const texts = [`## ${title}\n\n${paragraphs.join('\n\n')}\n`, ...before];
+  const ordered = SECTIONS.flatMap((each) => texts.find((text) => text.startsWith(`## ${each.title}\n`)) ?? []);
+  writeFileSync(file, [HEAD, ...ordered].join('\n'));
+}
+
+async function onCluster(scenarios, options) {
+  const results = [];
+  for (const needs of new Set(scenarios.map(needsOf))) {
+    const alike = scenarios.filter((each) => needsOf(each) === needs);
+    results.push(await runOnCluster(alike, options));
+  }
+  const [outcomes, votes, faults, stores] = ['outcomes', 'votes', 'faults', 'stores'].map((key) =>
+    results.flatMap((each) => each[key]),
   );
-  if (single.reason === undefined)
-    tables.push({ title, outcomes: single.outcomes, notes: [latencies(single.votes)], plots: [] });
-  else console.log(`!! SKIPPED ${title}: ${single.reason}`);
-  writeFileSync(join(folder, 'chaos.md'), render(tables, seed));
-  return tables.every(({ outcomes }) => outcomes.every(isGood));
+  const [before, after] = ['before', 'after'].map((when) => results.flatMap(({ usage }) => usage[when]));
+  const notes = [latencies(votes), usageText('start', before), usageText('end', after)];
+  if (options.isHasty) notes.push('The next fault came as soon as all were ready, even if one served both sentries.');
+  const paragraphs = [table(outcomes), ...stores.map((each) => `**${each}**`), notes.join('\n')];
+  if (options.isPlotted) {
+    const [{ name, event }] = scenarios;
+    writePlot(name, event, votes, faults);
+    paragraphs.push(recoveries(votes, faults), `![${name}](${name}.svg)`);
+  }
+  return { paragraphs, isFine: outcomes.every(isGood) && stores.length === 0 };
+}
+
+async function onChain(scenarios, options) {
+  const { outcomes, heights, reason } = await runOnChain(scenarios, options);
+  if (reason !== undefined) return { reason };
+  return { paragraphs: [table(outcomes), `${heights} heights.`], isFine: outcomes.every(isGood) };
+}
+
+async function byCommand(_scenarios, options) {
+  const { output, isFine, reason } = await runCommandOnChain(options);
+  if (reason !== undefined) return { reason };
+  const summary = output.replace(/^round .*\n/gm, '').trimEnd();
+  console.log(summary);
+  return { paragraphs: [summary.replace(/^/gm, '    ')], isFine };
+}
+
+async function onSingle(scenarios, options) {
+  const { outcomes, votes, reason } = await runOnSingle(scenarios, options);
+  if (reason !== undefined) return { reason };
+  return { paragraphs: [table(outcomes), latencies(votes)], isFine: outcomes.every(isGood) };
+}
+
+function recoveries(votes, faults) {
+  const took = faults.map((fault) => {
+    const { atMs, tookMs } = votes.find((vote) => vote.atMs > fault.atMs);
+    return atMs + tookMs - fault.atMs;
+  });
+  const [p50, p99, max] = [0.5, 0.99, 1].map((part) => percentile(took, part).toFixed(0));
+  return `**Recovery: ${p50} ms (p50), ${p99} ms (p99), ${max} ms at most.**`;
 }
 
 function writePlot(name, event, votes, faults) {
@@ -116,31 +142,12 @@ function usageText(when, usage) {
   return `At the ${when} a cosigner had ${Math.min(...memory)} to ${Math.max(...memory)} MiB of memory and ${Math.min(...files)} to ${Math.max(...files)} open files.`;
 }
 
-function render(tables, seed) {
-  const git = (...args) => execFileSync('git', args, { cwd: root, encoding: 'utf8' }).trim();
-  const { version } = JSON.parse(readFileSync(join(root, 'packages/cli/package.json'), 'utf8'));
-  const machine = `${cpus().length} processors (${cpus()[0]?.model.trim()}), ${Math.round(totalmem() / 2 ** 30)} GiB, Node ${process.versions.node}`;
-  const page = [
-    '# What happens when things go wrong',
-    '',
-    'Everything here was done to real cosigner processes, with real disks and certificates, while a validator with two sentries voted without a pause.',
-    'A judge that shares no code with the product saw every signature, and read the stores at the end.',
-    `Made by \`npm run chaos -- --report\` (seed ${seed}) at ${git('log', '-1', '--format=%h of %cs')}, version ${version}: ${machine}.`,
-    '',
-    '"Without a signature" is the longest time between two signatures in a round. A vote counts as missed if it took more than a second.',
-    'Votes that were missed because fewer cosigners than the threshold were left are in brackets.',
-  ];
-  for (const { title, outcomes, notes, plots } of tables) {
-    page.push('', `## ${title}`, '');
-    page.push(
-      '| scenario | what happens | rounds | without a signature, p50 | p99 | max | missed | refused | signed twice |',
-    );
-    page.push('| --- | --- | --- | --- | --- | --- | --- | --- | --- |');
-    for (const outcome of outcomes) page.push(row(outcome));
-    page.push('', ...notes.filter((note) => note !== ''));
-    for (const name of plots) page.push('', `![${name}](${name}.svg)`);
-  }
-  return `${page.join('\n')}\n`;
+function table(outcomes) {
+  return [
+    '| scenario | what happens | rounds | without a signature, p50 | p99 | max | missed | refused | signed twice |',
+    '| --- | --- | --- | --- | --- | --- | --- | --- | --- |',
+    ...outcomes.map(row),
+  ].join('\n');
 }
 
 function row({ scenario, gapsMs, missed, refused, doubled }) {

@@ -23,8 +23,8 @@ export const needsOf = ({ fault, whom }) => FAULTS[fault].needs ?? (whom === 'al
  * Runs scenarios on one cluster.
  *
  * @param options `size`: threshold and members; `apartMs`: a round trip between two cosigners;
- *   `bug`: what the test build does all the time; `isMachineBusy`: see `Validator`; the rest: see
- *   `runAll`
+ *   `bug`: what the test build does all the time; `isMachineBusy`: see `Validator`; `isHasty`: see
+ *   `Machines`; the rest: see `runAll`
  * @returns what `runAll` returns; `stores`: what is wrong with the stores, in words; `usage`,
  *   before and after: see `Machines`
  */
@@ -44,6 +44,7 @@ export async function runOnCluster(scenarios, options) {
   let machines;
   try {
     machines = await Machines.start({ names, threshold, needs, apartMs, asker, nodes, chainId: CHAIN, random });
+    machines.isHasty = options.isHasty ?? false;
     if (bug !== undefined) for (const name of names) machines.control(name, bug);
     const before = machines.usage();
     const result = await runAll(scenarios, machines, asker, options);
@@ -82,8 +83,7 @@ export async function runOnSingle(scenarios, options) {
 }
 
 /**
- * @param options `rounds` of each scenario, or a function of it; `random`: 0 to below 1; `told`
- *   gets each outcome
+ * @param options `rounds` of each scenario; `random`: 0 to below 1; `told` gets each outcome
  * @returns the outcomes with their seconds, all votes with their times, and when each fault came
  */
 async function runAll(scenarios, target, asker, { rounds, random, told }) {
@@ -98,8 +98,7 @@ async function runAll(scenarios, target, asker, { rounds, random, told }) {
   await asker.longestGapMs();
   for (const scenario of scenarios) {
     const startMs = performance.now();
-    const count = typeof rounds === 'function' ? rounds(scenario) : rounds;
-    const outcome = await runScenario(scenario, { target, witness: asker, rounds: count, random, sleep });
+    const outcome = await runScenario(scenario, { target, witness: asker, rounds, random, sleep });
     outcomes.push({ ...outcome, seconds: (performance.now() - startMs) / 1000 });
     told(outcomes.at(-1));
     if (outcome.doubled.length > 0) break;
