@@ -10,7 +10,7 @@ import { parseArgs } from 'node:util';
 import { Checker, percentile } from '../support/checker.mjs';
 import { Cluster, sleep } from '../support/cluster.mjs';
 import { refreshShares } from '../support/members.mjs';
-import { Validator } from '../support/validator.mjs';
+import { untilNextVote, Validator } from '../support/validator.mjs';
 
 const CHAINS = ['one', 'two', 'three', 'four', 'five'];
 const P50_GOAL_MS = 300;
@@ -76,21 +76,14 @@ async function vote(validator) {
 /** @returns the longest time between two signatures of one chain during the change, ms */
 async function refresh() {
   isRefreshing = true;
-  await nextVotes();
+  await untilNextVote(cluster, validators);
   for (const validator of validators) validator.longestGapMs = 0;
   const epoch = await refreshShares(cluster);
-  // A gap counts when it has ended, and cosigners are ready before their first signature.
-  await nextVotes();
+  await untilNextVote(cluster, validators);
   isRefreshing = false;
   const gapMs = Math.max(...validators.map(({ longestGapMs }) => longestGapMs));
   console.log(`epoch ${epoch}: longest gap ${gapMs.toFixed(0)} ms`);
   return gapMs;
-}
-
-async function nextVotes() {
-  const sinceMs = performance.now();
-  const haveVoted = async () => validators.every(({ lastSignedMs }) => lastSignedMs > sinceMs);
-  await cluster.until(haveVoted, 'a vote of each chain');
 }
 
 function report() {

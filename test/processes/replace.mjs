@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { Checker } from '../support/checker.mjs';
 import { Cluster, sleep } from '../support/cluster.mjs';
 import { changeMembers, refreshShares } from '../support/members.mjs';
-import { blockOf, testNode, Validator } from '../support/validator.mjs';
+import { blockOf, testNode, untilNextVote, Validator } from '../support/validator.mjs';
 
 const PACE_MS = 150;
 
@@ -81,6 +81,7 @@ async function vote() {
 async function during(what, change) {
   validator.longestGapMs = 0;
   const epoch = await change();
+  await untilNextVote(cluster, [validator]);
   const gap = validator.longestGapMs.toFixed(0);
   console.log(`${what}: epoch ${epoch}, ${cluster.names.join(', ')}; longest gap ${gap} ms`);
 }

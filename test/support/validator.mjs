@@ -22,6 +22,12 @@ export function testNode(chainId, more = {}) {
   );
 }
 
+/** A gap is in `longestGapMs` only when it has ended. So call this before reading that. */
+export function untilNextVote(cluster, validators) {
+  const sinceMs = performance.now();
+  return cluster.until(async () => validators.every(({ lastSignedMs }) => lastSignedMs > sinceMs), 'the next vote');
+}
+
 export class Validator {
   constructor({ chainId, sentries = 2, checker, readTimeoutMs = 5000, isMachineBusy = isBusy }) {
     this.isMachineBusy = isMachineBusy;
