@@ -60,8 +60,8 @@ export interface DurableLog {
    */
   append(records: readonly LogRecord[]): Promise<void>;
   /**
-   * True when enough was written since the last snapshot. The caller should then call
-   * {@link DurableLog.snapshot}.
+   * True when enough was written since the last snapshot, or when opening found many records.
+   * The caller should then call {@link DurableLog.snapshot}.
    */
   snapshotDue(): boolean;
   /**

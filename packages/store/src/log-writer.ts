@@ -63,6 +63,8 @@ export class LogWriter implements DurableLog {
   #chain: number;
   #snapshotBytes: number;
   #bytesSinceSnapshot = 0;
+  /** Whether the log begins with a large copy of old records, as opening has written it. */
+  #hasLargeCopy: boolean;
   #queuedBytes = 0;
   /** The batch that was taken from the queue and is not finished yet. */
   #writing: Pending | undefined;
@@ -86,6 +88,8 @@ export class LogWriter implements DurableLog {
     this.#lastBatch = start.lastBatch;
     this.#chain = start.chain;
     this.#snapshotBytes = start.snapshotBytes;
+    // A copy has no padding between batches, so few bytes are many records.
+    this.#hasLargeCopy = start.snapshotBytes > Math.max(BLOCK_BYTES, start.snapshotAfterBytes / 8);
     files.onFailure = (error) => this.#fail(error);
   }
 
@@ -98,6 +102,8 @@ export class LogWriter implements DurableLog {
   }
 
   snapshotDue(): boolean {
+    // Opening drops no record. So a log that is opened often would grow without end.
+    if (this.#hasLargeCopy) return true;
     // Otherwise a state larger than the threshold would be due again at once.
     return this.#bytesSinceSnapshot >= Math.max(this.#snapshotAfterBytes, this.#snapshotBytes);
   }
@@ -222,6 +228,7 @@ export class LogWriter implements DurableLog {
     if (pending.snapshot) {
       this.#snapshotBytes = paddedBytes;
       this.#bytesSinceSnapshot = 0;
+      this.#hasLargeCopy = false;
       this.#files.removeRetired();
     } else {
       this.#bytesSinceSnapshot += paddedBytes;

@@ -115,6 +115,19 @@ for (const [kind, makeHome] of Object.entries(homes)) {
       expect(recovered.at(-1)).toBe('last');
     });
 
+    it('stays short if it is opened again after every write', async () => {
+      const home = await makeHome();
+      await home.create([]);
+      for (let at = 0; at < 20; at++) {
+        const log = await home.open();
+        await log.append([record(`r${at}`, 3000)]);
+        if (log.snapshotDue()) await log.snapshot([record(`all to ${at}`, 9000)]);
+        expect(log.snapshotDue()).toBe(false);
+        await log.close();
+      }
+      expect((await home.read()).records.length).toBeLessThan(10);
+    });
+
     it('refuses a second opening, another owner, a second creation and a missing store', async () => {
       const home = await makeHome();
       await expect(home.open()).rejects.toThrow(/STORE_MISSING/);
