@@ -522,6 +522,13 @@ export const MUTANTS = [
     tests: ['packages/cosigner/test/epochs/wiped-newcomers.test.ts'],
   },
   {
+    rule: 'no share is destroyed before t old members have agreed',
+    file: 'packages/cosigner/src/core/epochs/ceremony.ts',
+    from: 'if (!isBegun() && !isDecided(underWay)) return;',
+    to: '',
+    tests: ['packages/cosigner/test/epochs/unproven-end.test.ts'],
+  },
+  {
     rule: 'the old store of a renewed member learns that it is out',
     file: 'packages/cosigner/src/core/epochs/ceremony.ts',
     from: 'return isOld && peers.begun.size >= change.threshold;',

@@ -283,6 +283,11 @@ export class CosignerCore {
     this.#step.end();
   }
 
+  /** Whether the log has an end of this epoch, committed or not. */
+  get hasEnd(): boolean {
+    return this.#components.state.hasEnd;
+  }
+
   /** How this epoch ends, once the members have agreed on it. */
   get end(): EpochEnd | undefined {
     const { log, state } = this.#components;

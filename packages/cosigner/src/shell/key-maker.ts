@@ -122,6 +122,7 @@ export class KeyMaker {
       ],
       [epoch.number === 0, 'this cosigner is in no epoch yet'],
       [chain !== undefined && inUse === undefined, `${chainId} has a key already: quorumsign keys show`],
+      [change?.withdrawn === true, 'a withdrawn change of epoch can still go on; end it with quorumsign keys refresh'],
       [change !== undefined, 'a change of epoch is under way; wait until it is over: quorumsign members show'],
     ];
     const refusal = refusals.find(([applies]) => applies)?.[1];

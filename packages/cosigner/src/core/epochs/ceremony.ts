@@ -30,7 +30,7 @@ import { Closer } from './closer.js';
 import { Closings } from './closings.js';
 import { Dealer } from './dealer.js';
 import { epochOf, isRenewed, type NamedChange, nameChange } from './epoch-change.js';
-import { Follower, isEnding } from './follower.js';
+import { Follower, isDecided, isEnding } from './follower.js';
 import { FormerChanges } from './former-changes.js';
 import { KnownHolders } from './known-holders.js';
 import { type PartyProgress, progressOf } from './progress.js';
@@ -255,6 +255,8 @@ export class Ceremony {
     }
     closer?.advance();
     beginning?.advance();
+    // New members can claim anything. Only t old members can prove that their epoch ends.
+    if (!isBegun() && !isDecided(underWay)) return;
     if (isComplete(named.change, this.#begun(underWay)) || this.#isReplaced(underWay)) this.#complete(underWay);
     else if (this.#isForgetful(underWay))
       this.#deps.stop(

@@ -122,6 +122,9 @@ export class EpochedCore {
       // withdrawn, that is over.
       if (!this.#ceremony.isSettled && (this.#ceremony.named?.change.epoch ?? 0) > shareSet.epoch.number)
         return `expected no change of epoch under way, found one; add ${chainId} when it is over (quorumsign members show)`;
+      // A withdrawal does not take the end out of the log.
+      if (this.#core?.hasEnd === true)
+        return `this epoch is about to end, and the next one would have no share of ${chainId}; start all members of the change, and add the chain when it is over (quorumsign members show)`;
       this.#shareSets.keep({ ...shareSet, chains: [...shareSet.chains, { chainId, group, share, transcript }] });
     }
     if (known !== undefined && group !== undefined && !equalBytes(known.group.groupKey, group.groupKey))

@@ -92,7 +92,7 @@ export function isEnding(underWay: CeremonyContext, { agreed }: ChangeRecord, cl
 }
 
 /** Whether t old members agree on a change, or have closed their epoch for it. */
-function isDecided({
+export function isDecided({
   named: { change },
   agreements,
   closings,

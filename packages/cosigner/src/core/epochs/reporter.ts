@@ -56,13 +56,13 @@ export class Reporter {
 
   /**
    * Whether a peer still has too few after a pause. It reports only how many it has. They may be as
-   * many as this cosigner has, but those of other members.
+   * many as this cosigner has, but those of other members. And a liar's closing may be of no use.
    */
   #isStuck(peer: string): boolean {
     const { named, agreements, closings, peers } = this.#context;
     const { fromThreshold } = named.change;
     const state = peers.of(peer);
-    if (state === undefined || state.begun || state.closings >= fromThreshold) return false;
+    if (state === undefined || state.begun) return false;
     const canHelp = closings.size > 0 || (agreements.size > 0 && state.agreements < fromThreshold);
     return canHelp && this.#deps.monotonicMs() - (this.#sent.get(peer)?.atMs ?? this.#startedMs) >= AGAIN_MS;
   }
