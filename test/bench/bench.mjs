@@ -32,6 +32,9 @@ const PACES = quick
       [25, 400],
     ];
 const BACK_TO_BACK = quick ? 200 : 1000;
+/** A chain with blocks of 6 s has asked for so many votes after eight hours. */
+const LONG_RUN = 10_000;
+const HEARTBEAT_MS = 100;
 const KILLS = quick ? 2 : 10;
 /** V8 compiles for a while after the last vote. That does not belong to an idle cosigner. */
 const SETTLE_MS = quick ? 5000 : 30_000;
@@ -42,9 +45,9 @@ const directory = mkdtempSync(join(tmpdir(), 'quorumsign-bench-'));
 const tables = [];
 try {
   const client = buildClient(directory);
-  tables.push(await measure(SMALL, client));
+  tables.push(await measure(SMALL, client, !quick));
   if (!quick) {
-    tables.push(await measure(LARGE, client));
+    tables.push(await measure(LARGE, client, false));
     tables.push(await measureDistances(client));
     tables.push(await measureFloor());
   }
@@ -57,7 +60,7 @@ mkdirSync(join(root, 'bench-results'), { recursive: true });
 writeFileSync(join(root, 'bench-results', 'bench.json'), `${JSON.stringify(tables, undefined, 2)}\n`);
 if (values.report) writeReport();
 
-async function measure({ names, threshold }, client) {
+async function measure({ names, threshold }, client, runsLong) {
   const measured = await Measured.start({ names, threshold, client });
   const beside = measured.hasReference ? [REFERENCE] : [];
   const rows = [];
@@ -76,6 +79,18 @@ async function measure({ names, threshold }, client) {
     await run();
     return measured.cpuMs().map((each, at) => (each - (before[at] ?? 0)) / count);
   };
+  const backToBack = async (what) => {
+    const [rates, costs] = [[], []];
+    for (const at of [LEADER, ...beside]) {
+      const cpu = await cpuOf(BACK_TO_BACK, async () => {
+        const took = (await measured.ask(0, BACK_TO_BACK, [at]))[at];
+        rates[at] = (1000 * took.length) / took.reduce((sum, each) => sum + each, 0);
+      });
+      costs[at] = cpu[at];
+    }
+    add(what, 'a second', rates);
+    add('processor time for one of them', 'ms', costs);
+  };
   try {
     addTimes('the first 100 votes, one every 25 ms', await measured.ask(25, 100, [LEADER, ...beside]));
     for (const [paceMs, count] of PACES) {
@@ -91,16 +106,18 @@ async function measure({ names, threshold }, client) {
       if (paceMs === 25) add('processor time for it', 'ms', [cpu[LEADER], undefined, cpu[REFERENCE]]);
       await measured.leadAnew();
     }
-    const [rates, costs] = [[], []];
-    for (const at of [LEADER, ...beside]) {
-      const cpu = await cpuOf(BACK_TO_BACK, async () => {
-        const took = (await measured.ask(0, BACK_TO_BACK, [at]))[at];
-        rates[at] = (1000 * took.length) / took.reduce((sum, each) => sum + each, 0);
-      });
-      costs[at] = cpu[at];
+    await backToBack('votes without a pause');
+    if (runsLong) {
+      await measured.ask(0, LONG_RUN, [LEADER]);
+      for (const [paceMs, count] of PACES) {
+        const what = `${LONG_RUN} votes later: one every ${paceMs} ms`;
+        const cpu = await cpuOf(count, async () =>
+          addTimes(what, await measured.ask(paceMs, count, [LEADER, ...beside])),
+        );
+        if (paceMs === 25) add('processor time for it', 'ms', [cpu[LEADER], undefined, cpu[REFERENCE]]);
+      }
+      await backToBack(`${LONG_RUN} votes later: without a pause`);
     }
-    add('votes without a pause', 'a second', rates);
-    add('processor time for one of them', 'ms', costs);
     await sleep(SETTLE_MS);
     const idle = await cpuOf(IDLE_MS / 1000, () => sleep(IDLE_MS));
     add('processor time of an idle process', 'ms a second', [idle[LEADER] / names.length, undefined, idle[REFERENCE]]);
@@ -161,6 +178,12 @@ async function measureFloor() {
       }
       rows.push({ what: `every ${paceMs} ms, p50`, unit: 'ms', found: [percentile(took, 0.5)] });
     }
+    const before = process.cpuUsage();
+    for (let left = IDLE_MS / HEARTBEAT_MS; left > 0; left--)
+      await Promise.all([floor.roundTrip(), sleep(HEARTBEAT_MS)]);
+    const { user, system } = process.cpuUsage(before);
+    const what = `processor time of one end for a round trip alone, every ${HEARTBEAT_MS} ms`;
+    rows.push({ what, unit: 'ms a second', found: [(user + system) / IDLE_MS] });
   } finally {
     await floor.stop();
   }

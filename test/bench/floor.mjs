@@ -37,7 +37,7 @@ async function echo() {
   process.send(transport.address());
 }
 
-/** @returns a function that runs the floor once, and one that ends it */
+/** @returns functions that run the floor once, run its round trip alone, and end it */
 export async function startFloor() {
   const now = new Date();
   const authority = await createClusterAuthority({ cluster: CLUSTER, now });
@@ -59,14 +59,16 @@ export async function startFloor() {
   const log = await openStore(join(directory, 'store'), identity);
   const { publicKey, privateKey } = generateKeyPairSync('ed25519');
   const frame = randomBytes(FRAME_BYTES);
+  const roundTrip = () =>
+    new Promise((resolve) => {
+      arrived = resolve;
+      transport.send('beta', frame);
+    });
   return {
+    roundTrip,
     async once() {
       const startMs = performance.now();
-      const came = new Promise((resolve) => {
-        arrived = resolve;
-      });
-      transport.send('beta', frame);
-      await came;
+      await roundTrip();
       await log.append([{ type: 1, payload: frame }]);
       if (log.snapshotDue()) await log.snapshot([]);
       const signature = sign(null, frame, privateKey);
