@@ -34,6 +34,8 @@ try {
   await during('from 2-of-3 to 3-of-5', () =>
     changeMembers(cluster, { flags: ['--threshold', '3'], added: ['epsilon', 'zeta'] }),
   );
+  const checked = await cluster.must('beta', 'config', 'check', '-o', 'json');
+  if (!checked.includes('margin is 0: with 3 of 5')) problems.push(`config check at 3-of-5: ${checked}`);
   await cluster.lose('epsilon');
   await during('epsilon has lost its disk', () => changeMembers(cluster, { renewed: ['epsilon'] }));
   await during('back to 2-of-3', () =>

@@ -119,7 +119,8 @@ export async function configCheck(options: GlobalOptions, context: CommandContex
       warn([`Redis will get no history: ${error.message}`]),
     );
   }
-  warn([safetyMarginWarning(config.threshold, config.cosigners.length)]);
+  const { threshold, members } = current ?? { threshold: config.threshold, members: config.cosigners };
+  warn([safetyMarginWarning(threshold, members.length)]);
   const findings = [
     ...messagesOf(errors).map((message) => ({ level: 'error', message })),
     ...warnings.map((message) => ({ level: 'warning', message })),

@@ -42,7 +42,7 @@ export async function keysRotatePassphrase(
   }
   printAnswer(context, options, {
     json: { rotated: true },
-    text: 'the shares of this home have the new passphrase; use it at the next start. Older backups keep the old one',
+    text: 'the shares of this home have the new passphrase; use it at the next start. Older backups keep the old one. If it was stolen, this is not enough: see docs/operation/backing-up.md',
   });
 }
 

@@ -47,7 +47,7 @@ export function partiesText(parties: readonly PartyJson[]): string {
       name,
       takesPart ? 'yes' : !isNeeded ? 'not needed' : isHeard ? 'no: members apply there' : 'no yes heard',
       role === 'leaves' ? '-' : holds || hasBegun ? 'on disk' : 'not yet',
-      role === 'new' ? '-' : hasClosed ? 'closed' : 'signs',
+      role === 'new' ? '-' : hasClosed ? 'closed' : isHeard ? 'signs' : 'not heard',
       role === 'leaves' ? '-' : hasBegun ? 'signs' : 'not yet',
     ]),
   ];
