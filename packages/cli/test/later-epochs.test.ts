@@ -61,6 +61,16 @@ it('a cosigner that was killed between its removal and the removal of its shares
   expect((await readdir(join(home(), 'shares'))).filter((name) => name.startsWith('one'))).toEqual([]);
 });
 
+it('a cosigner that has agreed to a change does not start with a key that this change would destroy', async () => {
+  const known = { change, authorised: true, holds: false, dealt: [], holders: undefined, agreements: [] };
+  await replaceStore(join(home(), 'store'), IDENTITY, async () => [
+    ...newStoreRecords([]),
+    changeRecord({ ...NO_CHANGES, changes: [known], agreed: Buffer.from(id, 'hex') }),
+  ]);
+  expect(await run(['start', '--home', home()], context)).not.toBe(0);
+  expect(context.err).toContain('would destroy the share of one. Move the files');
+});
+
 it('apply does not ask to destroy the disk of a member when another change won', async () => {
   const party = {
     address: 'x:1',

@@ -119,9 +119,30 @@ export async function loadShares(given: LoadSharesOptions): Promise<LoadedShares
     shareSets.push(await loadSet(options, keys, described, ids));
   }
   const loaded = shareSets.find((each) => each.epoch.name === epoch.name);
+  if (loaded !== undefined) assertPassedOn(loaded, changes, shareSetFolder(directory, epoch));
   const keyless = await checkChains(directory, config, loaded);
   const heldKeys = loaded === undefined ? [] : await loadHeld(options, keys, loaded, held);
   return { shareSets, heldKeys, keyless, files, waiting };
+}
+
+/**
+ * An agreement cannot be taken back. So a key that was added after it would be destroyed with its
+ * epoch.
+ *
+ * @throws CliError `HOME`
+ */
+function assertPassedOn(
+  { chains }: KeyShareSet,
+  { agreed, changes }: LoadSharesOptions['changes'],
+  folder: string,
+): void {
+  const change = changes.at(-1)?.change;
+  if (agreed.length === 0 || change === undefined) return;
+  const passedOn = change.chains.flatMap(({ commitments }) => commitments.slice(0, 1));
+  const left = chains.find(({ group }) => !passedOn.some((key) => Buffer.compare(key, group.groupKey) === 0));
+  if (left === undefined) return;
+  const problem = `the change to epoch ${change.epoch} is under way, and would destroy the share of ${left.chainId}. Move the files of that chain out of ${folder}, take it out of quorumsign.yaml, and start again. Split its key anew when the change is over`;
+  throw new CliError({ code: 'HOME', problem });
 }
 
 /**
