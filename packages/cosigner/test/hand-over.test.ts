@@ -54,6 +54,14 @@ describe('a leader hands over', () => {
     expect(to).toEqual(['b']);
   });
 
+  it('to the one of two that reaches all, even if the other one asks last', () => {
+    const { look, to, ask } = leader();
+    ask(eight('b'));
+    ask(['c'], false);
+    look(LONG_MS);
+    expect(to).toEqual(['b']);
+  });
+
   it('but not within ten seconds after a request of its own nodes', () => {
     const { handOver, look, to, ask } = leader();
     handOver.asked(undefined, LONG_MS);

@@ -63,6 +63,8 @@ export class Reporter {
     const { fromThreshold } = named.change;
     const state = peers.of(peer);
     if (state === undefined || state.begun) return false;
+    const isLeaving = !named.change.members.some(({ name }) => name === peer);
+    if (isLeaving && state.closings >= fromThreshold) return false;
     const canHelp = closings.size > 0 || (agreements.size > 0 && state.agreements < fromThreshold);
     return canHelp && this.#deps.monotonicMs() - (this.#sent.get(peer)?.atMs ?? this.#startedMs) >= AGAIN_MS;
   }

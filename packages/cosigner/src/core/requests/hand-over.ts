@@ -66,11 +66,13 @@ export class HandOver {
   /** Hands over, if it is time. */
   look(nowMs: number): void {
     const { log, sessions, isBusy, isAdmitted } = this.#deps;
-    const origin = this.#origins.findLast(({ peer }) => peer === this.#measured) ?? this.#origins.at(-1);
-    if (!log.isLeader || origin === undefined || this.#origins.length < IN_A_ROW || isBusy()) return;
+    if (!log.isLeader || this.#origins.length < IN_A_ROW || isBusy()) return;
     if (nowMs - this.#unaskedSinceMs < this.#leadsMsMin || nowMs - this.#lastMs < AGAIN * this.#leadsMsMin) return;
-    // Without these connections it could win the election, and then lack signers.
-    if (!isAdmitted(origin.peer) || !origin.reachesAll || !log.hasAll(origin.peer)) return;
+    // Without all connections a cosigner could win the election, and then lack signers.
+    const cutOff = new Set(this.#origins.filter(({ reachesAll }) => !reachesAll).map(({ peer }) => peer));
+    const able = this.#origins.filter(({ peer }) => !cutOff.has(peer) && isAdmitted(peer));
+    const origin = able.find(({ peer }) => peer === this.#measured) ?? able.at(-1);
+    if (origin === undefined || !log.hasAll(origin.peer)) return;
     // A leader waits for its own disk at each vote. So one with a slow disk must not lead.
     if (this.#measured !== origin.peer) {
       this.#measured = origin.peer;
