@@ -1,6 +1,7 @@
 // Compares this checkout with other built checkouts in one run: `npm run bench:compare -- DIR…`.
 // Each has a 2-of-3 cluster, and they are asked in turn, a few votes at a time. So a slow minute of
-// the machine hits all of them alike. `--turns N`, default 10.
+// the machine hits all of them alike. `--turns N`, default 10. `--after N`: each cluster signs so
+// many votes before it is measured, default 0.
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -22,11 +23,13 @@ const PACES = [
 ];
 
 const { values, positionals } = parseArgs({
-  options: { turns: { type: 'string', default: '10' } },
+  options: { turns: { type: 'string', default: '10' }, after: { type: 'string', default: '0' } },
   allowPositionals: true,
 });
 const turns = Number(values.turns);
-if (!(turns >= 1) || positionals.length === 0) throw new Error('expected [--turns N] and other built checkouts');
+const after = Number(values.after);
+if (!(turns >= 1 && after >= 0) || positionals.length === 0)
+  throw new Error('expected [--turns N] [--after N] and other built checkouts');
 const directory = mkdtempSync(join(tmpdir(), 'quorumsign-bench-'));
 const clusters = [];
 const rows = [];
@@ -39,6 +42,7 @@ try {
     starts.push(clusters.at(-1).cpuMs()[LEADER] / SMALL.names.length);
   }
   rows.push({ what: 'processor time of a start', unit: 'ms', found: starts });
+  if (after > 0) for (const measured of clusters) await measured.ask(0, after, [LEADER]);
   const signers = clusters.map((measured) => ({ measured, at: LEADER, processes: SMALL.names.length }));
   if (client.isReal) signers.push({ measured: clusters[0], at: REFERENCE, processes: 1 });
   for (const [paceMs, count] of PACES) await measureVotes(signers, paceMs, count);
