@@ -198,7 +198,8 @@ CometBFT's own client asked a cluster of real processes for votes, and in turn t
 which has the whole key in one process. All ran on one machine. So look at the ratios.
 Made by \`npm run bench -- --report\` at ${provenance()}.
 
-The processor time is that of all cosigners together. A vote every 25 ms also pays for what they do anyway.
+The processor time is that of all cosigners together. It includes their heartbeats.
+The ratio is the first column divided by the third. [Another page](speed-mends.md) compares with the goals.
 
 ${text}
 `;
