@@ -39,7 +39,9 @@ export function createPlainLink(stream: PullStream): SignerLink {
     write: (bytes) => stream.write(bytes),
     writeAltered: (bytes) => {
       const altered = Uint8Array.from(bytes);
-      altered[1] = (altered[1] ?? 0) ^ 0x80;
+      // Only protobuf can notice a change here. So the first tag gets a wire type that does not exist.
+      const tagAt = altered.findIndex((byte) => byte < 0x80) + 1;
+      altered[tagAt] = (altered[tagAt] ?? 0) ^ 0x04;
       stream.write(altered);
     },
     read: (length, timeoutMs) => stream.read(length, timeoutMs),
