@@ -127,3 +127,28 @@ it('a chain that restarts have added keeps its shares when the newcomers of that
   cluster.run(5000);
   for (const name of ABC) expect(cluster.core(name).sharedChain('two')).toBeDefined();
 });
+
+it('a member that is two epochs behind learns that it is out from newcomers that got no agreements', () => {
+  const cluster = new EpochCluster(ABC, 2, ['d', 'e', 'f']);
+  const newcomers = ['d', 'e', 'f'];
+  cluster.vote('a', 1n);
+  const change = cluster.change(newcomers, 2, ['a', 'b']);
+  cluster.authorise(change, ['c']);
+  cluster.run(100);
+  cluster.kill('c');
+  for (const core of newcomers.map((name) => cluster.core(name))) {
+    const take = core.frameReceived.bind(core);
+    core.frameReceived = (connection, bytes) => {
+      const isStripped = isCeremony(bytes) && ABC.includes(connection.peer);
+      take(connection, isStripped ? encodeCeremony({ ...decodeCeremony(bytes), agreements: [] }) : bytes);
+    };
+  }
+  cluster.authorise(change, ['a', 'b', ...newcomers]);
+  cluster.run(3000);
+  cluster.authorise(cluster.change(newcomers, 2, ['d', 'e']), newcomers);
+  cluster.run(3000);
+  expect(cluster.epochs().slice(-3)).toEqual([3, 3, 3]);
+  cluster.start('c');
+  cluster.run(5000);
+  expect(cluster.member('c').shareSets).toEqual([]);
+});

@@ -1,6 +1,7 @@
 /** How the record of the known changes moves on. Pure. */
 
 import { equalBytes } from '@quorumsign/sign-state';
+import { RECORD_BYTES_MAX } from '@quorumsign/store';
 import type { ChangeRecord, EpochMember, EpochStart, GivenUp, KnownChange } from '../../gen/cosigner/cosigner.js';
 import { NO_CHANGES } from '../storage/records.js';
 import type { KeyShareSet } from '../types.js';
@@ -24,6 +25,7 @@ export function findChange(
  * over.
  */
 const PAST_MAX = 16;
+const PAST_CLOSINGS_BYTES_MAX = RECORD_BYTES_MAX / 8;
 
 /** The change is the current one from now on. The others from the same epoch are kept. */
 export function withCurrent(
@@ -69,9 +71,19 @@ function isOf({ idBytes }: NamedChange): (of: GivenUp) => boolean {
 
 /** The epoch of the current change has begun here. */
 export function withStart({ changes, left, past, start: before }: ChangeRecord, start: EpochStart): ChangeRecord {
-  // The agreements prove as much as the closings, and are short.
-  const over = before === undefined || before.agreements.length === 0 ? [] : [{ ...before, closings: [] }];
+  const over = before === undefined ? [] : [shortened(before, past)];
   return { ...NO_CHANGES, changes: changes.slice(-1), left, start, past: [...past, ...over].slice(-PAST_MAX) };
+}
+
+/**
+ * t agreements prove the end of an epoch as well as the closings do, and are short. But a liar can
+ * pass the closings on without them. Then the closings stay, as long as the record has room.
+ */
+function shortened(start: EpochStart, past: readonly EpochStart[]): EpochStart {
+  const isAgreed = start.agreements.length >= (start.end?.change?.fromThreshold ?? 0);
+  const closings = [...past, start].flatMap((each) => each.closings);
+  const bytes = closings.reduce((sum, { content }) => sum + content.length, 0);
+  return isAgreed || bytes > PAST_CLOSINGS_BYTES_MAX ? { ...start, closings: [] } : start;
 }
 
 /**
