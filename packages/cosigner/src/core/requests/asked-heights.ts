@@ -9,6 +9,8 @@
  * A lying cosigner may invent nodes. So the nodes of each other cosigner count as one node, when a
  * request is compared with them. The nodes of the cosigner that passed the request on cannot
  * outvote them.
+ *
+ * A node moves when its cosigner dies. The height that it left there counts until it asks elsewhere.
  */
 
 /** Where a request comes from. */
@@ -28,6 +30,8 @@ interface Node extends AskedBy {
    */
   sinceMs: number;
   suspectUntilMs: number;
+  /** The connection to its cosigner was lost after its last request. */
+  isLost: boolean;
 }
 
 /** Nodes kept for a chain: many times the sentries of one validator. */
@@ -56,6 +60,8 @@ export class AskedHeights {
     const key = `${by.cosigner}/${by.node}`;
     const before = nodes.get(key);
     const isNew = before?.height !== height || before.round !== round;
+    // The name alone proves no move: a liar could use it to silence a node of another cosigner.
+    for (const [left, { node, isLost }] of nodes) if (isLost && node === by.node) nodes.delete(left);
     // Keep the nodes in the order of their last requests. The first one is the one to forget.
     nodes.delete(key);
     nodes.set(key, {
@@ -65,12 +71,20 @@ export class AskedHeights {
       round,
       sinceMs: isNew ? nowMs : before.sinceMs,
       suspectUntilMs: before?.suspectUntilMs ?? 0,
+      isLost: false,
     });
     for (const oldest of nodes.keys()) {
       if (nodes.size <= NODES_MAX) break;
       nodes.delete(oldest);
     }
     return isNew;
+  }
+
+  /** The connection to a cosigner is lost, so its nodes may move to others. */
+  peerLost(cosigner: string): void {
+    for (const nodes of this.#chains.values()) {
+      for (const node of nodes.values()) if (node.cosigner === cosigner) node.isLost = true;
+    }
   }
 
   /** Whether a new height has to wait until other nodes have come closer to it. */

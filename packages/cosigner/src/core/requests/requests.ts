@@ -103,7 +103,8 @@ export class Requests {
     return request;
   }
 
-  removeOrigin(peer: string): void {
+  peerLost(peer: string): void {
+    this.#deps.asked.peerLost(peer);
     for (const request of this.#held.values()) if (request.origin?.peer === peer) this.#held.delete(request.id);
   }
 
