@@ -6,8 +6,8 @@ const at = (height: bigint) => ({ chainId: 'chain', height, round: 0 });
 const atGamma = (node: string) => ({ cosigner: 'gamma', node });
 
 /** One sentry has asked alpha for height 100, and another has asked beta. */
-function twoSentries(lost: string[]): AskedHeights {
-  const heights = new AskedHeights(0);
+function twoSentries(lost: string[], liars = 0): AskedHeights {
+  const heights = new AskedHeights(liars);
   heights.asked(at(100n), { cosigner: 'alpha', node: 'one' }, 0);
   heights.asked(at(100n), { cosigner: 'beta', node: 'two' }, 0);
   for (const cosigner of lost) heights.peerLost(cosigner);
@@ -36,4 +36,17 @@ it('a sentry counts in full again when its cosigner is back and reports it', () 
   const heights = twoSentries(['alpha']);
   heights.asked(at(101n), { cosigner: 'alpha', node: 'one' }, 1000);
   expect(areHeld(heights, ['one', 'two'])).toEqual([true, true]);
+});
+
+it('where a cosigner may lie, it does not silence the sentries of lost cosigners either', () => {
+  expect(areHeld(twoSentries(['alpha', 'beta'], 1), ['one', 'two'])).toEqual([true, true]);
+});
+
+it('a suspect node stays suspect when its cosigner dies', () => {
+  const heights = twoSentries([]);
+  areHeld(heights, ['faulty']);
+  heights.peerLost('gamma');
+  const moved = { cosigner: 'alpha', node: 'faulty' };
+  heights.asked(at(106n), moved, LATER.nowMs);
+  expect(heights.isAhead(at(106n), moved, LATER)).toBe(true);
 });

@@ -60,8 +60,9 @@ export class AskedHeights {
     const key = `${by.cosigner}/${by.node}`;
     const before = nodes.get(key);
     const isNew = before?.height !== height || before.round !== round;
-    // The name alone proves no move: a liar could use it to silence a node of another cosigner.
-    for (const [left, { node, isLost }] of nodes) if (isLost && node === by.node) nodes.delete(left);
+    // Where a cosigner may lie, a name proves no move. It could silence the node of another one.
+    const left = [...nodes].filter(([, { node, isLost }]) => this.#liars === 0 && isLost && node === by.node);
+    for (const [leftKey] of left) nodes.delete(leftKey);
     // Keep the nodes in the order of their last requests. The first one is the one to forget.
     nodes.delete(key);
     nodes.set(key, {
@@ -70,7 +71,7 @@ export class AskedHeights {
       height,
       round,
       sinceMs: isNew ? nowMs : before.sinceMs,
-      suspectUntilMs: before?.suspectUntilMs ?? 0,
+      suspectUntilMs: Math.max(before?.suspectUntilMs ?? 0, ...left.map(([, node]) => node.suspectUntilMs)),
       isLost: false,
     });
     for (const oldest of nodes.keys()) {
