@@ -77,7 +77,7 @@ function describe(detail: CliErrorDetail): string {
     case 'AUTHORITY_KEY_MISSING':
       return `AUTHORITY_KEY_MISSING: expected the key of the cluster's authority at ${detail.path}, found none; ${detail.elsewhere}`;
     case 'WOULD_OVERWRITE':
-      return `WOULD_OVERWRITE: ${detail.path} exists; nothing was written. Choose another folder, or move it away yourself`;
+      return `WOULD_OVERWRITE: ${detail.path} exists; nothing was written. Choose another path, or move it away yourself`;
     case 'FLOOR_MISSING':
       return (
         `FLOOR_MISSING: ${detail.keyFile} may have signed before, and signing again at or below that height is a double ` +

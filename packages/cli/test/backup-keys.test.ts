@@ -138,6 +138,13 @@ describe('backup keys', () => {
     expect(await readFile(join(home, 'shares', 'one.age'))).toEqual(before);
   });
 
+  it('are not all removed by a reload without a warning', async () => {
+    await setBackup(`{ backup: [${toSafe}] }`);
+    const { reload } = await start();
+    await setBackup('{ backup: [] }');
+    expect(await reload()).toContain('NO BACKUP KEY IS LEFT');
+  });
+
   it('open the share of a chain that is added while the cosigner runs', async () => {
     const more = join(folder, `more-${count}`);
     const { code } = await command('keys', 'generate', '--chain-id', 'two', '--passphrase-file', pass, '--out', more);

@@ -61,11 +61,15 @@ it('a cosigner that was killed between its removal and the removal of its shares
   expect((await readdir(join(home(), 'shares'))).filter((name) => name.startsWith('one'))).toEqual([]);
 });
 
-it('a cosigner that has agreed to a change does not start with a key that this change would destroy', async () => {
-  const known = { change, authorised: true, holds: false, dealt: [], holders: undefined, agreements: [] };
+it.each([
+  ['has agreed to', {}, id],
+  ['has authorised', { authorised: true }, ''],
+  ['has followed the others in', { agreements: [{ member: 2, attestation: new Uint8Array(64) }] }, ''],
+])('a cosigner that %s a change does not start with a key that it would destroy', async (_how, part, agreed) => {
+  const known = { change, authorised: false, holds: false, dealt: [], holders: undefined, agreements: [], ...part };
   await replaceStore(join(home(), 'store'), IDENTITY, async () => [
     ...newStoreRecords([]),
-    changeRecord({ ...NO_CHANGES, changes: [known], agreed: Buffer.from(id, 'hex') }),
+    changeRecord({ ...NO_CHANGES, changes: [known], agreed: Buffer.from(agreed, 'hex') }),
   ]);
   expect(await run(['start', '--home', home()], context)).not.toBe(0);
   expect(context.err).toContain('would destroy the share of one. Move the files');

@@ -227,7 +227,8 @@ function isAmong(further: readonly FurtherChain[], chainId: string): boolean {
 
 function backupChanges(shares: number, { keys }: Config): string[] {
   if (shares === 0) return [];
-  return [`${shares} share${shares === 1 ? '' : 's'} encrypted anew, backup keys: ${keys.backup.length}`];
+  const warning = keys.backup.length === 0 ? '. NO BACKUP KEY IS LEFT: new backups need the passphrase' : '';
+  return [`${shares} share${shares === 1 ? '' : 's'} encrypted anew, backup keys: ${keys.backup.length}${warning}`];
 }
 
 /** The changes in the TLS files between cosigners, in words. */

@@ -126,18 +126,19 @@ export async function loadShares(given: LoadSharesOptions): Promise<LoadedShares
 }
 
 /**
- * An agreement cannot be taken back. So a key that was added after it would be destroyed with its
- * epoch.
+ * A change that this cosigner takes part in can end its epoch at any moment. A key that was added
+ * since would be destroyed with that epoch.
  *
  * @throws CliError `HOME`
  */
 function assertPassedOn(
-  { chains }: KeyShareSet,
+  { chains, epoch }: KeyShareSet,
   { agreed, changes }: LoadSharesOptions['changes'],
   folder: string,
 ): void {
-  const change = changes.at(-1)?.change;
-  if (agreed.length === 0 || change === undefined) return;
+  const { change, authorised, agreements = [] } = changes.at(-1) ?? {};
+  if (change === undefined || change.epoch <= epoch.number) return;
+  if (!authorised && agreed.length === 0 && agreements.length === 0) return;
   const passedOn = change.chains.flatMap(({ commitments }) => commitments.slice(0, 1));
   const left = chains.find(({ group }) => !passedOn.some((key) => Buffer.compare(key, group.groupKey) === 0));
   if (left === undefined) return;

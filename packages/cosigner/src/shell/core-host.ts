@@ -126,7 +126,8 @@ export class CoreHost {
         this.#scheduleCompute();
         break;
       case 'stop-for-safety':
-        this.#fail(new Error(effect.reason));
+        // This is a decision, not a defect. A stack would only hide its words.
+        this.#fail(effect.reason);
         break;
       default:
         this.#deps.perform(effect);
