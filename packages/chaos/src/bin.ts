@@ -1,10 +1,11 @@
 /** The command for a cluster elsewhere. */
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Command } from 'commander';
 import { Chain } from './chain.js';
 import { ChainWitness } from './chain-witness.js';
 import { Elsewhere } from './elsewhere.js';
-import { isGood, type Outcome, percentile, runScenario } from './engine.js';
+import { percentile, runScenario } from './engine.js';
 import type { Whom } from './scenario.js';
 
 const WHOM: readonly Whom[] = ['leader', 'follower', 'all'];
@@ -13,7 +14,7 @@ const collect = (value: string, before: string[]) => [...before, value];
 const program = new Command('quorumsign-chaos')
   .description(
     'Runs a command of yours against cosigners of a running cluster, again and again, and reads from the chain whether the validator missed a ' +
-      'block. IT DOES WHAT YOUR COMMAND DOES: begin on a test network. It ends at the first missed block.',
+      'block. IT DOES WHAT YOUR COMMAND DOES: begin on a test network. After a missed block it strikes no more.',
   )
   .requiredOption(
     '--cosigner <name=url>',
@@ -25,13 +26,13 @@ const program = new Command('quorumsign-chaos')
   .requiredOption('--validator <address>', 'hexadecimal address of the validator (quorumsign keys show)')
   .requiredOption(
     '--strike <command>',
-    'for the shell, with {name} for the cosigner: ssh {name} sudo pkill -KILL -f quorumsign',
+    'for the shell, with {name} for the cosigner: ssh {name} sudo systemctl kill -s KILL quorumsign',
   )
   .option('--heal <command>', 'undoes it; not needed where something restarts the cosigner')
   .option('--whom <whom>', `${WHOM.join(', ')}`, 'leader')
   .option('--for <seconds>', 'time until --heal', '0')
   .option('--rounds <n>', 'how often', '10')
-  .option('--wait <seconds>', 'for all cosigners to be ready again', '300')
+  .option('--wait <seconds>', 'for a command to end, and for all cosigners to be ready again', '300')
   .option('--go-on', 'also after a missed block', false);
 
 program.parse();
@@ -49,10 +50,9 @@ const options = program.opts<{
 }>();
 const problem = problemOf();
 if (problem === undefined) {
-  process.exitCode = await main().catch((error: unknown) => {
-    process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);
-    return 1;
-  });
+  const code = await main().catch(failed);
+  // An interrupted round may still wait for something.
+  process.stdout.write('', () => process.exit(code));
 } else {
   process.stderr.write(`${problem}\n`);
   process.exitCode = 2;
@@ -67,23 +67,38 @@ function problemOf(): string | undefined {
   if (!WHOM.some((whom) => whom === options.whom)) return `--whom: expected ${WHOM.join(', ')}, found ${options.whom}`;
   for (const name of ['for', 'rounds', 'wait'] as const)
     if (!/^[0-9]{1,6}$/.test(options[name])) return `--${name}: expected a whole number, found ${options[name]}`;
+  for (const name of ['rounds', 'wait'] as const)
+    if (Number(options[name]) === 0) return `--${name}: expected at least 1, found 0`;
+  if (options.cosigner.length === 0) return '--cosigner: expected one for each cosigner, found none';
   return undefined;
 }
 
+/** @returns the exit code */
 async function main(): Promise<number> {
   const target = new Elsewhere({
     cosigners: new Map(
       options.cosigner.map((each) => [each.slice(0, each.indexOf('=')), each.slice(each.indexOf('=') + 1)]),
     ),
-    strike: new Map([['command', options.strike]]),
-    heal: new Map(options.heal === undefined ? [] : [['command', options.heal]]),
-    wholeMsMax: Number(options.wait) * 1000,
+    strike: options.strike,
+    heal: options.heal,
+    waitMsMax: Number(options.wait) * 1000,
   });
-  const sleep = (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms));
   const chain = new Chain(options.rpc, options.validator);
+  await target.check(options.validator);
+  await chain.latest();
   const witness = new ChainWitness({ chain, nowMs: () => performance.now(), sleep });
+  const gapsMs: number[] = [];
+  const ran = await Promise.race([runRounds(target, witness, gapsMs), interrupted()]).then(() => 0, failed);
+  const healed = await target.close().then(
+    () => 0,
+    (error: unknown) => failed(error, '. THE FAULT IS NOT UNDONE: do that yourself now'),
+  );
+  return Math.max(ran, healed, report(target, witness, gapsMs));
+}
+
+async function runRounds(target: Elsewhere, witness: ChainWitness, gapsMs: number[]): Promise<void> {
   const whom = WHOM.find((each) => each === options.whom) ?? 'leader';
-  const outcome = await runScenario(
+  await runScenario(
     { name: 'command', event: options.strike, fault: 'command', whom, forMs: Number(options.for) * 1000 },
     {
       target,
@@ -91,23 +106,45 @@ async function main(): Promise<number> {
       rounds: Number(options.rounds),
       random: Math.random,
       sleep,
+      mayStrike: ({ missed }) => options.goOn || missed.length === 0,
       told: (round, gapMs, { missed }) => {
+        gapsMs.push(gapMs);
         process.stdout.write(
           `round ${round}: longest time between two votes ${gapMs} ms, ${missed.length} missed so far\n`,
         );
-        return options.goOn || missed.length === 0;
       },
     },
   );
-  report(outcome, witness.heights);
-  return isGood(outcome) ? 0 : 1;
 }
 
-function report(outcome: Outcome, heights: number): void {
-  const { gapsMs, missed, doubled } = outcome;
-  for (const each of [...missed.map((height) => `missed: ${height}`), ...doubled]) process.stdout.write(`!! ${each}\n`);
-  process.stdout.write(
-    `${gapsMs.length} rounds, ${heights} heights: ${missed.length} missed, ${doubled.length} doubled; ` +
-      `longest time between two votes: p50 ${percentile(gapsMs, 0.5)} ms, max ${Math.max(0, ...gapsMs)} ms\n`,
-  );
+/** The handlers stay, so that a second signal does not end the process before it has healed. */
+function interrupted(): Promise<never> {
+  return new Promise((_resolve, reject) => {
+    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
+      process.on(signal, () => reject(new Error(`ended by ${signal}`)));
+    for (const stream of [process.stdout, process.stderr]) stream.on('error', reject);
+  });
+}
+
+/** @returns the exit code */
+function failed(error: unknown, advice = ''): number {
+  process.stderr.write(`${error instanceof Error ? error.message : String(error)}${advice}\n`);
+  return 1;
+}
+
+/** @returns the exit code */
+function report({ noticed }: Elsewhere, witness: ChainWitness, gapsMs: readonly number[]): number {
+  const { missed, doubled } = witness.problems();
+  const findings = [...missed.map((height) => `missed: ${height}`), ...doubled];
+  if (gapsMs.length > 0 && noticed === 0)
+    findings.push('no cosigner was ever away, and there was no election: does --strike hit anything?');
+  const lines = [
+    ...findings.map((each) => `!! ${each}`),
+    `${gapsMs.length} rounds; the cluster showed ${noticed} strikes`,
+    `${witness.heights} heights: ${missed.length} missed, ${doubled.length} doubled, ${witness.laterRounds} not decided at the first try`,
+  ];
+  if (gapsMs.length > 0)
+    lines.push(`longest time between two votes: p50 ${percentile(gapsMs, 0.5)} ms, max ${percentile(gapsMs, 1)} ms`);
+  process.stdout.write(`${lines.join('\n')}\n`);
+  return findings.length === 0 ? 0 : 1;
 }

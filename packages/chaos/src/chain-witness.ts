@@ -31,6 +31,8 @@ export class ChainWitness implements Witness {
 
   /** Heights that were judged. */
   heights = 0;
+  /** Heights that needed more than one round. A missed proposal, of any validator, shows so. */
+  laterRounds = 0;
 
   async begin(): Promise<void> {
     await this.#readUntil((await this.#latest()) - 1);
@@ -61,6 +63,7 @@ export class ChainWitness implements Witness {
     for (let height = (this.#seen ?? last - 1) + 1; height <= last; height++) {
       const commit = await this.#commitOf(height);
       this.heights++;
+      if (commit.round > 0) this.laterRounds++;
       if (commit.evidence > 0) this.#doubled.push(`block ${height} has evidence of a double sign`);
       this.#isSigned = commit.signedMs !== undefined;
       if (commit.signedMs === undefined) {

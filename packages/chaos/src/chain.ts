@@ -16,7 +16,7 @@ const commitSchema = z.object({
     }),
   }),
 });
-const statusSchema = z.object({ sync_info: z.object({ latest_block_height: int }) });
+const statusSchema = z.object({ sync_info: z.object({ latest_block_height: int, catching_up: z.boolean() }) });
 const blockSchema = z.object({
   block: z.object({ evidence: z.object({ evidence: z.array(z.looseObject({ type: z.string().optional() })) }) }),
 });
@@ -31,7 +31,7 @@ export interface CommitOf {
   readonly signedMs: number | undefined;
   /** Rounds that failed before this block. */
   readonly round: number;
-  /** Evidence of double signs in this block, of any validator. */
+  /** Pieces of evidence in this block that name the validator. */
   readonly evidence: number;
 }
 
@@ -45,9 +45,11 @@ export class Chain {
     this.#address = address.toUpperCase();
   }
 
-  /** @throws Error if the node does not answer */
+  /** @throws Error if the node does not answer, or has only old blocks */
   async latest(): Promise<number> {
-    return statusSchema.parse(await this.#get('status')).sync_info.latest_block_height;
+    const { sync_info: sync } = statusSchema.parse(await this.#get('status'));
+    if (sync.catching_up) throw new Error(`${this.#url} is catching up`);
+    return sync.latest_block_height;
   }
 
   /**
@@ -63,12 +65,16 @@ export class Chain {
       height,
       signedMs: isSigned ? Date.parse(vote.timestamp ?? '') : undefined,
       round: commit.round,
-      evidence: block.evidence.evidence.length,
+      evidence: block.evidence.evidence.filter((each) => JSON.stringify(each).includes(this.#address)).length,
     };
   }
 
   async #get(path: string): Promise<unknown> {
-    const answer = await fetch(`${this.#url}/${path}`, { signal: AbortSignal.timeout(REQUEST_MS_MAX) });
+    const answer = await fetch(`${this.#url}/${path}`, { signal: AbortSignal.timeout(REQUEST_MS_MAX) }).catch(
+      (cause: unknown) => {
+        throw new Error(`${this.#url} does not answer`, { cause });
+      },
+    );
     const body: unknown = JSON.parse(await answer.text());
     const { result, error } = z.object({ result: z.unknown(), error: z.unknown() }).partial().parse(body);
     if (result === undefined) throw new Error(`${this.#url}/${path}: ${JSON.stringify(error)}`);

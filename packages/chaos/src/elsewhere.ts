@@ -4,98 +4,165 @@
  */
 
 import { spawn } from 'node:child_process';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
 import type { Target } from './engine.js';
 
 const REQUEST_MS_MAX = 2000;
 const LOOK_MS = 250;
 
-const statusSchema = z.object({ ready: z.boolean(), role: z.string(), threshold: z.number() });
+const statusSchema = z.object({
+  cosigner: z.string(),
+  ready: z.boolean(),
+  role: z.string(),
+  term: z.coerce.number(),
+  threshold: z.number(),
+  peers: z.array(z.object({ name: z.string(), connected: z.boolean() })),
+  chains: z.array(z.object({ address: z.string() })),
+});
+type Status = z.infer<typeof statusSchema>;
 
 export interface ElsewhereOptions {
   /** By name: `http://host:port` */
   readonly cosigners: ReadonlyMap<string, string>;
-  /** By fault: shell commands, with `{name}` for the cosigner. */
-  readonly strike: ReadonlyMap<string, string>;
-  readonly heal: ReadonlyMap<string, string>;
-  /** Longest time until all cosigners take part again, ms. */
-  readonly wholeMsMax: number;
+  /** Shell commands, with `{name}` for the cosigner. */
+  readonly strike: string;
+  readonly heal: string | undefined;
+  /** Longest time for a command, and until all cosigners take part again, ms. */
+  readonly waitMsMax: number;
 }
 
 export class Elsewhere implements Target {
   readonly names: readonly string[];
   threshold = 0;
+  /** Strikes after which a cosigner was away, or there was an election. */
+  noticed = 0;
   readonly #options: ElsewhereOptions;
+  #term = 0;
+  /** The term before the last strike, until that strike is noticed. */
+  #struckInTerm: number | undefined;
+  readonly #unhealed = new Set<string>();
+  #commands: Promise<unknown> = Promise.resolve();
+  #isClosed = false;
 
   constructor(options: ElsewhereOptions) {
     this.#options = options;
     this.names = [...options.cosigners.keys()];
   }
 
+  /**
+   * @param validator - its address, hexadecimal
+   * @throws Error unless the addresses are those of all its cosigners, and all take part
+   */
+  async check(validator: string): Promise<void> {
+    const { statuses, problem } = await this.#look();
+    if (problem !== undefined) throw new Error(`expected a whole cluster, but ${problem}`);
+    for (const [name, { cosigner, peers, chains }] of statuses) {
+      if (cosigner !== name) throw new Error(`--cosigner: expected ${name} at its address, found ${cosigner}`);
+      const missing = peers.find((peer) => !statuses.has(peer.name));
+      if (missing !== undefined) throw new Error(`--cosigner: expected one for ${missing.name} too, found none`);
+      const addresses = chains.map(({ address }) => address.toUpperCase());
+      if (!addresses.includes(validator.toUpperCase()))
+        throw new Error(`--validator: expected ${addresses.join(' or ')}, for which ${name} signs, found ${validator}`);
+    }
+  }
+
+  /** The engine asks right before a strike. So this also waits for a cluster that can bear one. */
   async leader(): Promise<string> {
-    let found: string | undefined;
-    await this.#until('a leader', async () => {
-      const statuses = await this.#statuses();
-      found = this.names.find((_name, at) => statuses[at]?.role === 'leader');
-      return found !== undefined;
-    });
-    return found ?? '';
+    const { waitMsMax } = this.#options;
+    const endMs = performance.now() + waitMsMax;
+    for (;;) {
+      const { statuses, problem } = await this.#look();
+      const leader = this.names.find((name) => statuses.get(name)?.role === 'leader');
+      if (problem === undefined && leader !== undefined) return leader;
+      if (performance.now() > endMs)
+        throw new Error(`expected a whole cluster within ${waitMsMax / 1000} s, but ${problem ?? 'nobody leads'}`);
+      await sleep(LOOK_MS);
+    }
   }
 
   async untilWhole(): Promise<void> {
-    let away: readonly string[] = [];
-    const isWhole = async () => {
-      const statuses = await this.#statuses();
-      this.threshold = Math.max(0, ...statuses.map((status) => status?.threshold ?? 0));
-      away = this.names.filter((_name, at) => statuses[at]?.ready !== true);
-      return away.length === 0;
-    };
-    await this.#until(() => `${away.join(', ')} to be ready`, isWhole);
+    await this.leader();
   }
 
-  async strike(fault: string, names: readonly string[]): Promise<void> {
-    await Promise.all(names.map((name) => runShell(this.#options.strike.get(fault), name)));
+  async strike(_fault: string, names: readonly string[]): Promise<void> {
+    if (this.#isClosed) return;
+    this.#struckInTerm = this.#term;
+    for (const name of names) this.#unhealed.add(name);
+    await this.#runAll(names, (name) => this.#runShell(this.#options.strike, name));
   }
 
-  async heal(fault: string, names: readonly string[]): Promise<void> {
-    await Promise.all(names.map((name) => runShell(this.#options.heal.get(fault), name)));
+  async heal(): Promise<void> {
+    // A cosigner that hangs must not put its own healing off. A slow answer alone shows no strike.
+    await Promise.race([this.#look(), sleep(LOOK_MS)]);
+    if (!this.#isClosed) await this.#healAll();
   }
 
-  #statuses(): Promise<(z.infer<typeof statusSchema> | undefined)[]> {
-    return Promise.all(
-      this.names.map(async (name) => {
-        try {
-          const url = `${this.#options.cosigners.get(name)}/status`;
-          const answer = await fetch(url, { signal: AbortSignal.timeout(REQUEST_MS_MAX) });
-          return statusSchema.safeParse(JSON.parse(await answer.text())).data;
-        } catch {
-          return undefined; // It is down, or not reachable from here.
-        }
+  /** Strikes no more, and undoes a strike that was not undone yet. @throws Error if that fails */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await this.#commands;
+    await this.#healAll();
+  }
+
+  #healAll(): Promise<void> {
+    const { heal } = this.#options;
+    return this.#runAll([...this.#unhealed], async (name) => {
+      if (heal !== undefined) await this.#runShell(heal, name);
+      this.#unhealed.delete(name);
+    });
+  }
+
+  /** Lets all end, even if one fails. */
+  async #runAll(names: readonly string[], run: (name: string) => Promise<void>): Promise<void> {
+    const commands = names.map(run);
+    this.#commands = Promise.allSettled(commands);
+    await this.#commands;
+    await Promise.all(commands);
+  }
+
+  /** @throws Error if the command fails, or does not end in time */
+  #runShell(command: string, name: string): Promise<void> {
+    const line = command.replaceAll('{name}', name);
+    const timeout = this.#options.waitMsMax;
+    return new Promise((resolve, reject) => {
+      const child = spawn('/bin/sh', ['-c', line], { stdio: ['ignore', 'ignore', 'inherit'], timeout });
+      child.once('error', reject).once('exit', (code, signal) => {
+        if (code === 0) resolve();
+        else reject(new Error(`${line}: ${child.killed ? 'took longer than --wait' : `ended with ${code ?? signal}`}`));
+      });
+    });
+  }
+
+  /** @returns the statuses of those that answer, and why the cluster is not whole */
+  async #look(): Promise<{ statuses: Map<string, Status>; problem: string | undefined }> {
+    const statuses = new Map<string, Status>();
+    const problems = await Promise.all(
+      [...this.#options.cosigners].map(async ([name, url]) => {
+        const status = await statusAt(url);
+        if (status === undefined) return `${name} gives no status at ${url}`;
+        statuses.set(name, status);
+        this.threshold = status.threshold;
+        this.#term = Math.max(this.#term, status.term);
+        const away = status.peers.find(({ connected }) => !connected);
+        if (away !== undefined) return `${name} does not reach ${away.name}`;
+        return status.ready ? undefined : `${name} is not ready`;
       }),
     );
-  }
-
-  async #until(what: string | (() => string), condition: () => Promise<boolean>): Promise<void> {
-    const endMs = performance.now() + this.#options.wholeMsMax;
-    while (!(await condition())) {
-      if (performance.now() > endMs)
-        throw new Error(
-          `expected ${typeof what === 'string' ? what : what()} within ${this.#options.wholeMsMax / 1000} s`,
-        );
-      await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
+    const problem = problems.find((each) => each !== undefined);
+    if (this.#struckInTerm !== undefined && (problem !== undefined || this.#term > this.#struckInTerm)) {
+      this.#struckInTerm = undefined;
+      this.noticed++;
     }
+    return { statuses, problem };
   }
 }
 
-/** @throws Error if the command fails */
-function runShell(command: string | undefined, name: string): Promise<void> {
-  if (command === undefined) return Promise.resolve();
-  const line = command.replaceAll('{name}', name);
-  return new Promise((resolve, reject) => {
-    const child = spawn('/bin/sh', ['-c', line], { stdio: ['ignore', 'ignore', 'inherit'] });
-    child.once('error', reject).once('exit', (code, signal) => {
-      if (code === 0) resolve();
-      else reject(new Error(`${line}: ended with ${code ?? signal}`));
-    });
-  });
+async function statusAt(url: string): Promise<Status | undefined> {
+  try {
+    const answer = await fetch(`${url.replace(/\/+$/, '')}/status`, { signal: AbortSignal.timeout(REQUEST_MS_MAX) });
+    return statusSchema.safeParse(JSON.parse(await answer.text())).data;
+  } catch {
+    return undefined; // It is down, or not reachable from here.
+  }
 }

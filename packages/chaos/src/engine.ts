@@ -56,31 +56,39 @@ export interface EngineOptions {
   /** Uniform, from 0 to below 1. The same numbers give the same victims and pauses. */
   random(): number;
   sleep(ms: number): Promise<void>;
-  /** Called after each round. @returns whether to go on */
-  told?(round: number, gapMs: number, problems: Problems): boolean;
+  /** Asked before each strike. A double sign ends the scenario in any case. */
+  mayStrike?(problems: Problems): boolean;
+  /** Called after each round. */
+  told?(round: number, gapMs: number, problems: Problems): void;
 }
 
 /** Before each fault, so that it comes at any moment of a vote, ms. */
 const PAUSE_MS_MAX = 300;
 
 export async function runScenario(scenario: Scenario, options: EngineOptions): Promise<Outcome> {
-  const { target, witness, rounds, random, sleep, told = () => true } = options;
+  const { target, witness, rounds, random, sleep, told, mayStrike = () => true } = options;
   const before = witness.problems();
   const gapsMs: number[] = [];
-  const pick = (names: readonly string[]) => names[Math.floor(random() * names.length)] ?? '';
+  const pick = (names: readonly string[]) => {
+    const name = names[Math.floor(random() * names.length)];
+    if (name === undefined) throw new Error('expected a follower to strike, found none');
+    return name;
+  };
   await target.untilWhole();
   for (let round = 1; round <= rounds; round++) {
     await sleep(random() * PAUSE_MS_MAX);
     const { names, threshold } = target;
     const struck = victims(scenario, { names, threshold, leader: await target.leader() }, pick);
     await witness.begin();
+    const problems = since(before, witness.problems());
+    if (problems.doubled.length > 0 || !mayStrike(problems)) break;
     await target.strike(scenario.fault, struck);
     await sleep(scenario.forMs);
     await target.heal(scenario.fault, struck);
     await target.untilWhole();
     const gapMs = await witness.longestGapMs();
     gapsMs.push(gapMs);
-    if (!told(round, gapMs, since(before, witness.problems()))) break;
+    told?.(round, gapMs, since(before, witness.problems()));
   }
   return { scenario, gapsMs, ...since(before, witness.problems()) };
 }

@@ -44,12 +44,24 @@ describe('the commit of a height', () => {
       'block?height=7': none,
       'commit?height=8': commit([others, nil]),
       'block?height=8': {
-        block: { evidence: { evidence: [{ type: 'tendermint/DuplicateVoteEvidence', value: {} }] } },
+        block: {
+          evidence: {
+            evidence: [nil, others].map((vote) => ({
+              type: 'tendermint/DuplicateVoteEvidence',
+              value: { vote_a: vote },
+            })),
+          },
+        },
       },
     });
     const chain = new Chain(url, OURS);
     expect((await chain.commitOf(7)).signedMs).toBeUndefined();
     expect(await chain.commitOf(8)).toMatchObject({ signedMs: undefined, evidence: 1 });
+  });
+
+  it('is not taken from a node that is catching up', async () => {
+    const url = await node({ status: { sync_info: { latest_block_height: '7', catching_up: true } } });
+    await expect(new Chain(url, OURS).latest()).rejects.toThrow('is catching up');
   });
 
   it('cannot be read from a node that does not have it', async () => {

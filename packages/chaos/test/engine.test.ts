@@ -44,7 +44,7 @@ async function run(given: Scenario, problems: readonly Problems[] = [], rounds =
       slept.push(ms);
       return Promise.resolve();
     },
-    told: (_round, _gapMs, { missed }) => missed.length === 0,
+    mayStrike: ({ missed }) => missed.length === 0,
   });
   return { outcome, said: on.said, slept };
 }
@@ -68,10 +68,14 @@ describe('a scenario', () => {
       expect((await run(scenario(whom))).said[1]).toBe(`kill ${struck}`);
     });
 
+  it.each(['missed', 'doubled'])('does not strike a validator that has just %s a vote', async (kind) => {
+    expect((await run(scenario('leader'), [NOTHING, { ...NOTHING, [kind]: ['a'] }])).said).toEqual(['whole']);
+  });
+
   it('counts only what went wrong since it began, and ends when it is told to', async () => {
     const before = { ...NOTHING, missed: ['height 1'] };
     const after = { ...NOTHING, missed: ['height 1', 'height 7'] };
-    const { outcome } = await run(scenario('leader'), [before, after], 5);
+    const { outcome } = await run(scenario('leader'), [before, before, after], 5);
     expect(outcome.missed).toEqual(['height 7']);
     expect(outcome.gapsMs).toHaveLength(1);
   });
