@@ -1,12 +1,15 @@
 // A validator that asks for one vote after the other, and judges what it gets. Now and then one of
 // its sentries asks for another block where it has just signed. That must be refused.
 
+import { setTimeout as after } from 'node:timers/promises';
 import { Checker } from '../support/checker.mjs';
 import { sleep } from '../support/patience.mjs';
 import { blockOf, testNode, Validator } from '../support/validator.mjs';
 
 /** A vote that comes later than this never comes: the cluster is stuck. */
 export const STUCK_MS = 90_000;
+/** As one of four validators does. */
+const PROPOSES_EVERY = 4n;
 
 export class Asker {
   /** By vote: when it was asked for, ms since the start, and how long it took. */
@@ -96,21 +99,31 @@ export class Asker {
   /** The last sentry asks alone. It may be restarting. */
   async #another(step, height, block) {
     const { validator } = this;
-    await validator.voteAt(validator.nodes.length - 1, step, height, block).catch(() => {});
+    const sentry = validator.nodes.length - 1;
+    const asked =
+      step === 'proposal' ? validator.proposeAt(sentry, height, block) : validator.voteAt(sentry, step, height, block);
+    await asked.catch(() => {});
+  }
+
+  #ask(step) {
+    const { validator, height } = this;
+    if (step === 'proposal') return validator.propose(height);
+    return this.disagrees ? validator.dispute(step, height) : validator.vote(step, height);
   }
 
   async #run() {
     while (this.#isRunning) {
       this.#height++;
-      for (const step of ['prevote', 'precommit']) {
+      const proposal = this.#height % PROPOSES_EVERY === 0n ? ['proposal'] : [];
+      for (const step of [...proposal, 'prevote', 'precommit']) {
         const atMs = this.nowMs();
-        const tookMs = this.disagrees
-          ? await this.validator.dispute(step, this.#height)
-          : await this.validator.vote(step, this.#height);
+        const tookMs = await this.#ask(step);
         if (tookMs !== undefined) this.votes.push({ atMs, tookMs });
-        const another = this.#another(step, this.#height, blockOf(`another ${this.#height}`));
-        await Promise.race([another, sleep(this.temptMs)]);
+        // Most faults come in this pause. The other block follows it, before a higher vote can hide
+        // a forgotten mark.
         await sleep(this.paceMs);
+        const another = this.#another(step, this.#height, blockOf(`another ${this.#height}`));
+        await Promise.race([another, after(this.temptMs, undefined, { ref: false })]);
       }
     }
   }

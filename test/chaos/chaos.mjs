@@ -5,7 +5,7 @@
 // `--only NAME` (repeatable), `--list`. `--rounds N`: of each scenario, default 3. `--size 3-of-5`.
 // `--apart MS`: a round trip between two cosigners. `--seed S` repeats the same faults.
 // `--minutes M`: goes on with random scenarios. `--bug`: the cosigners report a mark as written
-// before it is. Exit code 0 only if the judges see what comes of it. `--may-miss`: late votes are
+// before it is. Exit code 0 only if the judges see a double sign. `--may-miss`: late votes are
 // told, and do not fail the run; for machines with other work.
 //
 // `--report` writes docs/reports/chaos.md, in about two hours. `--section NAME` (repeatable) renews
@@ -50,8 +50,7 @@ if (unknown !== undefined || threshold === undefined) {
 } else if (values.list) {
   for (const { name, event } of SCENARIOS) console.log(`${name.padEnd(22)} ${event}`);
 } else {
-  const isFine = await main();
-  process.exitCode = isFine === !values.bug ? 0 : 1;
+  process.exitCode = (await main()) ? 0 : 1;
 }
 
 /** @returns whether everything was as it should be */
@@ -89,12 +88,13 @@ async function runAll(scenarios, options) {
     const alike = scenarios.filter((each) => needsOf(each) === needs);
     results.push(await runOnCluster(alike, options));
   }
-  for (const { stores } of results) for (const each of stores) console.log(`!! ${each}`);
+  for (const { findings } of results) for (const each of findings) console.log(`!! ${each}`);
   const votes = results.reduce((sum, each) => sum + each.votes.length, 0);
   const outcomes = results.flatMap((each) => each.outcomes);
   const bad = outcomes.filter((outcome) => !isGood(outcome)).length;
   console.log(`${votes} votes, ${outcomes.length - bad} scenarios passed, ${bad} failed`);
-  return bad === 0 && results.every(({ stores }) => stores.length === 0);
+  if (values.bug) return outcomes.some(({ doubled }) => doubled.length > 0);
+  return bad === 0 && results.every(({ findings }) => findings.length === 0);
 }
 
 function tell(outcome) {

@@ -18,6 +18,8 @@ const HOUR_MS = 3_600_000;
 /** A certificate of `cluster create` is valid for two years. */
 const EXPIRED_MS = 3 * 365 * 24 * HOUR_MS;
 const LAG_HEIGHTS = 10;
+const STALL_MS = 120;
+const STALLS_MAX = 50;
 
 const each = (act) => (machines, names) => Promise.all(names.map((name) => act(machines, name)));
 const signal = (what) => each(async ({ cluster }, name) => cluster.processes.get(name)?.kill(what));
@@ -29,11 +31,15 @@ const restart = each(async ({ cluster }, name) => {
 /** What the test build does from now on. */
 const control = (setting) => each(async (machines, name) => machines.control(name, setting));
 /** The same for what is read only at the start of a process. */
-const patched = (patch) => ({
+const patched = (patch, untilNoticed) => ({
   needs: 'build',
   strike: each(async (machines, name) => {
+    const { cluster } = machines;
+    const before = others(machines, name).map((other) => ({ other, length: cluster.log(other).length }));
     machines.control(name, { patches: [patch] });
     await restart(machines, [name]);
+    const isLogged = (pattern) => before.some(({ other, length }) => pattern.test(cluster.log(other).slice(length)));
+    await untilNoticed(machines, name, isLogged);
   }),
   heal: each(async (machines, name) => {
     machines.control(name, {});
@@ -111,8 +117,23 @@ export const FAULTS = {
   'disk-slow': disk({ writeMs: 300 }),
   'write-torn': brokenDisk({ tears: true }),
   clock: disk({ clockMs: HOUR_MS }),
-  lies: patched('wrong-shares'),
-  'older-version': patched('older-version'),
+  lies: patched('wrong-shares', async (machines, name, isLogged) => {
+    await machines.cluster.untilReady(name);
+    for (let left = STALLS_MAX; !isLogged(new RegExp(`"culprits":\\["${name}"\\]`)); left--) {
+      if (left === 0) throw new Error(`expected ${name} to be named as a liar, it was not`);
+      // A leader asks the liar only when others are slow.
+      const leader = await machines.leader();
+      if (leader === name) await restart(machines, [name]);
+      const honest = others(machines, name).filter((other) => other !== leader);
+      await signal('SIGSTOP')(machines, honest);
+      await sleep(STALL_MS);
+      await signal('SIGCONT')(machines, honest);
+      await machines.votes(10);
+    }
+  }),
+  'older-version': patched('older-version', ({ cluster }, name, isLogged) =>
+    cluster.until(async () => isLogged(/"protocolVersion":1/), `${name} to speak the older version`),
+  ),
 
   'store-damaged': store(async ({ cluster }, name) => {
     await cluster.kill(name);
@@ -147,6 +168,7 @@ export const FAULTS = {
     strike: each((machines, name) => machines.clone(name)),
     heal: each(async (machines, name) => {
       await machines.endClone(name);
+      await machines.votes(20);
       // Either of the two may be the one that the others refuse now.
       if (await machines.isOut(name)) await machines.replace(name);
     }),

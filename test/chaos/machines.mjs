@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Cluster, freePorts } from '../support/cluster.mjs';
 import { changeMembers } from '../support/members.mjs';
+import { prng } from '../support/prng.mjs';
 import { FAULTS } from './faults.mjs';
 import { Links } from './links.mjs';
 import { judgeStores } from './stores.mjs';
@@ -18,6 +19,8 @@ const OUT = '3';
 export class Machines {
   /** Whether the next fault may come while one cosigner serves all sentries. */
   isHasty = false;
+  /** Whom the last fault struck. Nobody else may end. */
+  #struck = [];
 
   /**
    * @param options `needs`: `links`, a network that can be disturbed, or `build`, the test build;
@@ -26,7 +29,9 @@ export class Machines {
    */
   static async start({ names, threshold, needs, apartMs = 0, asker, nodes, chainId, random, more = {} }) {
     const cluster = await Cluster.create({ chainId, names, threshold, nodes, ...more });
-    const links = needs === 'links' || apartMs > 0 ? await Links.between(cluster, random) : undefined;
+    // The links draw for each packet. With the same numbers, a seed would not repeat the faults.
+    const ofLinks = prng(Math.floor(random() * 2 ** 31));
+    const links = needs === 'links' || apartMs > 0 ? await Links.between(cluster, ofLinks) : undefined;
     if (links !== undefined) links.delayMs = apartMs / 2;
     const machines = new Machines({ cluster, links, asker, threshold, random, sentries: nodes.length });
     if (needs === 'build') for (const name of names) machines.useTestBuild(name);
@@ -52,6 +57,7 @@ export class Machines {
   }
 
   async strike(fault, names) {
+    this.#struck = names;
     await FAULTS[fault].strike(this, names);
   }
 
@@ -65,7 +71,11 @@ export class Machines {
    */
   async untilWhole() {
     const { cluster, names, sentries } = this;
-    for (const name of names) if (!cluster.processes.has(name)) cluster.start(name);
+    for (const name of names.filter((each) => !cluster.processes.has(each))) {
+      if (!this.#struck.includes(name)) throw new Error(`expected ${name} to run, it has ended without a fault`);
+      cluster.start(name);
+    }
+    this.#struck = [];
     await cluster.untilReady(...names);
     await cluster.until(async () => {
       const statuses = await Promise.all(names.map((name) => cluster.status(name)));

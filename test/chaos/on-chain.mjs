@@ -31,7 +31,8 @@ export async function runOnChain(scenarios, { commit, rounds, random, told }) {
       outcomes.push({ ...outcome, seconds: (performance.now() - startMs) / 1000 });
       told(outcomes.at(-1));
     }
-    return { outcomes, heights: witness.heights, ended: net.ended };
+    if (net.ended.length > 0) throw new Error(net.ended.join(', '));
+    return { outcomes, heights: witness.heights, laterRounds: witness.laterRounds };
   });
 }
 
@@ -63,7 +64,7 @@ export async function runCommandOnChain({ commit, rounds }) {
     return new Promise((resolve) => {
       execFile(command, args, { cwd: cluster.directory }, (error, stdout, stderr) => {
         isSupervised = false;
-        resolve({ output: stdout + stderr, isFine: error === null });
+        resolve({ output: stdout + stderr, isFine: error === null && net.ended.length === 0 });
       });
     });
   });

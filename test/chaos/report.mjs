@@ -18,15 +18,20 @@ const PLOTTED_MS = 60_000;
 
 const HEAD = `# What happens when things go wrong
 
-Everything here was done to real cosigner processes, with real disks and certificates. A validator
-with two sentries asked for the next vote 20 to 40 ms after each one. A judge that shares no code
-with the product saw every signature, and read the stores at the end. On a CometBFT network the
-judge reads the blocks. \`npm run chaos -- --report\` makes this page.
+Everything here was done to real cosigner processes, with real stores and certificates. Errors of a
+disk are put into the write calls of a process, and a TCP proxy disturbs the network. A validator
+with two sentries asked for the next vote 20 to 40 ms after each one. Before that, one sentry asked
+for another block. The judges use none of the signer's code. They saw every signature, and read the
+stores at the end. On a CometBFT network the judge reads the blocks, which show no refusals.
+\`npm run chaos -- --report\` makes this page.
 
 - **Without a signature** is the longest time between two signatures in a round. A round lasts until
   the cluster is whole again, so it includes the restart.
 - **Recovery** is the time from a fault to the first signature that was asked for after it.
 - A vote is **missed** if it took more than a second. Brackets mean that too few signers were left.
+- Unless a section says otherwise, a fault comes when two cosigners serve the two sentries. If one
+  serves both and hangs, they wait for their own timeout, which is seconds.
+- With fewer than 100 rounds, p99 is the maximum. A killed cosigner begins its memory anew.
 - All processes share one machine. With a load above its number of processors, they waited for them.
 `;
 
@@ -48,7 +53,7 @@ export async function writeReport({ names, rounds, seed, told }) {
     console.log(`\n== ${title}`);
     // In a report, a busy machine is no excuse for a late vote.
     const own = { rounds: rounds ?? options.rounds, random: prng(seed), told, isMachineBusy: () => false };
-    const { paragraphs, isFine, reason } = await RUNS[on](scenarios, { ...options, ...own });
+    const { paragraphs, isFine, reason } = await RUNS[on](scenarios, { ...options, ...own }).catch(aborted);
     if (reason !== undefined) {
       console.log(`!! SKIPPED ${title}: ${reason}`);
       continue;
@@ -58,6 +63,12 @@ export async function writeReport({ names, rounds, seed, told }) {
     isAllFine &&= isFine;
   }
   return isAllFine;
+}
+
+/** The figures of an earlier run must not stay in place of one that failed. */
+function aborted(error) {
+  console.log('!!', error);
+  return { paragraphs: ['**This run was aborted by an error.**'], isFine: false };
 }
 
 /** Replaces one section of the page, and keeps the others. */
@@ -75,25 +86,29 @@ async function onCluster(scenarios, options) {
     const alike = scenarios.filter((each) => needsOf(each) === needs);
     results.push(await runOnCluster(alike, options));
   }
-  const [outcomes, votes, faults, stores] = ['outcomes', 'votes', 'faults', 'stores'].map((key) =>
+  const [outcomes, votes, faults, findings, late] = ['outcomes', 'votes', 'faults', 'findings', 'late'].map((key) =>
     results.flatMap((each) => each[key]),
   );
   const [before, after] = ['before', 'after'].map((when) => results.flatMap(({ usage }) => usage[when]));
   const notes = [latencies(votes), usageText('start', before), usageText('end', after)];
+  notes.push(`Not counted: ${late.length} refusals of an old vote, which the other sentry had got already.`);
   if (options.isHasty) notes.push('The next fault came as soon as all were ready, even if one served both sentries.');
-  const paragraphs = [table(outcomes), ...stores.map((each) => `**${each}**`), notes.join('\n')];
+  const paragraphs = [table(outcomes), ...findings.map((each) => `**${each}**`), notes.join('\n')];
   if (options.isPlotted) {
     const [{ name, event }] = scenarios;
     writePlot(name, event, votes, faults);
-    paragraphs.push(recoveries(votes, faults), `![${name}](${name}.svg)`);
+    paragraphs.push(`![${name}](${name}.svg)`);
   }
-  return { paragraphs, isFine: outcomes.every(isGood) && stores.length === 0 };
+  return { paragraphs, isFine: outcomes.every(isGood) && findings.length === 0 };
 }
 
 async function onChain(scenarios, options) {
-  const { outcomes, heights, reason } = await runOnChain(scenarios, options);
+  const { outcomes, heights, laterRounds, reason } = await runOnChain(scenarios, options);
   if (reason !== undefined) return { reason };
-  return { paragraphs: [table(outcomes), `${heights} heights.`], isFine: outcomes.every(isGood) };
+  return {
+    paragraphs: [table(outcomes), `${heights} heights; ${laterRounds} needed more than one round.`],
+    isFine: outcomes.every(isGood),
+  };
 }
 
 async function byCommand(_scenarios, options) {
@@ -108,15 +123,6 @@ async function onSingle(scenarios, options) {
   const { outcomes, votes, reason } = await runOnSingle(scenarios, options);
   if (reason !== undefined) return { reason };
   return { paragraphs: [table(outcomes), latencies(votes)], isFine: outcomes.every(isGood) };
-}
-
-function recoveries(votes, faults) {
-  const took = faults.map((fault) => {
-    const { atMs, tookMs } = votes.find((vote) => vote.atMs > fault.atMs);
-    return atMs + tookMs - fault.atMs;
-  });
-  const [p50, p99, max] = [0.5, 0.99, 1].map((part) => percentile(took, part).toFixed(0));
-  return `**Recovery: ${p50} ms (p50), ${p99} ms (p99), ${max} ms at most.**`;
 }
 
 function writePlot(name, event, votes, faults) {
@@ -144,14 +150,16 @@ function usageText(when, usage) {
 
 function table(outcomes) {
   return [
-    '| scenario | what happens | rounds | without a signature, p50 | p99 | max | missed | refused | signed twice |',
-    '| --- | --- | --- | --- | --- | --- | --- | --- | --- |',
+    '| scenario | what happens | rounds | without a signature, p50 | p99 | max | recovery, p50 | p99 | missed | refused | signed twice |',
+    '| --- | --- | --- | --- | --- | --- | --- | --- | --- | --- | --- |',
     ...outcomes.map(row),
   ].join('\n');
 }
 
-function row({ scenario, gapsMs, missed, refused, doubled }) {
+function row({ scenario, gapsMs, recoveriesMs, missed, refused, doubled }) {
   const gap = (part) => `${percentile(gapsMs, part).toFixed(0)} ms`;
+  const isOnChain = recoveriesMs === undefined;
+  const recovery = (part) => (isOnChain ? '-' : `${percentile(recoveriesMs, part).toFixed(0)} ms`);
   const lost = scenario.mayMiss ? `(${missed.length})` : missed.length;
   const cells = [
     scenario.name,
@@ -160,8 +168,10 @@ function row({ scenario, gapsMs, missed, refused, doubled }) {
     gap(0.5),
     gap(0.99),
     gap(1),
+    recovery(0.5),
+    recovery(0.99),
     lost,
-    refused.length,
+    isOnChain ? '-' : refused.length,
     doubled.length,
   ];
   return `| ${cells.join(' | ')} |`;

@@ -25,8 +25,8 @@ export const needsOf = ({ fault, whom }) => FAULTS[fault].needs ?? (whom === 'al
  * @param options `size`: threshold and members; `apartMs`: a round trip between two cosigners;
  *   `bug`: what the test build does all the time; `isMachineBusy`: see `Validator`; `isHasty`: see
  *   `Machines`; the rest: see `runAll`
- * @returns what `runAll` returns; `stores`: what is wrong with the stores, in words; `usage`,
- *   before and after: see `Machines`
+ * @returns what `runAll` returns; `findings`: what is wrong with the stores, or went wrong outside
+ *   the scenarios, in words; `late`: see `Validator`; `usage`, before and after: see `Machines`
  */
 export async function runOnCluster(scenarios, options) {
   const {
@@ -54,7 +54,10 @@ export async function runOnCluster(scenarios, options) {
     await asker.stop();
     const { last } = asker.checker;
     const stores = await machines.judgeStores({ ...last, step: STEPS.indexOf(last.step) + 1 });
-    return { ...result, usage, stores };
+    const wrongOf = ({ doubled, refused }) => [...doubled, ...refused];
+    const told = result.outcomes.flatMap(wrongOf);
+    const findings = [...stores, ...wrongOf(asker.problems()).filter((each) => !told.includes(each))];
+    return { ...result, usage, findings, late: asker.validator.late };
   } catch (error) {
     if (machines !== undefined) machines.cluster.hasFailed = true;
     throw error;
@@ -99,9 +102,16 @@ async function runAll(scenarios, target, asker, { rounds, random, told }) {
   for (const scenario of scenarios) {
     const startMs = performance.now();
     const outcome = await runScenario(scenario, { target, witness: asker, rounds, random, sleep });
-    outcomes.push({ ...outcome, seconds: (performance.now() - startMs) / 1000 });
+    const recoveriesMs = faults.slice(-outcome.gapsMs.length).map((fault) => recoveryMs(asker.votes, fault));
+    outcomes.push({ ...outcome, recoveriesMs, seconds: (performance.now() - startMs) / 1000 });
     told(outcomes.at(-1));
     if (outcome.doubled.length > 0) break;
   }
   return { outcomes, votes: asker.votes, faults };
+}
+
+/** From a fault to the first signature that was asked for after it. */
+function recoveryMs(votes, fault) {
+  const { atMs, tookMs } = votes.find((vote) => vote.atMs > fault.atMs);
+  return atMs + tookMs - fault.atMs;
 }

@@ -47,7 +47,7 @@ export const SECTIONS = [
     name: `chain-${commit}`,
     title: `A CometBFT network of four validators, ${commit} between blocks`,
     on: 'chain',
-    scenarios: named('leader-killed', 'follower-killed', 'leader-hangs'),
+    scenarios: named('leader-killed', 'follower-killed', 'leader-hangs', 'all-killed'),
     options: { commit, rounds: 3 },
   })),
   {

@@ -7,6 +7,8 @@ import { register } from 'node:module';
 
 const [file] = process.argv.splice(2, 1);
 const LOOK_MS = 20;
+/** Within the first record. Half a write would tear only the zeros that fill its block. */
+const TORN_BYTES = 40;
 /**
  * @type {{ writeMs?: number, writeError?: string, lateMs?: number, tears?: boolean, clockMs?: number, patches?: string[] }}
  *   `writeMs`: every write takes longer; `lateMs`: it is reported done before it is written;
@@ -32,7 +34,7 @@ const patched = (fd, bytes, offset, length, position, done) => {
   if (writeError !== undefined) {
     setImmediate(done, Object.assign(new Error(writeError), { code: writeError }), 0);
   } else if (tears) {
-    fs.writeSync(fd, bytes, offset, length >> 1, position);
+    fs.writeSync(fd, bytes, offset, TORN_BYTES, position);
     process.kill(process.pid, 'SIGKILL');
   } else if (lateMs !== undefined) {
     const copy = Uint8Array.from(bytes.subarray(offset, offset + length));

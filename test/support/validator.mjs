@@ -9,6 +9,9 @@ import { isBusy } from './patience.mjs';
 /** A vote is missed if no sentry has it within this time. */
 export const MISSED_MS = 1000;
 
+/** Errors of a node that got a wrong answer, as opposed to none. */
+const WRONG_ANSWERS = ['SIGNATURE_INVALID', 'NODE_PANIC', 'REPLY_MALFORMED', 'REPLY_TOO_LARGE'];
+
 export function blockOf(seed) {
   const hash = (text) => Uint8Array.from(createHash('sha256').update(text).digest());
   return { hash: hash(`block ${seed}`), partSetTotal: 1, partSetHash: hash(`parts ${seed}`) };
@@ -79,27 +82,26 @@ export class Validator {
   async dispute(type, height) {
     this.asked++;
     const startMs = performance.now();
-    const answers = await Promise.all(
+    const answers = await Promise.allSettled(
       this.nodes.map((_node, at) => this.voteAt(at, type, height, blockOf(`${height} of ${at}`))),
     );
-    if (answers.some(({ kind }) => kind === 'signed')) return this.#voted(startMs);
+    if (answers.some((each) => each.status === 'fulfilled' && each.value.kind === 'signed'))
+      return this.#voted(`${type} ${height}`, startMs);
     this.missed.push(`${type} ${height}: no sentry has a vote`);
     return undefined;
   }
 
   /** Asks for a vote through one sentry only. It is not counted. */
   async voteAt(sentry, type, height, block) {
-    const answer = await this.nodes[sentry].signVote({ type, height, round: 0, blockId: block, timestamp: now() });
-    this.#note(type, height, block, answer);
-    return answer;
+    const asked = this.nodes[sentry].signVote({ type, height, round: 0, blockId: block, timestamp: now() });
+    return this.#judged(type, height, block, asked);
   }
 
   /** Asks for a proposal through one sentry only. It is not counted as a vote. */
   async proposeAt(sentry, height, block) {
     const timestamp = now();
-    const answer = await this.nodes[sentry].signProposal({ height, round: 0, polRound: -1, blockId: block, timestamp });
-    this.#note('proposal', height, block, answer);
-    return answer;
+    const asked = this.nodes[sentry].signProposal({ height, round: 0, polRound: -1, blockId: block, timestamp });
+    return this.#judged('proposal', height, block, asked);
   }
 
   /**
@@ -111,8 +113,13 @@ export class Validator {
     return hasVote && position < this.latest && /^(height|step)-regression: last signed /.test(description);
   }
 
-  #note(step, height, block, answer) {
-    if (answer.kind !== 'signed') return;
+  /** Waits for an answer. A wrong one counts as a refusal, even if another sentry has the vote. */
+  async #judged(step, height, block, asked) {
+    const answer = await asked.catch((error) => {
+      if (WRONG_ANSWERS.includes(error.code)) this.refused.push(`${step} ${height}: ${error.message}`);
+      throw error;
+    });
+    if (answer.kind !== 'signed') return answer;
     this.checker.add({
       height,
       round: 0,
@@ -120,6 +127,7 @@ export class Validator {
       block: Buffer.from(block.hash).toString('hex'),
       signature: answer.signature,
     });
+    return answer;
   }
 
   async #ask(step, height, block, request) {
@@ -130,8 +138,7 @@ export class Validator {
     const startMs = performance.now();
     const timestamp = now();
     const asked = this.nodes.map(async (node) => {
-      const answer = await request(node, timestamp);
-      this.#note(step, height, block, answer);
+      const answer = await this.#judged(step, height, block, request(node, timestamp));
       if (answer.kind === 'refused') {
         const words = `${step} ${height}: ${answer.description}`;
         (this.#isLate(position, answer, hasVote) ? this.late : this.refused).push(words);
@@ -147,22 +154,21 @@ export class Validator {
       () => undefined,
       (error) => error.errors.map(String).join('; '),
     );
-    const endMs = performance.now();
-    if (problem !== undefined || endMs - startMs > MISSED_MS) {
-      const words = `${step} ${height}: ${problem ?? `signed after ${Math.round(endMs - startMs)} ms`}`;
-      const excused = problem === undefined && this.isMachineBusy();
-      (excused ? this.delayed : this.missed).push(words);
-      if (!excused) {
-        await settled;
-        return undefined;
-      }
+    if (problem !== undefined) {
+      this.missed.push(`${step} ${height}: ${problem}`);
+      return undefined;
     }
     this.pending = settled;
-    return this.#voted(startMs, endMs);
+    return this.#voted(`${step} ${height}`, startMs);
   }
 
   /** @returns how long the vote took, ms */
-  #voted(startMs, endMs = performance.now()) {
+  #voted(what, startMs) {
+    const endMs = performance.now();
+    if (endMs - startMs > MISSED_MS)
+      (this.isMachineBusy() ? this.delayed : this.missed).push(
+        `${what}: signed after ${Math.round(endMs - startMs)} ms`,
+      );
     this.latencies.push(endMs - startMs);
     if (this.lastSignedMs !== undefined) this.longestGapMs = Math.max(this.longestGapMs, endMs - this.lastSignedMs);
     this.lastSignedMs = endMs;
