@@ -81,6 +81,8 @@ export class Machines {
       const statuses = await Promise.all(names.map((name) => cluster.status(name)));
       const served = statuses.map((status) => status?.chains[0].nodes.filter(({ connected }) => connected).length ?? 0);
       const areSpread = this.isHasty || served.every((each) => each < sentries);
+      // The cosigner would end one connection itself, but only after five seconds.
+      if (!areSpread) this.asker?.validator.nodes.at(-1).dropConnection();
       return served.reduce((sum, each) => sum + each, 0) >= sentries && areSpread;
     }, 'both sentries to be served, by two cosigners');
   }

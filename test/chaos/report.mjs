@@ -29,8 +29,10 @@ stores at the end. On a CometBFT network the judge reads the blocks, which show 
   the cluster is whole again, so it includes the restart.
 - **Recovery** is the time from a fault to the first signature that was asked for after it.
 - A vote is **missed** if it took more than a second. Brackets mean that too few signers were left.
-- Unless a section says otherwise, a fault comes when two cosigners serve the two sentries. If one
-  serves both and hangs, they wait for their own timeout, which is seconds.
+- Unless a section says otherwise, a fault comes when two cosigners serve the two sentries. A
+  cluster [gets there by itself](../nodes/README.md#n-cosigners-and-one-node) after five seconds. To
+  save that time, a test sentry may reconnect. If one cosigner serves both and dies, they pause for
+  100 ms before they ask again. If it hangs, they wait for their own timeout, which is seconds.
 - With fewer than 100 rounds, p99 is the maximum. A killed cosigner begins its memory anew.
 - All processes share one machine. With a load above its number of processors, they waited for them.
 `;

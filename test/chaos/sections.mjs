@@ -17,7 +17,12 @@ const plotted = (name, rounds, options = {}) => ({
 });
 
 export const SECTIONS = [
-  plotted('leader-killed', 1000, { isHasty: true }),
+  plotted('leader-killed', 1000),
+  {
+    ...plotted('leader-killed', 100, { isHasty: true, isPlotted: false }),
+    name: 'killed-in-a-row',
+    title: '2-of-3: the leader is killed, also while it serves both sentries',
+  },
   plotted('leader-hangs', 100),
   plotted('leader-cut-off', 100),
   plotted('all-killed', 100, { isHasty: true }),
