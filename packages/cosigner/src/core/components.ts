@@ -109,6 +109,7 @@ export function createComponents(
       requests.leaderless.signed();
       requests.results.finished(signed);
     },
+    proposeResults: () => requests.results.propose(),
     ...common,
   });
   const requests = createRequests({ coordinator, heights, state, log, fence, connections, accept, ...common });

@@ -39,6 +39,8 @@ export interface CoordinatorDeps {
   isConnected(peer: string): boolean;
   /** A vote has a verified signature. */
   finished(signed: SignedVote): void;
+  /** Appends the signatures that are not in the log yet. */
+  proposeResults(): void;
 }
 
 export class Coordinator {
@@ -85,7 +87,12 @@ export class Coordinator {
       reports: this.reports,
       sessions: this.sessions,
       term: () => log.term,
-      ensureIntent: (message) => log.ensureIntent(message),
+      ensureIntent: (message) => {
+        // A member whose mark moves on cannot sign the vote before again. So it gets that signature
+        // first. Otherwise a node that lags would wait for it in vain when this leader is gone.
+        coordinator.proposeResults();
+        return log.ensureIntent(message);
+      },
       isDurable: (index) => log.current.durableIndex >= index,
       requestShare: (member, request, session) => shares.ask(member, request, session),
       finished: (signed) => coordinator.finished(signed),

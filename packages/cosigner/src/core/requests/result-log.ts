@@ -39,14 +39,14 @@ export class ResultLog {
     const whole = signature ?? state.result(message.chainId, message)?.signature;
     if (whole === undefined) throw new ImpossibleError('an extension signed beside no vote');
     state.addVerified(message, whole, hash, extension ?? NOTHING);
-    // Answer the waiting nodes first, and write to the log later.
-    requests.advanceHeight(message);
     this.#results.push({
       signBytes: message.bytes,
       signature: whole,
       extensionHash: hexToBytes(hash),
       extensionSignature: extension ?? NOTHING,
     });
+    // Answer the waiting nodes first, and write to the log later.
+    requests.advanceHeight(message);
     votes.forget(message);
     const latencyMs = deps.monotonicMs() - startedMs;
     const { chainId, step } = message;
@@ -59,7 +59,8 @@ export class ResultLog {
   }
 
   /**
-   * Writes results to the log, some time after their answers. They leave with the next heartbeat.
+   * Writes results to the log, some time after their answers. They leave with the next heartbeat or
+   * intent.
    */
   propose(): void {
     if (this.#results.length === 0) return;
