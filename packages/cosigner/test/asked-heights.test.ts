@@ -1,52 +1,40 @@
 import { expect, it } from 'vitest';
 import { AskedHeights } from '../src/core/requests/asked-heights.js';
 
-const LATER = { nowMs: 5000, pace: 3600 };
-const at = (height: bigint) => ({ chainId: 'chain', height, round: 0 });
-const atGamma = (node: string) => ({ cosigner: 'gamma', node });
-
-/** One sentry has asked alpha for height 100, and another has asked beta. */
-function twoSentries(lost: string[], liars = 0): AskedHeights {
+/**
+ * Sentry x has asked alpha for height 100, and y has asked beta.
+ *
+ * @returns a function that lets a node ask, and says whether it is held
+ */
+function twoSentries(liars = 0) {
   const heights = new AskedHeights(liars);
-  heights.asked(at(100n), { cosigner: 'alpha', node: 'one' }, 0);
-  heights.asked(at(100n), { cosigner: 'beta', node: 'two' }, 0);
-  for (const cosigner of lost) heights.peerLost(cosigner);
-  return heights;
+  const isHeld = (node: string, cosigner: string, height: bigint) => {
+    const asked = { chainId: 'chain', height, round: 0 };
+    heights.asked(asked, { cosigner, node }, 0);
+    return heights.isAhead(asked, { cosigner, node }, { nowMs: 0, pace: 3600 });
+  };
+  isHeld('x', 'alpha', 100n);
+  isHeld('y', 'beta', 100n);
+  return isHeld;
 }
 
-/** These nodes ask gamma for a much higher height. */
-function areHeld(heights: AskedHeights, nodes: string[]): boolean[] {
-  for (const node of nodes) heights.asked(at(170n), atGamma(node), LATER.nowMs);
-  return nodes.map((node) => heights.isAhead(at(170n), atGamma(node), LATER));
-}
-
-it('sentries that have moved are not held by the heights that they left at dead cosigners', () => {
-  expect(areHeld(twoSentries(['alpha', 'beta']), ['one', 'two'])).toEqual([false, false]);
+it('sentries that have moved are not held by the heights that they left behind', () => {
+  const isHeld = twoSentries();
+  expect([isHeld('x', 'gamma', 170n), isHeld('y', 'gamma', 170n)]).toEqual([false, false]);
 });
 
-it('the sentries of lost cosigners still hold a faulty node back', () => {
-  expect(areHeld(twoSentries(['alpha', 'beta']), ['faulty'])).toEqual([true]);
+it('a sentry that lags and has moved does not outvote the other one', () => {
+  const isHeld = twoSentries();
+  isHeld('x', 'gamma', 101n);
+  expect(isHeld('y', 'beta', 120n)).toBe(false);
 });
 
-it('a liar does not silence the sentries of connected cosigners by using their names', () => {
-  expect(areHeld(twoSentries([]), ['one', 'two'])).toEqual([true, true]);
+it('two sentries hold a third one back, and it stays suspect when it moves', () => {
+  const isHeld = twoSentries();
+  expect([isHeld('faulty', 'gamma', 170n), isHeld('faulty', 'alpha', 101n)]).toEqual([true, true]);
 });
 
-it('a sentry counts in full again when its cosigner is back and reports it', () => {
-  const heights = twoSentries(['alpha']);
-  heights.asked(at(101n), { cosigner: 'alpha', node: 'one' }, 1000);
-  expect(areHeld(heights, ['one', 'two'])).toEqual([true, true]);
-});
-
-it('where a cosigner may lie, it does not silence the sentries of lost cosigners either', () => {
-  expect(areHeld(twoSentries(['alpha', 'beta'], 1), ['one', 'two'])).toEqual([true, true]);
-});
-
-it('a suspect node stays suspect when its cosigner dies', () => {
-  const heights = twoSentries([]);
-  areHeld(heights, ['faulty']);
-  heights.peerLost('gamma');
-  const moved = { cosigner: 'alpha', node: 'faulty' };
-  heights.asked(at(106n), moved, LATER.nowMs);
-  expect(heights.isAhead(at(106n), moved, LATER)).toBe(true);
+it('where a cosigner may lie, it does not silence the sentries of others by using their names', () => {
+  const isHeld = twoSentries(1);
+  expect([isHeld('x', 'gamma', 170n), isHeld('y', 'gamma', 170n)]).toEqual([true, true]);
 });

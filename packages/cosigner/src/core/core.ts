@@ -215,7 +215,7 @@ export class CosignerCore {
     if (wasOutside) return;
     this.#connections.delete(peer);
     signer.connectionLost(peer);
-    requests.peerLost(peer);
+    requests.removeOrigin(peer);
     log.peerLost(peer);
     const member = this.#options.members.find(({ name }) => name === peer);
     if (member !== undefined) coordinator.sessions.peerLost(member);

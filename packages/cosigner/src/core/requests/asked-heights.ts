@@ -9,8 +9,6 @@
  * A lying cosigner may invent nodes. So the nodes of each other cosigner count as one node, when a
  * request is compared with them. The nodes of the cosigner that passed the request on cannot
  * outvote them.
- *
- * A node moves when its cosigner dies. The height that it left there counts until it asks elsewhere.
  */
 
 /** Where a request comes from. */
@@ -30,8 +28,6 @@ interface Node extends AskedBy {
    */
   sinceMs: number;
   suspectUntilMs: number;
-  /** The connection to its cosigner was lost after its last request. */
-  isLost: boolean;
 }
 
 /** Nodes kept for a chain: many times the sentries of one validator. */
@@ -57,12 +53,9 @@ export class AskedHeights {
   asked({ chainId, height, round }: ChainHeight & { readonly round: number }, by: AskedBy, nowMs: number): boolean {
     const nodes = this.#chains.get(chainId) ?? new Map<string, Node>();
     this.#chains.set(chainId, nodes);
-    const key = `${by.cosigner}/${by.node}`;
+    const key = this.#keyOf(by);
     const before = nodes.get(key);
     const isNew = before?.height !== height || before.round !== round;
-    // Where a cosigner may lie, a name proves no move. It could silence the node of another one.
-    const left = [...nodes].filter(([, { node, isLost }]) => this.#liars === 0 && isLost && node === by.node);
-    for (const [leftKey] of left) nodes.delete(leftKey);
     // Keep the nodes in the order of their last requests. The first one is the one to forget.
     nodes.delete(key);
     nodes.set(key, {
@@ -71,8 +64,7 @@ export class AskedHeights {
       height,
       round,
       sinceMs: isNew ? nowMs : before.sinceMs,
-      suspectUntilMs: Math.max(before?.suspectUntilMs ?? 0, ...left.map(([, node]) => node.suspectUntilMs)),
-      isLost: false,
+      suspectUntilMs: before?.suspectUntilMs ?? 0,
     });
     for (const oldest of nodes.keys()) {
       if (nodes.size <= NODES_MAX) break;
@@ -81,17 +73,10 @@ export class AskedHeights {
     return isNew;
   }
 
-  /** The connection to a cosigner is lost, so its nodes may move to others. */
-  peerLost(cosigner: string): void {
-    for (const nodes of this.#chains.values()) {
-      for (const node of nodes.values()) if (node.cosigner === cosigner) node.isLost = true;
-    }
-  }
-
   /** Whether a new height has to wait until other nodes have come closer to it. */
   isAhead({ chainId, height }: ChainHeight, by: AskedBy, { nowMs, pace }: Time): boolean {
     const nodes = [...(this.#chains.get(chainId)?.values() ?? [])];
-    const own = nodes.find(({ cosigner, node }) => cosigner === by.cosigner && node === by.node);
+    const own = this.#chains.get(chainId)?.get(this.#keyOf(by));
     const others = othersOf(
       by,
       nodes.filter((each) => each !== own && nowMs - each.sinceMs <= SILENT_MS),
@@ -110,6 +95,14 @@ export class AskedHeights {
     if (isMostBehind(elsewhere) && behindOf(elsewhere) > this.#liars) return true;
     if (own === undefined || nowMs >= own.suspectUntilMs || others.length < 2) return false;
     return others.every((other) => chainOf(other) < height || nowMs < other.suspectUntilMs);
+  }
+
+  /**
+   * A node that moves to another cosigner keeps its name, and must not count twice. But where a
+   * cosigner may lie, a name proves nothing: the liar could speak for the nodes of the others.
+   */
+  #keyOf({ cosigner, node }: AskedBy): string {
+    return this.#liars === 0 ? node : `${cosigner}/${node}`;
   }
 }
 

@@ -103,8 +103,7 @@ export class Requests {
     return request;
   }
 
-  peerLost(peer: string): void {
-    this.#deps.asked.peerLost(peer);
+  removeOrigin(peer: string): void {
     for (const request of this.#held.values()) if (request.origin?.peer === peer) this.#held.delete(request.id);
   }
 
