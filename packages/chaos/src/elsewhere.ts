@@ -3,10 +3,10 @@
  * quorumsign.yaml). What happens to it are commands of the operator.
  */
 
-import { spawn } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
 import type { Target } from './engine.js';
+import { runShell } from './run-shell.js';
 
 const REQUEST_MS_MAX = 2000;
 const LOOK_MS = 250;
@@ -121,17 +121,8 @@ export class Elsewhere implements Target {
     await Promise.all(commands);
   }
 
-  /** @throws Error if the command fails, or does not end in time */
   #runShell(command: string, name: string): Promise<void> {
-    const line = command.replaceAll('{name}', name);
-    const timeout = this.#options.waitMsMax;
-    return new Promise((resolve, reject) => {
-      const child = spawn('/bin/sh', ['-c', line], { stdio: ['ignore', 'ignore', 'inherit'], timeout });
-      child.once('error', reject).once('exit', (code, signal) => {
-        if (code === 0) resolve();
-        else reject(new Error(`${line}: ${child.killed ? 'took longer than --wait' : `ended with ${code ?? signal}`}`));
-      });
-    });
+    return runShell(command.replaceAll('{name}', name), this.#options.waitMsMax);
   }
 
   /** @returns the statuses of those that answer, and why the cluster is not whole */

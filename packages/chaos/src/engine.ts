@@ -77,9 +77,9 @@ export async function runScenario(scenario: Scenario, options: EngineOptions): P
   await target.untilWhole();
   for (let round = 1; round <= rounds; round++) {
     await sleep(random() * PAUSE_MS_MAX);
+    await witness.begin();
     const { names, threshold } = target;
     const struck = victims(scenario, { names, threshold, leader: await target.leader() }, pick);
-    await witness.begin();
     const problems = since(before, witness.problems());
     if (problems.doubled.length > 0 || !mayStrike(problems)) break;
     await target.strike(scenario.fault, struck);

@@ -76,6 +76,11 @@ it('heals all if the strike of one fails', async () => {
   expect(ended).toEqual(failure('ended with 1', ['alpha.healed', 'beta.healed']));
 });
 
+it('ends a strike that takes too long, and warns that it may still take effect', async () => {
+  const { output } = await chaos(['--strike', 'sleep 600; touch {name}', '--wait', '1']);
+  expect(output).toContain('may still take effect');
+});
+
 it('says so if it cannot heal', async () => {
   expect(await chaos(['--heal', 'false'])).toEqual(failure('THE FAULT IS NOT UNDONE', ['alpha']));
 });

@@ -142,7 +142,7 @@ function assertPassedOn(
   const passedOn = change.chains.flatMap(({ commitments }) => commitments.slice(0, 1));
   const left = chains.find(({ group }) => !passedOn.some((key) => Buffer.compare(key, group.groupKey) === 0));
   if (left === undefined) return;
-  const problem = `the change to epoch ${change.epoch} is under way, and would destroy the share of ${left.chainId}. Move the files of that chain out of ${folder}, take it out of quorumsign.yaml, and start again. Keep those files: they may be all that is left of its key. Split the key anew when the change is over`;
+  const problem = `the change to epoch ${change.epoch} is under way, and would destroy the share of ${left.chainId}. Move the files of that chain out of ${folder}, take it out of quorumsign.yaml, and start again. Keep those files: they may be all that is left of its key. Split the key anew when the change is over. If all withdraw from it instead, put the files back`;
   throw new CliError({ code: 'HOME', problem });
 }
 
