@@ -69,6 +69,7 @@ const store = (change) => ({
 });
 
 export const FAULTS = {
+  none: { async strike() {} },
   kill: { strike: kill },
   hang: { strike: signal('SIGSTOP'), heal: signal('SIGCONT') },
   'restart-loop': {
