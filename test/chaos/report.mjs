@@ -18,23 +18,33 @@ const PLOTTED_MS = 60_000;
 
 const HEAD = `# What happens when things go wrong
 
-Everything here was done to real cosigner processes, with real stores and certificates. Errors of a
-disk are put into the write calls of a process, and a TCP proxy disturbs the network. A validator
-with two sentries asked for the next vote 20 to 40 ms after each one. Before that, one sentry asked
-for another block. The judges use none of the signer's code. They saw every signature, and read the
-stores at the end. On a CometBFT network the judge reads the blocks, which show no refusals.
-\`npm run chaos -- --report\` makes this page.
+\`npm run chaos -- --report\` makes this page. [A summary](../../packages/chaos/README.md#results)
+compares it with the goals.
 
-- **Without a signature** is the longest time between two signatures in a round. A round lasts until
-  the cluster is whole again, so it includes the restart.
-- **Recovery** is the time from a fault to the first signature that was asked for after it.
-- A vote is **missed** if it took more than a second. Brackets mean that too few signers were left.
-- Unless a section says otherwise, a fault comes when two cosigners serve the two sentries. A
-  cluster [gets there by itself](../nodes/README.md#n-cosigners-and-one-node) after five seconds. To
-  save that time, a test sentry may reconnect. If one cosigner serves both and dies, they pause for
-  100 ms before they ask again. If it hangs, they wait for their own timeout, which is seconds.
-- With fewer than 100 rounds, p99 is the maximum. A killed cosigner begins its memory anew.
-- All processes share one machine. With a load above its number of processors, they waited for them.
+The cosigners are real processes, with real stores and certificates. A validator with two sentries
+asks for the next vote 20 to 40 ms after each one. In between, one sentry asks for a conflicting
+block, to provoke a double sign. Judges see every signature, and read the stores at the end. They use
+none of the signer's code. On a CometBFT network they read the blocks instead.
+
+- **Without a signature** is the longest time between two signatures in a round, restart included.
+  On a CometBFT network it is at least the time of a block.
+- **Recovery** is the time from a fault to the first signature that was asked for after it. So it
+  can span two signatures. With fewer than 100 rounds, p99 is the maximum.
+- A vote is **missed** if it took more than a second, or on a CometBFT network, if it is not in the
+  block. Brackets mean that the scenario leaves too few signers.
+- **Refused** counts requests that should have been signed. A sentry whose cosigner was away catches
+  up on old votes afterwards. Those must be refused, and are listed as not counted.
+
+What these runs do not show:
+
+- **A cosigner that hangs while it serves both sentries.** They then wait seconds, for their own
+  timeout. So a cosigner [gives one up](../nodes/README.md#n-cosigners-and-one-node) after five
+  seconds. Here a test sentry moves at once before the next fault, unless a section says otherwise.
+- Real disks and networks that fail. Errors are put into the write calls of a process. A TCP proxy
+  holds bytes back, as a lost packet would. A distance in ms is a round trip.
+- Machines of their own. All processes share one, at times with other runs. With a load above its
+  number of processors, they waited for them. A killed signer is started again at once.
+- Slow leaks. The runs are short, and a killed cosigner is a new process.
 `;
 
 /** Each returns paragraphs and whether all was fine, or the reason why it cannot run here. */
@@ -116,7 +126,7 @@ async function onChain(scenarios, options) {
 async function byCommand(_scenarios, options) {
   const { output, isFine, reason } = await runCommandOnChain(options);
   if (reason !== undefined) return { reason };
-  const summary = output.replace(/^round .*\n/gm, '').trimEnd();
+  const summary = output.replace(/^(round|\S+ striking) .*\n/gm, '').trimEnd();
   console.log(summary);
   return { paragraphs: [summary.replace(/^/gm, '    ')], isFine };
 }

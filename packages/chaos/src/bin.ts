@@ -9,9 +9,12 @@ import { percentile, runScenario } from './engine.js';
 import type { Whom } from './scenario.js';
 
 const WHOM: readonly Whom[] = ['leader', 'follower', 'all'];
+const LAST_LOOK_MS = 2000;
 
 const collect = (value: string, before: string[]) => [...before, value];
 const program = new Command('quorumsign-chaos')
+  .usage('--cosigner <name=url>... --rpc <url> --validator <address> --strike <command> [options]')
+  .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2))
   .description(
     'Runs a command of yours against cosigners of a running cluster, again and again, and reads from the chain whether the validator missed a ' +
       'block. IT DOES WHAT YOUR COMMAND DOES: begin on a test network. After a missed block it strikes no more.',
@@ -29,7 +32,7 @@ const program = new Command('quorumsign-chaos')
     'for the shell, with {name} for the cosigner: ssh {name} sudo systemctl kill -s KILL quorumsign',
   )
   .option('--heal <command>', 'undoes it; not needed where something restarts the cosigner')
-  .option('--whom <whom>', `${WHOM.join(', ')}`, 'leader')
+  .option('--whom <whom>', 'leader, follower (one at random), or all (at once)', 'leader')
   .option('--for <seconds>', 'time until --heal', '0')
   .option('--rounds <n>', 'how often', '10')
   .option('--wait <seconds>', 'for a command to end, and for all cosigners to be ready again', '300')
@@ -82,6 +85,7 @@ async function main(): Promise<number> {
     strike: options.strike,
     heal: options.heal,
     waitMsMax: Number(options.wait) * 1000,
+    tell: (line) => process.stdout.write(`${new Date().toISOString()} ${line}\n`),
   });
   const chain = new Chain(options.rpc, options.validator);
   await target.check(options.validator);
@@ -91,8 +95,13 @@ async function main(): Promise<number> {
   const ran = await Promise.race([runRounds(target, witness, gapsMs), interrupted()]).then(() => 0, failed);
   const healed = await target.close().then(
     () => 0,
-    (error: unknown) => failed(error, '. THE FAULT IS NOT UNDONE: do that yourself now'),
+    (error: unknown) =>
+      failed(error, `. --heal has failed, so THE FAULT IS NOT UNDONE: see to ${target.struck.join(', ')} now`),
   );
+  if (options.heal === undefined && target.struck.length > 0)
+    process.stderr.write(`There is no --heal, so THE FAULT MAY STILL BE ON: see to ${target.struck.join(', ')} now\n`);
+  // A round that has ended early has blocks too. The node may be gone, so this does not wait long.
+  if (ran !== 0) await Promise.race([witness.begin().catch(failed), sleep(LAST_LOOK_MS)]);
   return Math.max(ran, healed, report(target, witness, gapsMs));
 }
 
@@ -137,7 +146,9 @@ function report({ noticed }: Elsewhere, witness: ChainWitness, gapsMs: readonly 
   const { missed, doubled } = witness.problems();
   const findings = [...missed.map((height) => `missed: ${height}`), ...doubled];
   if (gapsMs.length > 0 && noticed === 0)
-    findings.push('no cosigner was ever away, and there was no election: does --strike hit anything?');
+    findings.push(
+      'no cosigner was ever away, and there was no election: does --strike hit anything? Is --for long enough?',
+    );
   const lines = [
     ...findings.map((each) => `!! ${each}`),
     `${gapsMs.length} rounds; the cluster showed ${noticed} strikes`,

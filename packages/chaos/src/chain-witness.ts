@@ -62,6 +62,9 @@ export class ChainWitness implements Witness {
     let longestMs = 0;
     for (let height = (this.#seen ?? last - 1) + 1; height <= last; height++) {
       const commit = await this.#commitOf(height);
+      // The last look of an interrupted run can overlap with that of its round.
+      if (height <= (this.#seen ?? 0)) continue;
+      this.#seen = height;
       this.heights++;
       if (commit.round > 0) this.laterRounds++;
       if (commit.evidence > 0) this.#doubled.push(`block ${height} has evidence of a double sign`);
@@ -73,7 +76,6 @@ export class ChainWitness implements Witness {
       if (this.#lastSignedMs !== undefined) longestMs = Math.max(longestMs, commit.signedMs - this.#lastSignedMs);
       this.#lastSignedMs = commit.signedMs;
     }
-    this.#seen = Math.max(last, this.#seen ?? 0);
     return longestMs;
   }
 

@@ -77,7 +77,10 @@ export class Chain {
     );
     const body: unknown = JSON.parse(await answer.text());
     const { result, error } = z.object({ result: z.unknown(), error: z.unknown() }).partial().parse(body);
-    if (result === undefined) throw new Error(`${this.#url}/${path}: ${JSON.stringify(error)}`);
+    if (result === undefined)
+      throw new Error(
+        `${this.#url}/${path}: ${JSON.stringify(error) ?? 'expected the RPC of a node, found another server'}`,
+      );
     return result;
   }
 }

@@ -30,6 +30,8 @@ export interface ElsewhereOptions {
   readonly heal: string | undefined;
   /** Longest time for a command, and until all cosigners take part again, ms. */
   readonly waitMsMax: number;
+  /** Gets a line for each strike and each healing. */
+  tell(line: string): void;
 }
 
 export class Elsewhere implements Target {
@@ -37,6 +39,8 @@ export class Elsewhere implements Target {
   threshold = 0;
   /** Strikes after which a cosigner was away, or there was an election. */
   noticed = 0;
+  /** Who was struck since the cluster was last whole. */
+  struck: readonly string[] = [];
   readonly #options: ElsewhereOptions;
   #term = 0;
   /** The term before the last strike, until that strike is noticed. */
@@ -58,7 +62,8 @@ export class Elsewhere implements Target {
     const { statuses, problem } = await this.#look();
     if (problem !== undefined) throw new Error(`expected a whole cluster, but ${problem}`);
     for (const [name, { cosigner, peers, chains }] of statuses) {
-      if (cosigner !== name) throw new Error(`--cosigner: expected ${name} at its address, found ${cosigner}`);
+      if (cosigner !== name)
+        throw new Error(`--cosigner: expected ${name} at ${this.#options.cosigners.get(name)}, found ${cosigner}`);
       const missing = peers.find((peer) => !statuses.has(peer.name));
       if (missing !== undefined) throw new Error(`--cosigner: expected one for ${missing.name} too, found none`);
       const addresses = chains.map(({ address }) => address.toUpperCase());
@@ -83,11 +88,14 @@ export class Elsewhere implements Target {
 
   async untilWhole(): Promise<void> {
     await this.leader();
+    this.struck = [];
   }
 
   async strike(_fault: string, names: readonly string[]): Promise<void> {
     if (this.#isClosed) return;
     this.#struckInTerm = this.#term;
+    this.struck = names;
+    this.#options.tell(`striking ${names.join(', ')}`);
     for (const name of names) this.#unhealed.add(name);
     await this.#runAll(names, (name) => this.#runShell(this.#options.strike, name));
   }
@@ -107,9 +115,11 @@ export class Elsewhere implements Target {
 
   #healAll(): Promise<void> {
     const { heal } = this.#options;
+    if (heal === undefined) return Promise.resolve();
     return this.#runAll([...this.#unhealed], async (name) => {
-      if (heal !== undefined) await this.#runShell(heal, name);
+      await this.#runShell(heal, name);
       this.#unhealed.delete(name);
+      this.#options.tell(`healed ${name}`);
     });
   }
 

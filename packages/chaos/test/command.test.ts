@@ -44,12 +44,17 @@ async function serve(folder: string): Promise<string> {
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-async function chaos(flags: string[], names = NAMES): Promise<{ code: unknown; output: string; files: string[] }> {
+async function chaos(
+  flags: string[],
+  names = NAMES,
+  heals = true,
+): Promise<{ code: unknown; output: string; files: string[] }> {
   const cwd = mkdtempSync(join(tmpdir(), 'quorumsign-chaos-'));
   const url = await serve(cwd);
   const args = [
     ...['--rpc', url, '--validator', OURS, '--rounds', '1'],
-    ...['--strike', 'touch {name}', '--heal', 'mv {name} {name}.healed'],
+    ...['--strike', 'touch {name}'],
+    ...(heals ? ['--heal', 'mv {name} {name}.healed'] : []),
     ...names.flatMap((name) => ['--cosigner', `${name}=${url}/${name}`]),
   ];
   return new Promise((resolve) => {
@@ -79,6 +84,10 @@ it('heals all if the strike of one fails', async () => {
 it('ends a strike that takes too long, and warns that it may still take effect', async () => {
   const { output } = await chaos(['--strike', 'sleep 600; touch {name}', '--wait', '1']);
   expect(output).toContain('may still take effect');
+});
+
+it('names the cosigner that it leaves struck, if there is no command to heal it', async () => {
+  expect((await chaos(['--wait', '1'], NAMES, false)).output).toContain('MAY STILL BE ON: see to alpha');
 });
 
 it('says so if it cannot heal', async () => {
