@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { type CosignerConfig, type CosignerDeps, changeRecord, newStoreRecords } from '@quorumsign/cosigner';
 import { epochRecord, NO_CHANGES } from '@quorumsign/cosigner/core';
 import { loadFrost } from '@quorumsign/frost';
-import { shareSetFolder, writeShareSet } from '@quorumsign/keystore';
+import { readPublicPart, shareSetFolder, writeShareSet } from '@quorumsign/keystore';
 import { replaceStore } from '@quorumsign/store';
 import { Decrypter, generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -180,7 +180,7 @@ describe('a chain with keyOf', () => {
     await stop();
     expect(await shares()).not.toContain('hub-4.age');
     // The same after a restart. The other chain is signed for.
-    const point = new Uint8Array(32).fill(1);
+    const { groupKey: point } = (await readPublicPart(join(home, 'shares'), 'hub-3')).group;
     const change = {
       ...{ cluster: 'hub-3', epoch: 2, from: new Uint8Array(), fromThreshold: 2, fromMembers: members },
       ...{ dealers: ['alpha', 'beta'], threshold: 2, members, nonce: new Uint8Array(16), scheduled: false },

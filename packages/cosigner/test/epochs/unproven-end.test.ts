@@ -139,8 +139,8 @@ it('a member that is two epochs behind learns that it is out from newcomers that
   for (const core of newcomers.map((name) => cluster.core(name))) {
     const take = core.frameReceived.bind(core);
     core.frameReceived = (connection, bytes) => {
-      const isStripped = isCeremony(bytes) && ABC.includes(connection.peer);
-      take(connection, isStripped ? encodeCeremony({ ...decodeCeremony(bytes), agreements: [] }) : bytes);
+      const message = isCeremony(bytes) && ABC.includes(connection.peer) ? decodeCeremony(bytes) : undefined;
+      take(connection, message === undefined ? bytes : encodeCeremony({ ...message, agreements: [] }));
     };
   }
   cluster.authorise(change, ['a', 'b', ...newcomers]);
