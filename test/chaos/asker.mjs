@@ -34,8 +34,10 @@ export class Asker {
     this.temptMs = temptMs;
   }
 
-  start() {
+  /** Resolves when the first votes are signed. */
+  async start() {
     this.#done = this.#run();
+    await this.longestGapMs();
   }
 
   /** Time since the start, as `votes` has it. */

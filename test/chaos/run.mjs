@@ -45,6 +45,8 @@ export async function runOnCluster(scenarios, options) {
   try {
     machines = await Machines.start({ names, threshold, needs, apartMs, asker, nodes, chainId: CHAIN, random });
     machines.isHasty = options.isHasty ?? false;
+    await asker.start();
+    // Only after the first votes. Stores that forget even those look new, and refuse the next height.
     if (bug !== undefined) for (const name of names) machines.control(name, bug);
     const before = machines.usage();
     const result = await runAll(scenarios, machines, asker, options);
@@ -78,7 +80,9 @@ export async function runOnSingle(scenarios, options) {
   const [node] = await asker.validator.start();
   const { signer, reason } = SingleSigner.start(asker, node);
   try {
-    return signer === undefined ? { reason } : await runAll(scenarios, signer, asker, options);
+    if (signer === undefined) return { reason };
+    await asker.start();
+    return await runAll(scenarios, signer, asker, options);
   } finally {
     await asker.stop();
     await signer?.stop();
@@ -97,8 +101,6 @@ async function runAll(scenarios, target, asker, { rounds, random, told }) {
     faults.push({ atMs: asker.nowMs() });
     return strike(...fault);
   };
-  asker.start();
-  await asker.longestGapMs();
   for (const scenario of scenarios) {
     const startMs = performance.now();
     const outcome = await runScenario(scenario, { target, witness: asker, rounds, random, sleep });
