@@ -198,7 +198,7 @@ CometBFT's own client asked a cluster of real processes for votes, and in turn t
 which has the whole key in one process. All ran on one machine. So look at the ratios.
 Made by \`npm run bench -- --report\` at ${provenance()}.
 
-The processor time is that of all cosigners together. It includes their heartbeats.
+The processor time for a vote is that of all cosigners together, with their heartbeats. The idle time is that of one.
 The ratio is the first column divided by the third. [Another page](speed-mends.md) compares with the goals.
 
 ${text}
