@@ -4,7 +4,7 @@
 import { setTimeout as after } from 'node:timers/promises';
 import { Checker } from '../support/checker.mjs';
 import { sleep } from '../support/patience.mjs';
-import { blockOf, testNode, Validator } from '../support/validator.mjs';
+import { blockOf, MISSED_MS, testNode, Validator } from '../support/validator.mjs';
 
 /** A vote that comes later than this never comes: the cluster is stuck. */
 export const STUCK_MS = 90_000;
@@ -27,9 +27,10 @@ export class Asker {
    * @param options `temptMs`: how long the validator waits until another block is refused, before
    *   it goes on
    */
-  constructor({ chainId, paceMs, temptMs, sentries, isMachineBusy }) {
+  constructor({ chainId, paceMs, temptMs, sentries }) {
     this.chainId = chainId;
-    this.validator = new Validator({ chainId, checker: this.checker, sentries, isMachineBusy });
+    // A busy machine is no excuse for a late vote here.
+    this.validator = new Validator({ chainId, checker: this.checker, sentries, isMachineBusy: () => false });
     this.paceMs = paceMs;
     this.temptMs = temptMs;
   }
@@ -113,19 +114,36 @@ export class Asker {
     return this.disagrees ? validator.dispute(step, height) : validator.vote(step, height);
   }
 
+  /** @param heldMs - so long the vote was due already. It counts as a part of the vote's time */
+  async #vote(step, heldMs) {
+    const atMs = this.nowMs() - heldMs;
+    const tookMs = await this.#ask(step);
+    if (tookMs === undefined) return;
+    this.votes.push({ atMs, tookMs: heldMs + tookMs });
+    if (heldMs > 0 && tookMs <= MISSED_MS)
+      this.validator.missed.push(`${step} ${this.#height}: signed after ${Math.round(heldMs + tookMs)} ms`);
+  }
+
+  /** Asks for another block. @returns how long that took, ms, if it was an outage; otherwise 0 */
+  async #tempt(step) {
+    const startMs = this.nowMs();
+    const another = this.#another(step, this.#height, blockOf(`another ${this.#height}`));
+    await Promise.race([another, after(this.temptMs, undefined, { ref: false })]);
+    const waitedMs = this.nowMs() - startMs;
+    return waitedMs > MISSED_MS ? waitedMs : 0;
+  }
+
   async #run() {
+    let heldMs = 0;
     while (this.#isRunning) {
       this.#height++;
       const proposal = this.#height % PROPOSES_EVERY === 0n ? ['proposal'] : [];
       for (const step of [...proposal, 'prevote', 'precommit']) {
-        const atMs = this.nowMs();
-        const tookMs = await this.#ask(step);
-        if (tookMs !== undefined) this.votes.push({ atMs, tookMs });
+        await this.#vote(step, heldMs);
         // Most faults come in this pause. The other block follows it, before a higher vote can hide
         // a forgotten mark.
         await sleep(this.paceMs);
-        const another = this.#another(step, this.#height, blockOf(`another ${this.#height}`));
-        await Promise.race([another, after(this.temptMs, undefined, { ref: false })]);
+        heldMs = await this.#tempt(step);
       }
     }
   }

@@ -1,77 +1,45 @@
-// Lets things go wrong in clusters of real processes while a validator votes: `npm run chaos`. Exit
-// code 0 only if nothing was signed twice, and no vote was refused or missed that could have been
-// signed.
-//
-// `--only NAME` (repeatable), `--list`. `--rounds N`: of each scenario, default 3. `--size 3-of-5`.
-// `--apart MS`: a round trip between two cosigners. `--seed S` repeats the same faults.
-// `--minutes M`: goes on with random scenarios. `--bug`: the cosigners report a mark as written
-// before it is. Exit code 0 only if the judges see a double sign. `--may-miss`: late votes are
-// told, and do not fail the run; for machines with other work.
-//
-// `--report` writes docs/reports/chaos.md, in about two hours. `--section NAME` (repeatable) renews
-// only that part of it; see sections.mjs. Each section has its own default for `--rounds`.
+// Lets things go wrong in clusters of real processes while a validator votes: `npm run chaos`.
+// `options.mjs` has the command line.
 
-import { parseArgs } from 'node:util';
 import { isGood, percentile, SCENARIOS } from 'quorumsign-chaos';
 import { prng } from '../support/prng.mjs';
+import { readOptions, USAGE } from './options.mjs';
 import { writeReport } from './report.mjs';
 import { needsOf, runOnCluster } from './run.mjs';
 
 /** Each write comes half a second late. */
 const LATE_MARKS = { lateMs: 500 };
 
-const { values } = parseArgs({
-  options: {
-    only: { type: 'string', multiple: true, default: [] },
-    list: { type: 'boolean', default: false },
-    rounds: { type: 'string' },
-    size: { type: 'string', default: '2-of-3' },
-    apart: { type: 'string', default: '0' },
-    seed: { type: 'string', default: String(Date.now() % 1_000_000) },
-    minutes: { type: 'string' },
-    bug: { type: 'boolean', default: false },
-    'may-miss': { type: 'boolean', default: false },
-    report: { type: 'boolean', default: false },
-    section: { type: 'string', multiple: true, default: [] },
-  },
-});
-const unknown = values.only.find((name) => !SCENARIOS.some((each) => each.name === name));
-const rounds = values.rounds === undefined ? undefined : Number(values.rounds);
-if (rounds !== undefined && !(rounds >= 1))
-  throw new Error(`--rounds: expected a number above 0, found ${values.rounds}`);
-const [, threshold, members] = /^(\d+)-of-(\d+)$/.exec(values.size) ?? [];
-if (unknown !== undefined || threshold === undefined) {
-  console.log(
-    unknown === undefined
-      ? `--size: expected 2-of-3, found ${values.size}`
-      : `--only: no scenario ${unknown}; see --list`,
-  );
-  process.exitCode = 2;
-} else if (values.list) {
-  for (const { name, event } of SCENARIOS) console.log(`${name.padEnd(22)} ${event}`);
-} else {
-  process.exitCode = (await main()) ? 0 : 1;
+let values;
+try {
+  values = readOptions(process.argv.slice(2));
+} catch (error) {
+  console.error(`${error.message}\nSee npm run chaos -- --help`);
+  process.exit(2);
 }
+if (values.help) console.log(USAGE);
+else if (values.list) for (const { name, event } of SCENARIOS) console.log(`${name.padEnd(22)} ${event}`);
+else process.exitCode = (await main()) ? 0 : 1;
 
 /** @returns whether everything was as it should be */
 async function main() {
-  const seed = Number(values.seed);
+  const { seed, rounds, size } = values;
   if (values.report) return writeReport({ names: values.section, rounds, seed, told: tell });
   const random = prng(seed);
   const chosen = SCENARIOS.filter(({ name }) => values.only.length === 0 || values.only.includes(name)).map((each) =>
     values['may-miss'] ? { ...each, mayMiss: true } : each,
   );
-  console.log(`seed ${values.seed}, ${values.size}`);
+  console.log(`seed ${seed}, ${size.join('-of-')}`);
   const options = {
-    size: [Number(threshold), Number(members)],
-    apartMs: Number(values.apart),
+    size,
+    apartMs: values.apart,
     rounds: rounds ?? 3,
     random,
     told: tell,
     bug: values.bug ? LATE_MARKS : undefined,
   };
   if (values.minutes === undefined) return runAll(chosen, options);
-  const endMs = performance.now() + Number(values.minutes) * 60_000;
+  const endMs = performance.now() + values.minutes * 60_000;
   let isFine = true;
   while (isFine && performance.now() < endMs) {
     const [first] = shuffled(chosen, random);

@@ -1,6 +1,7 @@
 // What can happen to cosigners on this machine, and to their nodes. Each fault has `strike` and, if
 // something has to be undone, `heal`. `needs`: `links`, a network that can be disturbed; `build`,
-// the test build.
+// the test build. `ends`: it leaves the cosigner ended. `isSudden`: it takes effect at the moment
+// of the strike, so a recovery can be timed from there.
 
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -50,6 +51,7 @@ const disk = (setting) => ({ needs: 'build', strike: control(setting), heal: con
 /** The cosigner must end at its next write. */
 const brokenDisk = (setting) => ({
   needs: 'build',
+  ends: true,
   strike: each(async (machines, name) => {
     const { cluster } = machines;
     machines.control(name, setting);
@@ -57,7 +59,7 @@ const brokenDisk = (setting) => ({
   }),
   heal: control({}),
 });
-const network = (strike) => ({ needs: 'links', strike, heal: async ({ links }) => links.release() });
+const network = (strike) => ({ needs: 'links', isSudden: true, strike, heal: async ({ links }) => links.release() });
 const others = ({ cluster }, name) => cluster.names.filter((other) => other !== name);
 /** The store is changed while the cosigner is down. It must refuse to start, and is replaced. */
 const store = (change) => ({
@@ -70,8 +72,8 @@ const store = (change) => ({
 
 export const FAULTS = {
   none: { async strike() {} },
-  kill: { strike: kill },
-  hang: { strike: signal('SIGSTOP'), heal: signal('SIGCONT') },
+  kill: { ends: true, isSudden: true, strike: kill },
+  hang: { isSudden: true, strike: signal('SIGSTOP'), heal: signal('SIGCONT') },
   'restart-loop': {
     async strike(machines, names) {
       for (let left = RESTARTS; left > 0; left--) {
@@ -222,6 +224,7 @@ export const FAULTS = {
   },
   expired: {
     needs: 'build',
+    ends: true,
     strike: each(async (machines, name) => {
       const { cluster } = machines;
       await cluster.kill(name);

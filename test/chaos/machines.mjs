@@ -19,8 +19,8 @@ const OUT = '3';
 export class Machines {
   /** Whether the next fault may come while one cosigner serves all sentries. */
   isHasty = false;
-  /** Whom the last fault struck. Nobody else may end. */
-  #struck = [];
+  /** Whom the last fault has ended. Nobody else may end. */
+  #ended = [];
 
   /**
    * @param options `needs`: `links`, a network that can be disturbed, or `build`, the test build;
@@ -57,7 +57,7 @@ export class Machines {
   }
 
   async strike(fault, names) {
-    this.#struck = names;
+    this.#ended = FAULTS[fault].ends ? names : [];
     await FAULTS[fault].strike(this, names);
   }
 
@@ -72,10 +72,10 @@ export class Machines {
   async untilWhole() {
     const { cluster, names, sentries } = this;
     for (const name of names.filter((each) => !cluster.processes.has(each))) {
-      if (!this.#struck.includes(name)) throw new Error(`expected ${name} to run, it has ended without a fault`);
+      if (!this.#ended.includes(name)) throw new Error(`expected ${name} to run, it has ended by itself`);
       cluster.start(name);
     }
-    this.#struck = [];
+    this.#ended = [];
     await cluster.untilReady(...names);
     await cluster.until(async () => {
       const statuses = await Promise.all(names.map((name) => cluster.status(name)));
@@ -155,6 +155,8 @@ export class Machines {
       async () => child.ended !== undefined || (await cluster.status(clone)) !== undefined,
       `${clone} to run or to end`,
     );
+    if (child.ended !== undefined && child.ended !== OUT)
+      throw new Error(`expected ${clone} to run or to be refused, it ended with ${child.ended}`);
   }
 
   async endClone(name) {

@@ -15,6 +15,7 @@ import { SECTIONS } from './sections.mjs';
 const folder = join(root, 'docs', 'reports');
 /** So much of a run is plotted, ms. */
 const PLOTTED_MS = 60_000;
+const HEIGHTS_KEPT = 16;
 
 const HEAD = `# What happens when things go wrong
 
@@ -29,11 +30,13 @@ none of the signer's code. On a CometBFT network they read the blocks instead.
 - **Without a signature** is the longest time between two signatures in a round, restart included.
   On a CometBFT network it is at least the time of a block.
 - **Recovery** is the time from a fault to the first signature that was asked for after it. So it
-  can span two signatures. With fewer than 100 rounds, p99 is the maximum.
+  can span two signatures. Only faults that take effect at once have it. With fewer than 100 rounds,
+  p99 is the maximum.
 - A vote is **missed** if it took more than a second, or on a CometBFT network, if it is not in the
   block. Brackets mean that the scenario leaves too few signers.
 - **Refused** counts requests that should have been signed. A sentry whose cosigner was away catches
-  up on old votes afterwards. Those must be refused, and are listed as not counted.
+  up on old votes afterwards, which the other sentry has already. Such refusals are listed apart.
+  Cosigners [keep the signatures](../adr/0010-known-signatures-below-the-mark.md) of ${HEIGHTS_KEPT} heights.
 
 What these runs do not show:
 
@@ -55,16 +58,12 @@ const RUNS = { cluster: onCluster, chain: onChain, command: byCommand, single: o
  * @returns whether everything was as it should be
  */
 export async function writeReport({ names, rounds, seed, told }) {
-  const known = SECTIONS.map(({ name }) => name);
-  const unknown = names.find((name) => !known.includes(name));
-  if (unknown !== undefined) throw new Error(`--section: expected one of ${known.join(', ')}, found ${unknown}`);
   const origin = provenance();
   let isAllFine = true;
   for (const { name, title, on, scenarios, options } of SECTIONS) {
     if (names.length > 0 && !names.includes(name)) continue;
     console.log(`\n== ${title}`);
-    // In a report, a busy machine is no excuse for a late vote.
-    const own = { rounds: rounds ?? options.rounds, random: prng(seed), told, isMachineBusy: () => false };
+    const own = { rounds: rounds ?? options.rounds, random: prng(seed), told };
     const { paragraphs, isFine, reason } = await RUNS[on](scenarios, { ...options, ...own }).catch(aborted);
     if (reason !== undefined) {
       console.log(`!! SKIPPED ${title}: ${reason}`);
@@ -103,7 +102,8 @@ async function onCluster(scenarios, options) {
   );
   const [before, after] = ['before', 'after'].map((when) => results.flatMap(({ usage }) => usage[when]));
   const notes = [latencies(votes), usageText('start', before), usageText('end', after)];
-  notes.push(`Not counted: ${late.length} refusals of an old vote, which the other sentry had got already.`);
+  const recent = late.filter((behind) => behind <= HEIGHTS_KEPT).length;
+  notes.push(`Old votes refused: ${late.length - recent} more than ${HEIGHTS_KEPT} heights back, ${recent} less.`);
   if (options.isHasty) notes.push('The next fault came as soon as all were ready, even if one served both sentries.');
   const paragraphs = [table(outcomes), ...findings.map((each) => `**${each}**`), notes.join('\n')];
   if (options.isPlotted) {
@@ -118,7 +118,10 @@ async function onChain(scenarios, options) {
   const { outcomes, heights, laterRounds, reason } = await runOnChain(scenarios, options);
   if (reason !== undefined) return { reason };
   return {
-    paragraphs: [table(outcomes), `${heights} heights; ${laterRounds} needed more than one round.`],
+    paragraphs: [
+      table(outcomes, { seesRefusals: false }),
+      `${heights} heights; ${laterRounds} needed more than one round.`,
+    ],
     isFine: outcomes.every(isGood),
   };
 }
@@ -160,18 +163,17 @@ function usageText(when, usage) {
   return `At the ${when} a cosigner had ${Math.min(...memory)} to ${Math.max(...memory)} MiB of memory and ${Math.min(...files)} to ${Math.max(...files)} open files.`;
 }
 
-function table(outcomes) {
+function table(outcomes, { seesRefusals = true } = {}) {
   return [
     '| scenario | what happens | rounds | without a signature, p50 | p99 | max | recovery, p50 | p99 | missed | refused | signed twice |',
     '| --- | --- | --- | --- | --- | --- | --- | --- | --- | --- | --- |',
-    ...outcomes.map(row),
+    ...outcomes.map((outcome) => row(outcome, seesRefusals)),
   ].join('\n');
 }
 
-function row({ scenario, gapsMs, recoveriesMs, missed, refused, doubled }) {
+function row({ scenario, gapsMs, recoveriesMs, missed, refused, doubled }, seesRefusals) {
   const gap = (part) => `${percentile(gapsMs, part).toFixed(0)} ms`;
-  const isOnChain = recoveriesMs === undefined;
-  const recovery = (part) => (isOnChain ? '-' : `${percentile(recoveriesMs, part).toFixed(0)} ms`);
+  const recovery = (part) => (recoveriesMs === undefined ? '-' : `${percentile(recoveriesMs, part).toFixed(0)} ms`);
   const lost = scenario.mayMiss ? `(${missed.length})` : missed.length;
   const cells = [
     scenario.name,
@@ -183,7 +185,7 @@ function row({ scenario, gapsMs, recoveriesMs, missed, refused, doubled }) {
     recovery(0.5),
     recovery(0.99),
     lost,
-    isOnChain ? '-' : refused.length,
+    seesRefusals ? refused.length : '-',
     doubled.length,
   ];
   return `| ${cells.join(' | ')} |`;

@@ -5,11 +5,11 @@ import { sleep } from '../support/patience.mjs';
 import { Asker, STUCK_MS } from './asker.mjs';
 import { FAULTS } from './faults.mjs';
 import { Machines } from './machines.mjs';
+import { NAMES } from './options.mjs';
 import { SingleSigner } from './single-signer.mjs';
 
 const CHAIN = 'chaos-1';
 const STEPS = ['proposal', 'prevote', 'precommit'];
-const NAMES = ['alpha', 'beta', 'gamma', 'delta', 'epsilon', 'zeta', 'eta'];
 const PACE_MS = 20;
 
 /**
@@ -23,8 +23,7 @@ export const needsOf = ({ fault, whom }) => FAULTS[fault].needs ?? (whom === 'al
  * Runs scenarios on one cluster.
  *
  * @param options `size`: threshold and members; `apartMs`: a round trip between two cosigners;
- *   `bug`: what the test build does all the time; `isMachineBusy`: see `Validator`; `isHasty`: see
- *   `Machines`; the rest: see `runAll`
+ *   `bug`: what the test build does all the time; `isHasty`: see `Machines`; the rest: see `runAll`
  * @returns what `runAll` returns; `findings`: what is wrong with the stores, or went wrong outside
  *   the scenarios, in words; `late`: see `Validator`; `usage`, before and after: see `Machines`
  */
@@ -34,11 +33,10 @@ export async function runOnCluster(scenarios, options) {
     apartMs = 0,
     bug,
     random,
-    isMachineBusy,
   } = options;
   const needs = bug === undefined ? needsOf(scenarios[0]) : 'build';
   const temptMs = needsOf(scenarios[0]) === 'patience' ? STUCK_MS : PACE_MS;
-  const asker = new Asker({ chainId: CHAIN, paceMs: PACE_MS, temptMs, sentries: 2, isMachineBusy });
+  const asker = new Asker({ chainId: CHAIN, paceMs: PACE_MS, temptMs, sentries: 2 });
   const nodes = await asker.validator.start();
   const names = NAMES.slice(0, members);
   let machines;
@@ -75,8 +73,7 @@ export async function runOnCluster(scenarios, options) {
  * @returns what `runAll` returns, or the reason why there is no such signer
  */
 export async function runOnSingle(scenarios, options) {
-  const { isMachineBusy } = options;
-  const asker = new Asker({ chainId: CHAIN, paceMs: PACE_MS, temptMs: PACE_MS, sentries: 1, isMachineBusy });
+  const asker = new Asker({ chainId: CHAIN, paceMs: PACE_MS, temptMs: PACE_MS, sentries: 1 });
   const [node] = await asker.validator.start();
   const { signer, reason } = SingleSigner.start(asker, node);
   try {
@@ -104,7 +101,8 @@ async function runAll(scenarios, target, asker, { rounds, random, told }) {
   for (const scenario of scenarios) {
     const startMs = performance.now();
     const outcome = await runScenario(scenario, { target, witness: asker, rounds, random, sleep });
-    const recoveriesMs = faults.slice(-outcome.gapsMs.length).map((fault) => recoveryMs(asker.votes, fault));
+    const own = faults.slice(-outcome.gapsMs.length);
+    const recoveriesMs = FAULTS[scenario.fault].isSudden ? own.map((each) => recoveryMs(asker.votes, each)) : undefined;
     outcomes.push({ ...outcome, recoveriesMs, seconds: (performance.now() - startMs) / 1000 });
     told(outcomes.at(-1));
     if (outcome.doubled.length > 0) break;

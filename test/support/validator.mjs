@@ -43,7 +43,7 @@ export class Validator {
      */
     this.delayed = [];
     this.refused = [];
-    /** Refusals for a sentry that asked again after the validator had gone on; see `#isLate`. */
+    /** For each refusal that `#isLate` excuses: how many heights the sentry was behind. */
     this.late = [];
     /** The latest position that was asked for; see `positionOf`. */
     this.latest = 0n;
@@ -106,7 +106,7 @@ export class Validator {
 
   /**
    * A sentry whose signer stopped asks again after a pause, as a node does. By then the other
-   * sentry may have the vote, and the validator may have gone on. Then the rule demands a refusal,
+   * sentry may have the vote, and the validator may have gone on. Then the rule allows a refusal,
    * with exactly this reason.
    */
   #isLate(position, { description }, hasVote) {
@@ -140,8 +140,8 @@ export class Validator {
     const asked = this.nodes.map(async (node) => {
       const answer = await this.#judged(step, height, block, request(node, timestamp));
       if (answer.kind === 'refused') {
-        const words = `${step} ${height}: ${answer.description}`;
-        (this.#isLate(position, answer, hasVote) ? this.late : this.refused).push(words);
+        if (this.#isLate(position, answer, hasVote)) this.late.push(Number(this.latest / 4n - BigInt(height)));
+        else this.refused.push(`${step} ${height}: ${answer.description}`);
         throw new Error(answer.description);
       }
       hasVote = true;

@@ -72,7 +72,7 @@ export class Chain {
   async #get(path: string): Promise<unknown> {
     const answer = await fetch(`${this.#url}/${path}`, { signal: AbortSignal.timeout(REQUEST_MS_MAX) }).catch(
       (cause: unknown) => {
-        throw new Error(`${this.#url} does not answer`, { cause });
+        throw new Error(`the RPC of the node at ${this.#url} does not answer`, { cause });
       },
     );
     const body: unknown = JSON.parse(await answer.text());

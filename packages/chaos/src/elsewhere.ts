@@ -141,7 +141,8 @@ export class Elsewhere implements Target {
     const problems = await Promise.all(
       [...this.#options.cosigners].map(async ([name, url]) => {
         const status = await statusAt(url);
-        if (status === undefined) return `${name} gives no status at ${url}`;
+        if (status === undefined)
+          return `${name} gives no status at ${url}: it is down, or this is not its http.listen`;
         statuses.set(name, status);
         this.threshold = status.threshold;
         this.#term = Math.max(this.#term, status.term);
