@@ -13,14 +13,16 @@ import { sleep } from '../support/patience.mjs';
 import { Machines } from './machines.mjs';
 
 /**
- * @param options `commit`: pause between two blocks (timeout_commit); `rounds`; `random`
+ * @param options `commit`: pause between two blocks (timeout_commit); `rounds`; `random`;
+ *   `isHasty`: see `Machines`
  * @returns the outcomes and the number of heights, or the reason why there is no chain
  */
-export async function runOnChain(scenarios, { commit, rounds, random, told }) {
+export async function runOnChain(scenarios, { commit, rounds, random, told, isHasty = false }) {
   const { program, reason } = install('CometBFT 0.38.25');
   if (program === undefined) return { reason };
   return onChain({ program, commit, connect: dialled('tcp') }, async (net, cluster) => {
     const machines = new Machines({ cluster, threshold: 2, random, sentries: SENTRIES.length });
+    machines.isHasty = isHasty;
     const { address } = JSON.parse(readFileSync(net.keyFile, 'utf8'));
     const chain = new Chain(net.rpcUrl(), address);
     const witness = new ChainWitness({ chain, nowMs: () => performance.now(), sleep });

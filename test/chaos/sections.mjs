@@ -56,6 +56,13 @@ export const SECTIONS = [
     scenarios: [],
     options: { commit: '1s', rounds: 100 },
   },
+  {
+    name: 'chain-all-killed',
+    title: 'All are killed at once on a CometBFT network, 1s between blocks',
+    on: 'chain',
+    scenarios: named('all-killed'),
+    options: { commit: '1s', rounds: 100, isHasty: true },
+  },
   ...['1s', '200ms'].map((commit) => ({
     name: `chain-${commit}`,
     title: `A CometBFT network of four validators, ${commit} between blocks`,
