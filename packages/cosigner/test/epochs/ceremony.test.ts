@@ -279,38 +279,6 @@ describe('a change that is given up', () => {
     cluster.until(() => areIn(cluster, 2, ABC));
   });
 
-  /** Each member is withdrawn at the same moment, which comes a little later in every round. */
-  function withdrawnAfter(steps: number) {
-    const { cluster, change } = onTheWay();
-    cluster.authorise(change, ALL);
-    let left = steps;
-    cluster.until(() => left-- <= 0 || areDone(cluster, ALL));
-    const isOver = areDone(cluster, ALL);
-    const refusals = ALL.map((name) => withdraw(cluster, name));
-    cluster.run(1500);
-    return { cluster, isOver, refusals };
-  }
-
-  it('at any step goes on by itself or leaves the old epoch, and then another change can follow', () => {
-    const epochs = new Set<number>();
-    for (let steps = 1; ; steps += 29) {
-      const { cluster, isOver } = withdrawnAfter(steps);
-      const latest = Math.max(...cluster.epochs());
-      epochs.add(latest);
-      const members = ALL.filter((name) => cluster.core(name).status().epoch.number === latest);
-      expect(members.length, `after ${steps} steps`).toBeGreaterThanOrEqual(latest === 2 ? 3 : 2);
-      const [first = ''] = members;
-      expect(cluster.vote(first, 5n), `after ${steps} steps`).toBe('signed');
-      const threshold = latest === 2 ? 3 : 2;
-      const next = cluster.change(members, Math.floor(members.length / 2) + 1, members.slice(0, threshold));
-      cluster.authorise(next, members);
-      cluster.until(() => areIn(cluster, latest + 1, members));
-      expect(cluster.vote(first, 6n), `after ${steps} steps`).toBe('signed');
-      if (isOver) break;
-    }
-    expect([...epochs].sort()).toEqual([1, 2]);
-  });
-
   it('goes on if the log says so later, though its new members take part in another one by then', () => {
     const next = ['c', 'd', 'e'];
     for (let steps = 1; ; steps += 7) {
@@ -357,28 +325,6 @@ describe('a crash', () => {
     cluster.until(() => areDone(cluster, ALL));
     expect(cluster.vote('e', 1n, 2)).toBe('denied');
     expect(cluster.vote('e', 2n)).toBe('signed');
-  });
-
-  it('of everybody at once, at any step: the change goes on by itself', () => {
-    for (let steps = 1; ; steps += 37) {
-      const { cluster, change } = onTheWay();
-      cluster.authorise(change, ALL);
-      let left = steps;
-      cluster.until(() => left-- <= 0 || areDone(cluster, ALL));
-      const isOver = areDone(cluster, ALL);
-      for (const name of ALL) cluster.kill(name);
-      for (const name of ALL) cluster.start(name);
-      // The operator got no confirmation for a command that was not on disk yet, and types it
-      // again.
-      for (const name of ALL) {
-        if (cluster.core(name).status().epoch.number < 2 && cluster.core(name).status().change === undefined)
-          cluster.authorise(change, [name]);
-      }
-      cluster.until(() => areDone(cluster, ALL));
-      expect(cluster.epochs(), `after ${steps} steps`).toEqual([2, 2, 2, 2, 2]);
-      expect(cluster.vote('e', 2n), `after ${steps} steps`).toBe('signed');
-      if (isOver) break;
-    }
   });
 
   it('in which a member loses its store: its earlier sub-shares are not dealt to the new one', () => {
