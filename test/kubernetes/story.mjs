@@ -230,7 +230,7 @@ const EVENTS = [
       await kubectl('exec', 'alpha-0', '--', 'chmod', '-R', 'go=', '/var/lib/quorumsign/shares');
       const floor = (await net.height()) + 2;
       await net.untilHeight(floor, 2 * HEIGHT_MS_MAX);
-      const recover = ['quorumsign', 'members', 'recover', '--floor', String(floor), '--yes'];
+      const recover = ['quorumsign', 'members', 'recover', '--floor', String(floor), '--restored', 'alpha', '--yes'];
       for (const name of COSIGNERS) await kubectl('exec', `${name}-0`, '--', ...recover);
       await upgrade(...others);
       await until('all cosigners to be ready', allReady);

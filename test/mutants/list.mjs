@@ -591,4 +591,18 @@ export const MUTANTS = [
     to: 'if (true) return',
     tests: ['packages/cosigner/test/key-generation/key-generation.test.ts'],
   },
+  {
+    rule: 'a recovery counts the old machine of a restored cosigner',
+    file: 'packages/cli/src/commands/members/recovered-shares.ts',
+    from: '!restored.includes(member.name) &&',
+    to: '',
+    tests: ['packages/cli/test/recovered-shares.test.ts'],
+  },
+  {
+    rule: 'a recovery counts the liars of an old epoch',
+    file: 'packages/cli/src/commands/members/recovered-shares.ts',
+    from: 'others.length + liars - threshold',
+    to: 'others.length - threshold',
+    tests: ['packages/cli/test/recovered-shares.test.ts'],
+  },
 ];

@@ -41,7 +41,8 @@ try {
   const floor = height + 2n;
   const epochs = new Set();
   for (const name of LEFT) {
-    const flags = ['--floor', `${floor}`, '--lost', LOST, '--yes', '-o', 'json'];
+    const backup = ['--restored', 'beta', '--destroyed', 'beta'];
+    const flags = ['--floor', `${floor}`, '--lost', LOST, ...backup, '--yes', '-o', 'json'];
     epochs.add(JSON.parse(await cluster.must(name, 'members', 'recover', ...flags)).epoch);
   }
   if (epochs.size !== 1) problems.push(`expected one epoch on all machines, found ${[...epochs].join(' and ')}`);

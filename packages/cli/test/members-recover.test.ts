@@ -70,7 +70,7 @@ describe('members recover', () => {
     });
   });
 
-  it('keeps what the old store has signed, and replaces a floor that was typed wrong', async () => {
+  it('refuses a floor below what the old store has signed, and replaces one that was typed too high', async () => {
     const timestamp = { seconds: 1n, nanos: 0 };
     const vote = { type: 'prevote', height: 90n, round: 0, blockId: undefined, timestamp, chainId: 'one' } as const;
     const signBytes = parseSignBytes(encodeVoteSignBytes(vote));
@@ -79,8 +79,11 @@ describe('members recover', () => {
     expect(await recover('--floor', '77')).toBe(0);
     expect((await marks()).marks).toMatchObject([{ height: 77n }]);
     await replaceStore(store(), { cluster: 'one', cosigner: 'alpha' }, async () => newStoreRecords([mark]));
-    expect(await recover('--floor', '78')).toBe(0);
+    expect(await recover('--floor', '89')).toBe(1);
+    expect(context.err).toContain('found 89, but this cosigner has signed at 90');
     expect((await marks()).marks).toMatchObject([{ height: 90n, step: 'prevote' }]);
+    expect(await recover('--floor', '90')).toBe(0);
+    expect((await marks()).marks).toMatchObject([{ height: 90n, signBytes: undefined }]);
   });
 
   it('works if the store is damaged or missing', async () => {
@@ -88,14 +91,30 @@ describe('members recover', () => {
     await writeFile(join(store(), segment ?? 'x'), 'not a store');
     expect(await recover('--floor', '77')).toBe(0);
     await rm(store(), { recursive: true });
-    expect(await recover('--floor', '78')).toBe(0);
+    expect(await recover('--floor', '78', '--restored', 'alpha')).toBe(0);
     expect((await marks()).marks).toMatchObject([{ height: 78n }]);
+  });
+
+  it('does not take a home without a store for the only one of its cosigner', async () => {
+    await rm(store(), { recursive: true });
+    expect(await recover('--floor', '77', '--lost', 'gamma')).toBe(2);
+    expect(context.err).toContain('expected --restored alpha, on every machine');
+    expect(existsSync(store())).toBe(false);
+  });
+
+  it.each([
+    ['--restored beta --destroyed gamma', ['gamma']],
+    ['--restored beta --destroyed beta --lost gamma', ['gamma']],
+    ['--restored alpha --restored beta --destroyed alpha', []],
+  ])('goes on if too few old machines can come back: %s', async (flags, absent) => {
+    expect(await recover('--floor', '77', ...flags.split(' ')), context.err).toBe(0);
+    expect((await marks()).lost).toEqual(absent);
   });
 
   it('continues after a crash in the middle', async () => {
     await rm(store(), { recursive: true });
     await writeFile(`${store()}.new`, 'remains');
-    expect(await recover('--floor', '77')).toBe(0);
+    expect(await recover('--floor', '77', '--restored', 'alpha')).toBe(0);
   });
 
   ownedBySomebodyElse('by root leaves the new store to the owner of the home', async () => {
@@ -124,7 +143,7 @@ describe('members recover', () => {
     if (!isPossible) return; // This system does not have this mount point.
     await rename(store(), join(directory, 'away'));
     await symlink(target, store());
-    expect(await recover('--floor', '77')).toBe(2);
+    expect(await recover('--floor', '77', '--restored', 'alpha')).toBe(2);
     expect(context.err).toMatch(`found ${found}; nothing was changed`);
     expect(await readlink(store())).toBe(target);
     expect((await readdir(home())).filter((name) => name.startsWith('store'))).toEqual(['store']);
@@ -152,8 +171,21 @@ describe('members recover', () => {
       'a stranger as lost',
       ['--floor', '77', '--lost', 'delta'],
       2,
-      /--lost, --destroyed: expected one of alpha, beta, gamma, found delta/,
+      /--restored: expected one of alpha, beta, gamma, found delta/,
     ],
+    [
+      'a lost machine and the old one of a restored cosigner, which could sign together',
+      ['--floor', '77', '--restored', 'beta', '--lost', 'gamma'],
+      1,
+      /beta, gamma could sign beside the recovered cosigners/,
+    ],
+    [
+      'two restored cosigners whose old machines could sign together',
+      ['--floor', '77', '--restored', 'beta', '--restored', 'gamma'],
+      1,
+      /Destroy the disks of at least 1 of them/,
+    ],
+    ['a cosigner as lost and restored', ['--floor', '77', '--lost', 'beta', '--restored', 'beta'], 2, /after both/],
     [
       'fewer cosigners than sign',
       ['--floor', '77', '--lost', 'beta', '--lost', 'gamma'],
@@ -177,19 +209,20 @@ describe('members recover', () => {
 
   it('makes the same epoch on every machine that gets the same command, and another one for another command', async () => {
     const epochs = new Map<string, string>();
-    for (const [name, ...more] of [['alpha'], ['beta'], ['beta', '--lost', 'gamma'], ['alpha', '--lost', 'gamma']]) {
+    for (const line of ['alpha', 'beta', 'alpha --restored beta', 'beta --lost gamma', 'alpha --lost gamma']) {
+      const [name, ...more] = line.split(' ');
       const at = join(directory, 'cluster', name ?? '');
       context.out = '';
       const args = ['--floor', '77', '--yes', '--output', 'json', '--home', at, ...more];
       expect(await quorumsign('members', 'recover', ...args), context.err).toBe(0);
       const { epoch } = JSON.parse(context.out) as { epoch: string };
-      epochs.set([name, ...more].join(' '), epoch);
+      epochs.set(line, epoch);
       expect(await readdir(join(at, 'shares', epoch))).toEqual(['@epoch.json', 'one.json', 'one.share']);
       expect(await quorumsign('config', 'check', '--home', at), context.err).toBe(0);
     }
     expect(epochs.get('alpha')).toBe(epochs.get('beta'));
     expect(epochs.get('alpha --lost gamma')).toBe(epochs.get('beta --lost gamma'));
-    expect(new Set(epochs.values()).size).toBe(2);
+    expect(new Set(epochs.values()).size).toBe(3);
     expect((await marks()).lost).toEqual(['gamma']);
   });
 
@@ -211,6 +244,16 @@ describe('members recover', () => {
       ...['one.json', 'one.share', 'two.json', 'two.share'],
     ]);
     expect(await readdir(shares)).toEqual(expect.arrayContaining(before));
+  });
+
+  it('wants a floor for a chain with keyOf of which the shares know nothing', async () => {
+    const file = join(home(), 'quorumsign.yaml');
+    const entry = 'chains:\n  - { chainId: two, keyOf: one, floor: 5 }';
+    await writeFile(file, (await readFile(file, 'utf8')).replace(/^chains:$/m, entry));
+    expect(await recover('--floor', 'one=77')).toBe(2);
+    expect(context.err).toContain('--floor: expected one for two');
+    expect(await recover('--floor', 'one=77', '--floor', 'two=99'), context.err).toBe(0);
+    expect((await marks()).marks).toMatchObject([{ height: 77n }, { chainId: 'two', height: 99n }]);
   });
 
   it('can be repeated, until the cosigner has taken part', async () => {

@@ -34,6 +34,7 @@ const change: EpochChange = {
   scheduled: false,
   chains: [{ chainId: 'one', epoch: 1, commitments: [point, point], verificationShares: [point, point, point] }],
 };
+const ID = changeId(change, (bytes) => createHash('sha256').update(bytes).digest());
 
 /** Of the cosigner that proposed the change. */
 const BACKUP_KEY = 'age1weh9uvaw3thut2pytn9r2npry6lv4upkcd6fr3csmla9vgg0xs9syymacu';
@@ -41,21 +42,25 @@ const BACKUP_KEY = 'age1weh9uvaw3thut2pytn9r2npry6lv4upkcd6fr3csmla9vgg0xs9syyma
 async function writeChange(file: string, id: string): Promise<void> {
   const text = await readFile(join(out, 'alpha', 'quorumsign.yaml'), 'utf8');
   const configuration = text.replace('backup: []', `backup: [${BACKUP_KEY}]`);
-  await writeFile(file, renderChangeFile({ id, change, configuration }, describeChange(id, change)));
+  const authorities = await readFile(join(out, 'alpha', 'tls', 'ca.pem'), 'utf8');
+  await writeFile(file, renderChangeFile({ id, change, configuration, authorities }, describeChange(id, change)));
+}
+
+async function createCluster(out: string): Promise<void> {
+  const cosigners = ['alpha', 'beta', 'gamma'].flatMap((name, at) => ['--cosigner', `${name}=10.0.${at + 1}.5:7070`]);
+  const args = ['--chain-id', 'one', '--threshold', '2', '--never-signed', '--passphrase-file', pass, '--out', out];
+  expect(await run(['cluster', 'create', ...args, ...cosigners], testContext(folder))).toBe(0);
 }
 
 beforeAll(async () => {
   await writeFile(pass, 'correct horse battery\n', { mode: 0o600 });
-  const cosigners = ['alpha', 'beta', 'gamma'].flatMap((name, at) => ['--cosigner', `${name}=10.0.${at + 1}.5:7070`]);
-  const args = ['--chain-id', 'one', '--threshold', '2', '--never-signed', '--passphrase-file', pass, '--out', out];
-  expect(await run(['cluster', 'create', ...args, ...cosigners], testContext(folder))).toBe(0);
+  await createCluster(out);
 });
 
 describe('the home of a newcomer', () => {
   it('has the settings of the others, an empty store, the change that admits it, and no share', async () => {
-    const id = changeId(change, (bytes) => createHash('sha256').update(bytes).digest());
     const file = join(folder, 'change.json');
-    await writeChange(file, id);
+    await writeChange(file, ID);
     const context = testContext(folder);
     const made = join(folder, 'new');
     const args = ['members', 'admit', file, '--ca', join(out, 'ca'), '--out', made, '--passphrase-file', pass];
@@ -78,10 +83,7 @@ describe('the home of a newcomer', () => {
 
   it('comes as Secrets with its values, for the Helm chart', async () => {
     const file = join(folder, 'helm-change.json');
-    await writeChange(
-      file,
-      changeId(change, (bytes) => createHash('sha256').update(bytes).digest()),
-    );
+    await writeChange(file, ID);
     const made = join(folder, 'helm');
     const args = ['members', 'admit', file, '--ca', join(out, 'ca'), '--helm', made, '--plaintext-shares'];
     const context = testContext(folder);
@@ -91,6 +93,17 @@ describe('the home of a newcomer', () => {
     expect(Object.keys(shares.data)).toContain('admission.json');
     const { cosigners } = parse(await readFile(join(made, 'delta-values.yaml'), 'utf8'));
     expect(cosigners.members.delta.config.cosigners).toHaveLength(3);
+  });
+
+  it('is not made with the authority of another cluster of the same name', async () => {
+    const file = join(folder, 'foreign-change.json');
+    await writeChange(file, ID);
+    await createCluster(join(folder, 'namesake'));
+    const context = testContext(folder);
+    const where = ['--ca', join(folder, 'namesake', 'ca'), '--out', join(folder, 'foreign')];
+    expect(await run(['members', 'admit', file, ...where, '--plaintext-shares'], context)).toBe(2);
+    expect(context.err).toContain('expected the authority that the members of one trust');
+    expect(await readdir(folder)).not.toContain('foreign');
   });
 
   it('is not made from a file whose content was changed', async () => {

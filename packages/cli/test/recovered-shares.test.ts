@@ -2,7 +2,7 @@
 
 import { type EpochChange, foldRecords, type RestoredStore } from '@quorumsign/cosigner';
 import { describe, expect, it } from 'vitest';
-import { checkGone, chooseShares, type ShareSet } from '../src/commands/members/recovered-shares.js';
+import { checkGone, chooseShares, type Gone, type ShareSet } from '../src/commands/members/recovered-shares.js';
 
 const member = (name: string, identifier: number) => ({ name, identifier, address: `${name}:7070` });
 const FIVE = ['a', 'b', 'c', 'd', 'e'].map((name, at) => member(name, at + 1));
@@ -58,14 +58,14 @@ describe('an epoch is recovered only if no other one can sign beside it:', () =>
   const check = (
     from: ShareSet,
     own: string,
-    gone: { lost?: string[]; destroyed?: string[] },
+    gone: Partial<Gone>,
     before: RestoredStore | undefined = onTheWay(),
     all = [first, next],
-  ) => checkGone({ lost: [], destroyed: [], ...gone }, from, { all, before, own });
+  ) => checkGone({ lost: [], destroyed: [], restored: [], ...gone }, from, { all, before, own });
 
   it('not a smaller one, while enough members of the epoch before could come back', () => {
     expect(() => check(next, 'a', { lost: ['f'] })).toThrow(
-      /c, d, e could sign without this cosigner.*at least 1 of them/,
+      /c, d, e could sign beside the recovered cosigners.*at least 1 of them/,
     );
     expect(() => check(next, 'a', { lost: ['f'], destroyed: ['d'] })).not.toThrow();
     // Without a store, the shares of the home still say it.
@@ -74,9 +74,25 @@ describe('an epoch is recovered only if no other one can sign beside it:', () =>
 
   it('not the one before, while enough members of the next one could come back', () => {
     // This home has no shares of the next epoch. Its store knows of the change.
-    const onC = (gone: { lost?: string[]; destroyed?: string[] }) => check(first, 'c', gone, onTheWay(), [first]);
-    expect(() => onC({ lost: ['a', 'b'] })).toThrow(/a, b, f could sign without this cosigner.*at least 2 of them/);
+    const onC = (gone: Partial<Gone>) => check(first, 'c', gone, onTheWay(), [first]);
+    expect(() => onC({ lost: ['a', 'b'] })).toThrow(
+      /a, b, f could sign beside the recovered cosigners.*at least 2 of them/,
+    );
     expect(() => onC({ lost: ['a'], destroyed: ['b', 'f'] })).not.toThrow();
+  });
+
+  it('not while members that could come back are enough together with a liar', () => {
+    const before = setOf(1, '', FIVE.slice(0, 4), 3);
+    const after = setOf(2, 'aa'.repeat(8), [...FIVE.slice(0, 2), member('f', 6), member('g', 7)], 3);
+    const onA = (gone: Partial<Gone>) => check(after, 'a', gone, foldRecords([]), [before, after]);
+    expect(() => onA({ lost: ['c', 'd'] })).toThrow(/c, d could sign.*1 of the rest may lie.*at least 1 of them/);
+    expect(() => onA({ lost: ['c'], destroyed: ['d'] })).not.toThrow();
+  });
+
+  it('not while the old machines of restored members could come back', () => {
+    const onA = (gone: Partial<Gone>) => check(next, 'a', gone, foldRecords([]), [next]);
+    expect(() => onA({ lost: ['f'], restored: ['b'] })).toThrow(/b, f could sign/);
+    expect(() => onA({ lost: ['f'], restored: ['b'], destroyed: ['b'] })).not.toThrow();
   });
 
   it('not without enough of its own members', () => {
@@ -87,7 +103,7 @@ describe('an epoch is recovered only if no other one can sign beside it:', () =>
     const renewed = setOf(2, 'aa'.repeat(8), [member('a', 1), member('b', 4), member('c', 5)], 2);
     const before = setOf(1, '', [member('a', 1), member('b', 2), member('c', 3)], 2);
     expect(() => check(renewed, 'a', {}, undefined, [before, renewed])).toThrow(
-      /b, c could sign without this cosigner/,
+      /b, c could sign beside the recovered cosigners/,
     );
   });
 });

@@ -25,21 +25,25 @@ const changeFile = z.strictObject({
    * The quorumsign.yaml of the cosigner on which it was proposed. Newcomers get the same settings.
    */
   configuration: z.string(),
+  /** Its tls/ca.pem. The id does not cover it, so it only finds mistakes. Older files have none. */
+  authorities: z.string().optional(),
 });
 
 export interface ChangeFile {
   readonly id: string;
   readonly change: EpochChange;
   readonly configuration: string;
+  readonly authorities?: string | undefined;
 }
 
-export function renderChangeFile({ id, change, configuration }: ChangeFile, summary: string): string {
+export function renderChangeFile({ id, change, configuration, authorities }: ChangeFile, summary: string): string {
   const content: z.input<typeof changeFile> = {
     version: VERSION,
     summary,
     id,
     change: encodeChange(change),
     configuration,
+    authorities,
   };
   return `${JSON.stringify(content, undefined, 2)}\n`;
 }
@@ -48,10 +52,10 @@ export function renderChangeFile({ id, change, configuration }: ChangeFile, summ
 export async function readChangeFile(path: string): Promise<ChangeFile> {
   const text = await readTextFile(path, FILE_BYTES_MAX, 'give the file that quorumsign members change --out wrote');
   try {
-    const { id, change, configuration } = changeFile.parse(JSON.parse(text));
+    const { id, change, configuration, authorities } = changeFile.parse(JSON.parse(text));
     const decoded = decodeChange(change);
     if (changeId(decoded, hashes.sha256) !== id) throw new Error('its content does not have its id');
-    return { id, change: decoded, configuration };
+    return { id, change: decoded, configuration, authorities };
   } catch (error) {
     const problem =
       'expected a change of epoch, found something else or a damaged file; make it again: quorumsign members change --out';

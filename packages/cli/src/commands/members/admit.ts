@@ -8,7 +8,7 @@ import { mkdir, readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { type EpochChange, type EpochMember, newcomerRecords } from '@quorumsign/cosigner';
 import { writePrivateFile } from '@quorumsign/keystore';
-import { type CertificateWithKey, issueCosignerCertificate } from '@quorumsign/pki';
+import { type CertificateWithKey, issueCosignerCertificate, readNodeCertificates } from '@quorumsign/pki';
 import { createStore } from '@quorumsign/store';
 import { parseDocument } from 'yaml';
 import { parseConfig } from '../../config/parse-config.js';
@@ -61,6 +61,7 @@ export async function membersAdmit(
   const names = newcomers.map(({ name }) => name);
   const http = flags.http.map((text) => parseHttp(text, names));
   const authority = await readClusterAuthority(flags.ca, 'run this where ca/ of the cluster is kept, or give --ca DIR');
+  assertTrusted(authority, flags.ca, admitted, file);
   const passphrase = await passphraseForShares(flags, context);
   await writeFreshFolder(out, context, async (building) => {
     for (const newcomer of newcomers) {
@@ -94,6 +95,18 @@ export async function membersAdmit(
       `then on the others: quorumsign members apply ${id.slice(0, ID_SHOWN)}. Delete the copies here`,
     ].join('\n'),
   });
+}
+
+/** The members would refuse a certificate of another authority, but only when its machine runs. */
+function assertTrusted(authority: CertificateWithKey, folder: string, admitted: ChangeFile, file: string): void {
+  if (admitted.authorities === undefined) return;
+  const [given] = readNodeCertificates(folder, authority.certificatePem);
+  const trusted = readNodeCertificates(file, admitted.authorities);
+  if (trusted.some(({ publicKey }) => given?.publicKey.equals(publicKey))) return;
+  throw usageError(
+    `--ca: expected the authority that the members of ${admitted.change.cluster} trust, found another one in ${resolve(folder)}; ` +
+      'give the folder whose ca.pem is in tls/ca.pem of a member. Nothing was written',
+  );
 }
 
 function isNewName({ name }: EpochMember, { fromMembers }: EpochChange): boolean {

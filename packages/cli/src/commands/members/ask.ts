@@ -5,6 +5,7 @@
 
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { ConsoleError } from '@quorumsign/console';
 import { writePrivateFile } from '@quorumsign/keystore';
 import { peerAddress } from '../../config/schema.js';
@@ -14,6 +15,7 @@ import { decodeChange, encodeChange, readChangeFile, renderChangeFile } from '..
 import { homePaths } from '../../home/home-paths.js';
 import { loadConfig } from '../../home/load-config.js';
 import { ask } from '../admin.js';
+import { readPemText } from '../certs/node-files.js';
 import { repeatUntilStopped } from '../repeat.js';
 import { type MembersJson, membersSchema, proposalSchema } from './answer.js';
 import { describeChange, ID_SHOWN } from './describe-change.js';
@@ -82,8 +84,10 @@ async function propose(
   const change = decodeChange(encoded);
   const summary = describeChange(id, change);
   if (out !== undefined) {
-    const configuration = await readFile(homePaths(options.home).config, 'utf8');
-    const file = renderChangeFile({ id, change, configuration }, summary);
+    const paths = homePaths(options.home);
+    const configuration = await readFile(paths.config, 'utf8');
+    const authorities = await readPemText(join(paths.tls, 'ca.pem'));
+    const file = renderChangeFile({ id, change, configuration, authorities }, summary);
     if (isPrinted) context.stdout.write(file);
     else await writePrivateFile(out, file);
   }

@@ -5,7 +5,7 @@ import type { CommandContext } from '../../context.js';
 import { type CommandMaker, listOption } from '../command-maker.js';
 import { membersAdmit } from './admit.js';
 import { membersApply, membersChange, membersShow, membersWithdraw } from './ask.js';
-import { membersRecover } from './recover.js';
+import { membersRecover, type RecoverFlags } from './recover.js';
 
 export function addMembers(members: Command, { verb, option, globals }: CommandMaker, context: CommandContext): void {
   verb(members, 'show', 'who is in, and how far a change is').action(async (_flags: object, command: Command) =>
@@ -71,14 +71,12 @@ export function addMembers(members: Command, { verb, option, globals }: CommandM
       ),
     )
     .addOption(listOption('--lost <name>', 'this cosigner is gone, and nobody waits for it; repeatable'))
-    .addOption(listOption('--destroyed <name>', 'the same, and its disk does not exist any more; repeatable'))
+    .addOption(
+      listOption('--restored <name>', 'it takes part from a backup; its old machine may come back; repeatable'),
+    )
+    .addOption(listOption('--destroyed <name>', 'its old disk does not exist any more; repeatable'))
     .option('--epoch <name>', 'whose shares to use, if a home has those of several')
-    .action(
-      async (flags: { floor: string[]; lost: string[]; destroyed: string[]; epoch?: string }, command: Command) => {
-        const { floor, lost, destroyed, epoch } = flags;
-        await membersRecover({ floor, lost, destroyed, epoch }, globals(command), context);
-      },
-    );
+    .action(async (flags: RecoverFlags, command: Command) => membersRecover(flags, globals(command), context));
   verb(members, 'withdraw', 'have this cosigner give the change up').action(async (_flags: object, command: Command) =>
     membersWithdraw(globals(command), context),
   );

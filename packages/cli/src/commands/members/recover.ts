@@ -19,8 +19,8 @@ import {
   StoreContentError,
 } from '@quorumsign/cosigner';
 import { copyShareSet, shareSetFolder } from '@quorumsign/keystore';
-import { compareHrs, floorMark, type MarkRecord, MarkRecordError, SignBytesError } from '@quorumsign/sign-state';
-import { readStore, replaceStore, StoreError } from '@quorumsign/store';
+import { floorMark, type MarkRecord, MarkRecordError, SignBytesError } from '@quorumsign/sign-state';
+import { hasStore, readStore, replaceStore, StoreError } from '@quorumsign/store';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { parseHeight } from '../../create/floor.js';
 import { CliError, usageError } from '../../errors.js';
@@ -29,16 +29,16 @@ import { giveToOwnerOf } from '../../home/give-to-owner.js';
 import { homePaths } from '../../home/home-paths.js';
 import { loadConfig } from '../../home/load-config.js';
 import { confirm } from '../confirm.js';
-import { checkGone, chooseShares, findShareSets, type Gone, type ShareSet } from './recovered-shares.js';
+import { absentOf, checkGone, chooseShares, findShareSets, type Gone } from './recovered-shares.js';
 
 /** Errors that mean that an old store is unreadable. */
 const UNREADABLE = [StoreError, StoreContentError, MarkRecordError, SignBytesError];
 
-interface RecoverFlags extends Gone {
+export interface RecoverFlags extends Gone {
   /** HEIGHT if there is only one chain, otherwise CHAIN=HEIGHT for each. */
   readonly floor: readonly string[];
   /** Beginning of the name of the epoch whose shares are used; undefined: there is only one. */
-  readonly epoch: string | undefined;
+  readonly epoch?: string | undefined;
 }
 
 /** @throws CliError `USAGE`, `REFUSED`; StoreError `STORE_LOCKED`, …; KeystoreError */
@@ -55,10 +55,15 @@ export async function membersRecover(
   const before = await readOldStore(store);
   const all = await findShareSets(shares, config);
   const from = chooseShares(all, flags.epoch);
+  if (!flags.restored.includes(cosigner) && !(await hasStore(store))) throw saysNothingOfOldMachine(cosigner);
   checkGone(flags, from, { all, before, own: cosigner });
-  const floors = readFloors(flags.floor, from, context.now());
-  const gone = [...new Set([...flags.lost, ...flags.destroyed])].sort();
-  const epoch = recoveredEpoch(from.epoch, termsOf({ cluster, floors, gone }), hashes.sha256);
+  // A chain with `keyOf` gets its share at the next start, also if the backup is older than it.
+  const further = config.chains.flatMap(({ chainId, keyOf }) => (keyOf === undefined ? [] : chainId));
+  const floors = readFloors(flags.floor, [...new Set([...from.chainIds, ...further])], context.now());
+  const marks = withOlder(floors, before?.marks ?? []);
+  const gone = absentOf(flags);
+  const restored = [...new Set(flags.restored)].sort();
+  const epoch = recoveredEpoch(from.epoch, termsOf({ cluster, floors, gone, restored }), hashes.sha256);
   if (before?.epoch.name === epoch.name && before.admission === Admission.ADMITTED)
     throw new CliError({
       code: 'REFUSED',
@@ -69,7 +74,7 @@ export async function membersRecover(
       chainId,
       `Nobody remembers for sure what was signed for ${chainId}. Height ${height} must be one that the chain has committed after the last ` +
         'cosigner had stopped, read from a node of somebody else. With a lower one, the validator can sign twice and lose its stake. Every cosigner must be ' +
-        'stopped, and recovered or lost for good.',
+        'stopped. Name each one that runs from a copy with --restored: its old machine may come back.',
       options,
       context,
     );
@@ -80,7 +85,6 @@ export async function membersRecover(
     ({ number, name }, at) => number > 0 && name !== epoch.name && over.findIndex((each) => each.name === name) === at,
   );
   await copyShareSet(shares, [from.epoch, ...from.copies], { ...from, epoch, recoveredFrom }, from.chainIds);
-  const marks = withOlder(floors, before?.marks ?? []);
   const retired = await replaceStore(store, { cluster, cosigner }, async () =>
     recoveredStoreRecords(marks, epoch, gone),
   );
@@ -102,10 +106,18 @@ export async function membersRecover(
       ...marks.map(
         ({ chainId, height }) => `${chainId}: nothing at or below height ${height} is ever signed by ${cosigner}`,
       ),
-      `${cosigner} is now in epoch ${name}. Compare this name: it must be the same on every machine`,
+      `${cosigner} is now in epoch ${name}. Compare this name: it must be the same on every machine. If the number before the dash differs, the shares are of different epochs`,
       `Next: the same command, with the same flags, on every other cosigner${gone.length === 0 ? '' : ` but ${gone.join(' and ')}`}. Then start them all`,
     ].join('\n'),
   });
+}
+
+/** Only this machine can see that its home is a copy. The name of the epoch tells the others. */
+function saysNothingOfOldMachine(cosigner: string): CliError {
+  return usageError(
+    `expected --restored ${cosigner}, on every machine, because this home has no store. The old machine of ${cosigner} has the same share, and may come back. ` +
+      `If its store does not exist any more, give --destroyed ${cosigner} too. If only its volume is not mounted, mount it. Nothing was changed`,
+  );
 }
 
 /** The values that must be the same on all machines, as text. */
@@ -113,13 +125,15 @@ function termsOf({
   cluster,
   floors,
   gone,
+  restored,
 }: {
   readonly cluster: string;
   readonly floors: readonly MarkRecord[];
   readonly gone: readonly string[];
+  readonly restored: readonly string[];
 }): string {
   const heights = floors.map(({ chainId, height }) => `${chainId}=${height}`).sort();
-  return JSON.stringify([cluster, heights, gone]);
+  return JSON.stringify([cluster, heights, gone, restored]);
 }
 
 /** @returns undefined if there is none, or if it cannot be read */
@@ -133,7 +147,7 @@ async function readOldStore(directory: string): Promise<RestoredStore | undefine
   }
 }
 
-function readFloors(floors: readonly string[], { chainIds }: ShareSet, now: Date): MarkRecord[] {
+function readFloors(floors: readonly string[], chainIds: readonly string[], now: Date): MarkRecord[] {
   const byChain = new Map<string, bigint>();
   for (const text of floors) {
     const at = text.lastIndexOf('=');
@@ -158,12 +172,21 @@ function readFloors(floors: readonly string[], { chainIds }: ShareSet, now: Date
 /**
  * The marks of the old store count too. Its floors do not: one of them may have been a typing
  * mistake.
+ *
+ * @throws CliError `REFUSED` if a mark shows that a floor is too low. Cosigners that are gone may
+ *   have signed still more, so the mark cannot take its place.
  */
 function withOlder(floors: readonly MarkRecord[], older: readonly MarkRecord[]): MarkRecord[] {
   const marks = new Map(older.filter(({ signBytes }) => signBytes !== undefined).map((mark) => [mark.chainId, mark]));
   for (const floor of floors) {
-    const mark = marks.get(floor.chainId);
-    if (mark === undefined || compareHrs(floor, mark) > 0) marks.set(floor.chainId, floor);
+    const { chainId, height } = floor;
+    const signed = marks.get(chainId)?.height ?? 0n;
+    if (signed > height)
+      throw new CliError({
+        code: 'REFUSED',
+        problem: `--floor: expected the newest height of ${chainId}, found ${height}, but this cosigner has signed at ${signed}. Read the height again, from a node of somebody else that has caught up. Nothing was changed`,
+      });
+    marks.set(chainId, floor);
   }
   return [...marks.values()];
 }

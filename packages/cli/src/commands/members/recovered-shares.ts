@@ -2,11 +2,13 @@
  * Which shares `members recover` uses, and whether another epoch could sign beside them.
  *
  * An epoch can sign if as many of its members come back as its threshold says. So the operator must
- * be able to say that enough of them never will.
+ * be able to say that enough of them never will. The old machine of a member that was restored from
+ * a backup is one of those that can come back.
  */
 
 import type { EpochChange, RestoredStore } from '@quorumsign/cosigner';
 import { type EpochDescription, type EpochName, listEpochs, listShares, shareSetFolder } from '@quorumsign/keystore';
+import { safetyMargin } from '../../config/check-config.js';
 import type { Config } from '../../config/schema.js';
 import { CliError, usageError } from '../../errors.js';
 import { FIRST_EPOCH, membersOf } from '../../home/load-shares.js';
@@ -32,6 +34,13 @@ export interface Gone {
   readonly lost: readonly string[];
   /** Their disks do not exist any more. */
   readonly destroyed: readonly string[];
+  /** They take part from a backup. Their old machines may come back, unless they are destroyed. */
+  readonly restored: readonly string[];
+}
+
+/** Members that take no part in the recovery, sorted. */
+export function absentOf({ lost, destroyed, restored }: Gone): string[] {
+  return [...new Set([...lost, ...destroyed])].filter((name) => !restored.includes(name)).sort();
 }
 
 /** In the order of their epochs. @param directory - the `shares` folder of a home */
@@ -81,7 +90,7 @@ export function chooseShares(all: readonly ShareSet[], wanted: string | undefine
  * @throws CliError `USAGE`, `REFUSED`
  */
 export function checkGone(
-  { lost, destroyed }: Gone,
+  said: Gone,
   from: ShareSet,
   {
     all,
@@ -89,15 +98,18 @@ export function checkGone(
     own,
   }: { readonly all: readonly ShareSet[]; readonly before: RestoredStore | undefined; readonly own: string },
 ): void {
-  const gone = [...lost, ...destroyed];
+  const { lost, destroyed, restored } = said;
+  const gone = absentOf(said);
   const known: Members[] = [
     ...all,
     ...(before?.changes.changes ?? []).flatMap(({ change }) => (change ? epochsOf(change) : [])),
   ];
   const names = [...new Set(known.flatMap(({ members }) => members.map(({ name }) => name)))];
-  const stranger = gone.find((name) => !names.includes(name));
+  const stranger = [...gone, ...restored].find((name) => !names.includes(name));
   if (stranger !== undefined)
-    throw usageError(`--lost, --destroyed: expected one of ${names.join(', ')}, found ${stranger}`);
+    throw usageError(`--lost, --destroyed, --restored: expected one of ${names.join(', ')}, found ${stranger}`);
+  const both = lost.find((name) => restored.includes(name));
+  if (both !== undefined) throw usageError(`expected ${both} after --lost or after --restored, found it after both`);
   if (gone.includes(own))
     throw usageError(`--lost, --destroyed: expected other cosigners, found ${own}, whose home this is`);
   const left = from.members.filter(({ name }) => !gone.includes(name));
@@ -108,13 +120,17 @@ export function checkGone(
   for (const { members, threshold } of known) {
     // A member that got a new store has another identifier. Its old disk is another machine.
     const isLeft = (member: ShareSet['members'][number]) =>
+      !restored.includes(member.name) &&
       left.some(({ name, identifier }) => name === member.name && identifier === member.identifier);
     const others = members.filter((member) => !isLeft(member) && !destroyed.includes(member.name));
-    if (others.length < threshold) continue;
-    const few = others.length - threshold + 1;
+    // A liar signs with them too, wherever its own machine is.
+    const liars = Math.min(safetyMargin(threshold, members.length), members.length - others.length);
+    const few = others.length + liars - threshold + 1;
+    if (few <= 0) continue;
+    const helped = liars === 0 ? '' : `, and ${liars} of the rest may lie`;
     throw refused(
-      `${others.map(({ name }) => name).join(', ')} could sign without this cosigner if their old machines came back: ${threshold} of ${members.map(({ name }) => name).join(', ')} are enough. ` +
-        `Destroy the disks of at least ${few} of them, and name those with --destroyed`,
+      `${others.map(({ name }) => name).join(', ')} could sign beside the recovered cosigners if their old machines came back: ${threshold} of ${members.map(({ name }) => name).join(', ')} are enough${helped}. ` +
+        `Destroy the disks of at least ${few} of them, and name those with --destroyed. A machine that you cannot reach is not destroyed`,
     );
   }
 }
