@@ -1,0 +1,39 @@
+import { silentLogger } from '@quorumsign/runtime';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { EpochChange } from '../src/gen/cosigner/cosigner.js';
+import { ShareKeeper } from '../src/shell/share-keeper.js';
+
+const SHARE_SET = { epoch: { number: 2, name: 'next' }, members: [], threshold: 2, chains: [] };
+const LONG_MS = 60_000;
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+/** A keeper that has begun to write. The test ends each of its `writes`. */
+function writing() {
+  const writes: { resolve(): void; reject(error: Error): void }[] = [];
+  const write = () => new Promise<void>((resolve, reject) => writes.push({ resolve, reject }));
+  const files = { write, remove: async () => {}, hold: async () => {}, use: async () => {} };
+  const kept = vi.fn();
+  new ShareKeeper({ files, logger: silentLogger, kept }).write(SHARE_SET, EpochChange.decode(new Uint8Array()));
+  return { writes, kept };
+}
+
+it('new shares count as kept only when their write has ended', async () => {
+  const { writes, kept } = writing();
+  await vi.advanceTimersByTimeAsync(LONG_MS);
+  expect(kept).not.toHaveBeenCalled();
+  writes[0]?.resolve();
+  await vi.advanceTimersByTimeAsync(0);
+  expect(kept.mock.calls).toEqual([['next']]);
+});
+
+it('new shares do not count as kept on a full disk, and are written again', async () => {
+  const { writes, kept } = writing();
+  writes[0]?.reject(new Error('ENOSPC'));
+  await vi.advanceTimersByTimeAsync(LONG_MS);
+  expect(kept).not.toHaveBeenCalled();
+  writes[1]?.resolve();
+  await vi.advanceTimersByTimeAsync(0);
+  expect(kept.mock.calls).toEqual([['next']]);
+});
