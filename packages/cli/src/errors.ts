@@ -92,7 +92,7 @@ function describe(detail: CliErrorDetail): string {
     case 'REMOVED':
       return (
         `REMOVED: this home of ${detail.cosigner} is out since epoch ${detail.epoch} has ended, and its shares are destroyed. Nothing needs it. ` +
-        `To take ${detail.cosigner} in again, give it a new home: quorumsign members change on a member`
+        'To take this machine in again, give it a new name and home: quorumsign members change --add on a member'
       );
     case 'RETIRED':
       return (

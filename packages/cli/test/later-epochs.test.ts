@@ -1,18 +1,22 @@
 /** What homes and commands do around a change of the members, and after it. */
 
 import { createHash } from 'node:crypto';
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createAdminServer } from '@quorumsign/console';
 import { changeId, changeRecord, type EpochChange, newStoreRecords } from '@quorumsign/cosigner';
 import { epochRecord, NO_CHANGES } from '@quorumsign/cosigner/core';
-import { writeShareSet } from '@quorumsign/keystore';
+import { loadFrost } from '@quorumsign/frost';
+import { readGroup, writeShareSet } from '@quorumsign/keystore';
 import { replaceStore } from '@quorumsign/store';
-import { afterEach, beforeEach, expect, it } from 'vitest';
-import { encodeChange, renderChangeFile } from '../src/home/change-file.js';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { memberCommands } from '../src/commands/members/answer.js';
+import { encodeChange, readChangeFile, renderChangeFile } from '../src/home/change-file.js';
+import { loadConfig } from '../src/home/load-config.js';
+import { FIRST_EPOCH, loadShares } from '../src/home/load-shares.js';
 import { run } from '../src/program.js';
-import { type TestContext, testContext } from './context.js';
+import { fakeCosigner, type TestContext, testContext } from './context.js';
 
 const IDENTITY = { cluster: 'one', cosigner: 'alpha' };
 const member = (name: string, identifier: number) => ({ name, identifier, address: `10.0.${identifier}.5:7070` });
@@ -75,6 +79,38 @@ it.each([
   expect(context.err).toContain('would destroy the share of one. Move the files');
 });
 
+it('a dealer keeps the share of a chain that has left quorumsign.yaml during a change, and misses its files', async () => {
+  const more = ['--chain-id', 'two', '--plaintext-shares', '--out', join(directory, 'two'), '--home', home()];
+  expect(await run(['keys', 'generate', ...more], context), context.err).toBe(0);
+  const shares = join(home(), 'shares');
+  await cp(join(directory, 'two', 'alpha', 'shares'), shares, { recursive: true });
+  const chainOf = async (chainId: string) => {
+    const { commitments } = await readGroup(shares, chainId);
+    return { chainId, epoch: 1, commitments: [...commitments], verificationShares: [] };
+  };
+  const both = { ...change, chains: [await chainOf('one'), await chainOf('two')] };
+  const known = { change: both, authorised: true, holds: false, dealt: [], holders: undefined, agreements: [] };
+  const options = { home: home(), config: await loadConfig(home()), frost: await loadFrost(), epoch: FIRST_EPOCH };
+  const changes = { ...NO_CHANGES, changes: [known] };
+  const load = () => loadShares({ ...options, changes, passphrase: undefined, workFactor: undefined });
+  expect((await load()).shareSets[0]?.chains.map(({ chainId }) => chainId)).toEqual(['one', 'two']);
+  for (const file of ['two.json', 'two.share']) await rm(join(shares, file));
+  await expect(load()).rejects.toThrow('needs the share of two. Put the files of that chain back');
+});
+
+it('a cosigner says no to a change if it cannot write to shares/', async () => {
+  const authoriseChange = vi.fn(async () => {});
+  const applyWith = (shares: string) =>
+    memberCommands('alpha', shares, fakeCosigner({ authoriseChange }))['/members/apply']?.({
+      change: encodeChange(change),
+    });
+  await expect(applyWith(join(home(), 'quorumsign.yaml'))).rejects.toThrow('new shares could not be written');
+  expect(authoriseChange).not.toHaveBeenCalled();
+  await applyWith(join(home(), 'shares'));
+  expect(authoriseChange).toHaveBeenCalledOnce();
+  expect(await readdir(join(home(), 'shares'))).toEqual(['one.json', 'one.share']);
+});
+
 it('apply does not ask to destroy the disk of a member when another change won', async () => {
   const party = {
     address: 'x:1',
@@ -107,6 +143,52 @@ it('apply does not ask to destroy the disk of a member when another change won',
   expect(await run(['members', 'apply', file, '--yes', '--home', home()], context), context.err).toBe(0);
   await server.stop();
   expect(context.out).not.toMatch(/gamma was not reached.*destroy that disk/);
+});
+
+/** What `members show` gets from alpha in the first epoch, while beta is away. */
+const SHOWN = {
+  cosigner: 'alpha',
+  epoch: 1,
+  epochName: '',
+  threshold: 2,
+  members: change.fromMembers,
+  connected: ['gamma'],
+  change: null,
+  proposals: [],
+};
+const PROPOSAL = { id, change: encodeChange(change) };
+
+/** Runs `members …` with a cosigner that shows this. @returns the exit code */
+async function members(shown: object, ...args: string[]): Promise<number> {
+  const show = async () => ({ ...SHOWN, ...shown });
+  const server = await answering({ '/members/show': show, '/members/change': async () => PROPOSAL });
+  return run(['members', ...args, '--home', home()], context).finally(() => server.stop());
+}
+
+it('a proposal names a cosigner that is to stay but is not connected, and its file has the authorities', async () => {
+  const file = join(directory, 'change.json');
+  expect(await members({}, 'change', '--remove', 'gamma', '--add', 'delta=10.0.4.5:7070', '--out', file)).toBe(0);
+  expect(context.out.match(/\w+ is NOT CONNECTED/g)).toEqual(['beta is NOT CONNECTED']);
+  expect((await readChangeFile(file)).authorities).toBe(await readFile(join(home(), 'tls', 'ca.pem'), 'utf8'));
+});
+
+it('apply says that a change is over, and does not take its id for a typing mistake', async () => {
+  expect(await members({ epoch: 2, epochName: id.slice(0, 16) }, 'apply', id.slice(0, 8), '--yes')).toBe(1);
+  expect(context.err).toContain('is over: this cosigner is in epoch 2');
+});
+
+it('show offers no proposal of an epoch that has begun', async () => {
+  expect(await members({ epoch: 2, proposals: [PROPOSAL] }, 'show')).toBe(0);
+  expect(context.out).not.toContain('proposed');
+  expect(await members({ proposals: [PROPOSAL] }, 'show')).toBe(0);
+  expect(context.out).toContain('proposed');
+});
+
+it('show does not say that a cosigner has withdrawn when it has followed the others', async () => {
+  const none = { isNeeded: false, takesPart: false, holds: false, hasBegun: false };
+  const alpha = { ...none, name: 'alpha', address: 'x:1', role: 'leaves', isHeard: true, hasClosed: true };
+  expect(await members({ change: { ...PROPOSAL, epoch: 2, isWithdrawn: true, parties: [alpha] } }, 'show')).toBe(0);
+  expect(context.out).toContain('to epoch 2: under way');
 });
 
 it('apply says that a cosigner is out if that has ended already', async () => {

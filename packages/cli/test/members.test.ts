@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { chown, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { changeId, changeRecord, type EpochChange, foldRecords, newStoreRecords } from '@quorumsign/cosigner';
@@ -17,6 +17,7 @@ const folder = await mkdtemp(join(tmpdir(), 'quorumsign-members-'));
 afterAll(() => rm(folder, { recursive: true }));
 const out = join(folder, 'cluster');
 const pass = join(folder, 'pass');
+const NOBODY = 65534;
 
 const member = (name: string, identifier: number) => ({ name, identifier, address: `10.0.${identifier}.5:7070` });
 const point = new Uint8Array(32).fill(1);
@@ -119,6 +120,11 @@ it('a change says in words who is in, who is out, and how many sign', () => {
   );
 });
 
+it('a change that renews a member warns of its old certificate', () => {
+  const members = [member('alpha', 1), member('beta', 2), member('gamma', 4)];
+  expect(describeChange(ID, { ...change, members })).toContain('The old tls/ of gamma stays valid');
+});
+
 it('a home opens with its new passphrase only', async () => {
   const next = join(folder, 'next');
   await writeFile(next, 'another long one\n', { mode: 0o600 });
@@ -128,7 +134,10 @@ it('a home opens with its new passphrase only', async () => {
       ['keys', 'rotate-passphrase', '--home', home, '--passphrase-file', from, '--new-passphrase-file', to],
       testContext(folder),
     );
+  // Root leaves the files to the owner of the home. Anybody else is the owner.
+  if (process.getuid?.() === 0) await chown(home, NOBODY, NOBODY);
   expect(await rotate(pass, next)).toBe(0);
+  expect((await stat(join(home, 'shares', 'home.key'))).uid).toBe((await stat(home)).uid);
   expect(await rotate(pass, next)).toBe(2);
   expect(await rotate(next, pass)).toBe(0);
 });

@@ -7,6 +7,8 @@ export interface Readiness {
   readonly epoch: number;
   /** The cosigner has a new store, and has not heard from all others yet. */
   readonly joining?: boolean;
+  /** The cosigner has closed its epoch, and is not in the next one. */
+  readonly closed?: boolean;
   readonly leader: string | undefined;
   readonly threshold: number;
   readonly peers: readonly {
@@ -21,6 +23,8 @@ export function unreadyReason(status: Readiness): string | undefined {
   if (status.ready) return undefined;
   if (status.epoch === 0)
     return 'it has no share yet; it gets one when the others have applied the change that admits it: quorumsign members show';
+  if (status.closed === true)
+    return `its epoch ${status.epoch} is closed; see quorumsign members show on another cosigner. If a later epoch has no place for this home, stop it and delete it`;
   const away = status.peers.filter((peer) => !peer.connected);
   const names = away
     .map(({ name, lastError }) => (lastError === undefined ? name : `${name} (${lastError})`))

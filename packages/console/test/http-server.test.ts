@@ -43,6 +43,12 @@ describe('http server', () => {
       reason:
         'it has a new store, and waits to hear from every other cosigner; not connected: gamma (connection refused)',
     },
+    {
+      name: 'a home of an epoch that is over',
+      changes: { closed: true, epoch: 1, leader: undefined },
+      reason:
+        'its epoch 1 is closed; see quorumsign members show on another cosigner. If a later epoch has no place for this home, stop it and delete it',
+    },
     { name: 'no leader', changes: { leader: undefined }, reason: 'no leader elected' },
     {
       name: 'just started, and somebody away',

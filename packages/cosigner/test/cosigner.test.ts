@@ -7,7 +7,8 @@ import { silentLogger } from '@quorumsign/runtime';
 import { createStore } from '@quorumsign/store';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { CosignerCore } from '../src/core/core.js';
-import { type Cosigner, createCosigner, DEFAULT_LIMITS } from '../src/index.js';
+import { EpochedCore } from '../src/core/epochs/epoched-core.js';
+import { type Cosigner, createCosigner, DEFAULT_LIMITS, EpochChange } from '../src/index.js';
 
 const OBSERVER = {
   signed: () => {},
@@ -28,7 +29,7 @@ afterEach(async () => {
 });
 
 /** A cosigner with its own store. It is not started, so it listens nowhere. */
-async function idleCosigner(): Promise<Cosigner> {
+async function idleCosigner(addresses = new Map<string, string>()): Promise<Cosigner> {
   const folder = await mkdtemp(join(tmpdir(), 'quorumsign-cosigner-'));
   const storeDirectory = join(folder, 'store');
   const [cluster, name] = ['cluster', 'alpha'];
@@ -55,7 +56,7 @@ async function idleCosigner(): Promise<Cosigner> {
       cluster,
       cosigner: name,
       members,
-      addresses: new Map(),
+      addresses,
       peerListen: '127.0.0.1:0',
       chains: [
         {
@@ -96,6 +97,19 @@ describe('a cosigner', () => {
   it('that does not lead says who does when it is asked to transfer leadership', async () => {
     const cosigner = await idleCosigner();
     expect(cosigner.transferLeadership()).toBe('not the leader; nobody leads');
+  });
+
+  it.each(['members', 'fromMembers'])('authorises no change that moves a peer unasked, in its %s', async (list) => {
+    const moved = { name: 'beta', identifier: 2, address: '127.0.0.1:2' };
+    const change = { ...EpochChange.decode(new Uint8Array()), cluster: 'cluster', epoch: 2, [list]: [moved] };
+    const authorise = vi.spyOn(EpochedCore.prototype, 'changeEpoch').mockReturnValue('it has reached the core');
+    await expect((await idleCosigner()).authoriseChange(change)).rejects.toThrow(
+      'expected beta at 127.0.0.1:1, found 127.0.0.1:2 in the change',
+    );
+    expect(authorise).not.toHaveBeenCalled();
+    // An address in `peers` stays, whatever the change says.
+    const settled = await idleCosigner(new Map([['beta', '127.0.0.1:3']]));
+    await expect(settled.authoriseChange(change)).rejects.toThrow('it has reached the core');
   });
 
   it('stops at an impossible state during a transfer of leadership, and takes no input after it', async () => {

@@ -15,6 +15,7 @@ export {
 export { type HorcruxShard, readHorcruxHeight, readHorcruxShard } from './horcrux-files.js';
 export { readInput } from './input-file.js';
 export {
+  assertWritable,
   KEY_FILE_BYTES_MAX,
   readKeyFile,
   removePrivate,

@@ -6,7 +6,7 @@
 import { randomBytes } from 'node:crypto';
 import type { Stats } from 'node:fs';
 import { link, mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import { type FileKind, isFileOpenToOthers } from '@quorumsign/pki';
 import { KeystoreError } from './errors.js';
 import { readInput } from './input-file.js';
@@ -45,6 +45,11 @@ export async function updatePrivateFile(file: string, content: Uint8Array | stri
   await writeAndPlace(file, content, async (temporary) => {
     if (await isThere(file)) await rename(temporary, file);
   });
+}
+
+/** Writes a small file into a folder, and removes it. @throws KeystoreError `KEY_FILE_UNUSABLE` */
+export async function assertWritable(folder: string): Promise<void> {
+  await writeAndPlace(join(folder, 'probe'), 'can be deleted\n', async () => {});
 }
 
 async function isThere(file: string): Promise<boolean> {

@@ -133,7 +133,7 @@ export async function start(flags: StartFlags, options: GlobalOptions, context: 
     reload: () => reloader.reload(),
     allowJump: (chainId, height) => cosigner.allowJump(chainId, height),
     commands: {
-      ...memberCommands(name, cosigner),
+      ...memberCommands(name, paths.shares, cosigner),
       ...historyCommands(name, paths.history, cosigner),
       ...keyCommands(cosigner),
       '/cluster': async () => ({ ...renderStatus(status()), others: await others() }),

@@ -93,7 +93,7 @@ export async function stateReset(
       throw new CliError({
         code: 'REFUSED',
         problem:
-          'expected no change of the members under way, found one; start the cosigners, see quorumsign members show, and run this when it is over; nothing was changed',
+          'expected no change of the members under way, found one; start the cosigners, see quorumsign members show, and run this when it is over. A withdrawn change is over only after another one: quorumsign keys refresh. Nothing was changed',
       });
     const others = before.marks.filter((mark) => mark.chainId !== chainId);
     const marks = above === undefined ? others : [...others, above];

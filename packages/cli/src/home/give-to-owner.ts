@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { CliError } from '../errors.js';
 
 /**
- * Gives a folder and its files to the owner of the home. They have modes 0700 and 0600, so the
+ * Gives a folder and everything in it to the owner of the home. They have modes 0700 and 0600, so the
  * cosigner could not use them otherwise.
  *
  * @throws CliError `FILE`
@@ -20,10 +20,16 @@ export async function giveToOwnerOf(home: string, path: string): Promise<void> {
   try {
     folder = await realpath(path); // A link has its own owner.
     const { uid, gid } = await lstat(home);
-    const names = (await readdir(folder)).map((name) => join(folder, name));
-    for (const each of [...names, folder]) if ((await lstat(each)).uid !== uid) await lchown(each, uid, gid);
+    await give(folder, uid, gid);
   } catch (error) {
     const problem = `expected to give it to the owner of ${home}, found ${error instanceof Error ? error.message : String(error)}; run: chown -R --reference='${home}' '${folder}'`;
     throw new CliError({ code: 'FILE', path: folder, problem }, { cause: error });
   }
+}
+
+/** Follows no link: the owner of the home could have made one that leads anywhere. */
+async function give(path: string, uid: number, gid: number): Promise<void> {
+  const found = await lstat(path);
+  if (found.isDirectory()) for (const name of await readdir(path)) await give(join(path, name), uid, gid);
+  if (found.uid !== uid) await lchown(path, uid, gid);
 }

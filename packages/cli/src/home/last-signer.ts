@@ -74,7 +74,7 @@ function assertAlone({ members, threshold }: CurrentEpoch, { cosigner }: Config)
 function assertSettled({ epoch, closedFor, changes, admission }: RestoredStore): void {
   if (closedFor !== '' || changes.changes.some(({ change }) => (change?.epoch ?? 0) > epoch.number))
     throw refused(
-      'expected no change of the members under way, found one; start this cosigner, and run quorumsign members withdraw, or wait until the change is over',
+      'expected no change of the members under way, found one; start this cosigner, and wait until the change is over. A withdrawn change is over only after another one: quorumsign keys refresh',
     );
   if (admission !== Admission.ADMITTED)
     throw refused('expected a store that takes part, found a new one or one that the others have refused');

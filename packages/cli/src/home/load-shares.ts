@@ -3,7 +3,15 @@
  * checked, and each share against the public part.
  */
 
-import type { Epoch, EpochMember, GeneratedKey, KeyShareSet, RestoredStore, SharedChain } from '@quorumsign/cosigner';
+import type {
+  Epoch,
+  EpochChange,
+  EpochMember,
+  GeneratedKey,
+  KeyShareSet,
+  RestoredStore,
+  SharedChain,
+} from '@quorumsign/cosigner';
 import type { Frost } from '@quorumsign/frost';
 import {
   type EpochDescription,
@@ -105,6 +113,10 @@ export async function loadShares(given: LoadSharesOptions): Promise<LoadedShares
   // The change that a chain waits for passes on the share of its old id, also if that entry is gone
   // already.
   const passedOn = given.config.chains.flatMap(({ chainId, keyOf }) => (waiting.includes(chainId) && keyOf) || []);
+  // So does a change that is under way with each chain that it names.
+  const underWay = changeUnderWay(changes, epoch);
+  const onDisk = (await listShares(directory)).map(({ chainId }) => chainId);
+  passedOn.push(...(underWay?.chains ?? []).flatMap(({ chainId }) => (onDisk.includes(chainId) ? chainId : [])));
   const chainIds =
     epoch.number === FIRST_EPOCH.number
       ? [...new Set([...(await splitByKey(directory, config)).keyed.map(({ chainId }) => chainId), ...passedOn])]
@@ -119,26 +131,32 @@ export async function loadShares(given: LoadSharesOptions): Promise<LoadedShares
     shareSets.push(await loadSet(options, keys, described, ids));
   }
   const loaded = shareSets.find((each) => each.epoch.name === epoch.name);
-  if (loaded !== undefined) assertPassedOn(loaded, changes, shareSetFolder(directory, epoch));
+  if (loaded !== undefined && underWay !== undefined)
+    assertPassedOn(loaded, underWay, config.cosigner, shareSetFolder(directory, epoch));
   const keyless = await checkChains(directory, config, loaded);
   const heldKeys = loaded === undefined ? [] : await loadHeld(options, keys, loaded, held);
   return { shareSets, heldKeys, keyless, files, waiting };
 }
 
+/** The change from this epoch that this cosigner takes part in. */
+function changeUnderWay({ agreed, changes }: RestoredStore['changes'], epoch: Epoch): EpochChange | undefined {
+  const { change, authorised, agreements = [] } = changes.at(-1) ?? {};
+  if (change === undefined || change.epoch <= epoch.number) return undefined;
+  return authorised || agreed.length > 0 || agreements.length > 0 ? change : undefined;
+}
+
 /**
  * A change that this cosigner takes part in can end its epoch at any moment. A key that was added
- * since would be destroyed with that epoch.
+ * since would be destroyed with that epoch. A dealer needs its share of each key of the change.
  *
  * @throws CliError `HOME`
  */
-function assertPassedOn(
-  { chains, epoch }: KeyShareSet,
-  { agreed, changes }: LoadSharesOptions['changes'],
-  folder: string,
-): void {
-  const { change, authorised, agreements = [] } = changes.at(-1) ?? {};
-  if (change === undefined || change.epoch <= epoch.number) return;
-  if (!authorised && agreed.length === 0 && agreements.length === 0) return;
+function assertPassedOn({ chains }: KeyShareSet, change: EpochChange, cosigner: string, folder: string): void {
+  const missing = change.chains.find(({ chainId }) => !chains.some((each) => each.chainId === chainId));
+  if (missing !== undefined && change.dealers.includes(cosigner)) {
+    const problem = `the change to epoch ${change.epoch} is under way, and needs the share of ${missing.chainId}. Put the files of that chain back into ${folder}, and start again`;
+    throw new CliError({ code: 'HOME', problem });
+  }
   const passedOn = change.chains.flatMap(({ commitments }) => commitments.slice(0, 1));
   const left = chains.find(({ group }) => !passedOn.some((key) => Buffer.compare(key, group.groupKey) === 0));
   if (left === undefined) return;

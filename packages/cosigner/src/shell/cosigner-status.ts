@@ -7,6 +7,8 @@ export interface CosignerStatus {
   readonly ready: boolean;
   /** Whether this cosigner has a new store and still waits to hear from the other members. */
   readonly joining: boolean;
+  /** Whether it has closed its epoch, and is not in the next one yet. */
+  readonly closed: boolean;
   readonly role: string;
   readonly leader: string | undefined;
   readonly term: bigint;

@@ -209,6 +209,7 @@ class CosignerShell implements Cosigner {
     return {
       ready: !this.#stopped && isReady(status, { threshold, peers, upMs: this.#upMs() }),
       joining: status.isJoining,
+      closed: status.isClosed,
       role: status.role,
       leader: status.leader,
       term: status.term,
@@ -287,7 +288,9 @@ class CosignerShell implements Cosigner {
   }
 
   authoriseChange(change: EpochChange): Promise<void> {
-    return this.#command((core, durable) => core.changeEpoch(change, durable));
+    return this.#command(
+      (core, durable) => this.#peers.problemOfAddresses(change, core.status()) ?? core.changeEpoch(change, durable),
+    );
   }
 
   withdrawFromChange(): Promise<void> {
@@ -341,6 +344,8 @@ class CosignerShell implements Cosigner {
 
   /** The operator of a new cosigner authorised its admission by starting it. */
   #joinBy(change: EpochChange): void {
+    // A restart does not take a withdrawal back.
+    if (this.#core.status().change?.withdrawn === true) return;
     this.authoriseChange(change).catch((error: unknown) => {
       const reason = error instanceof Error ? error.message : String(error);
       this.#logger.warn({ reason }, 'the change that admits this cosigner cannot be authorised; see members show');

@@ -3,14 +3,15 @@
 import { randomBytes } from 'node:crypto';
 import { createGrpcTransport, type GrpcPeerTransport, type PeerAddress } from '@quorumsign/peer';
 import { type Logger, systemClock } from '@quorumsign/runtime';
-import type { EpochMember } from '../gen/cosigner/cosigner.js';
+import type { KeyShareSet } from '../core/types.js';
+import type { EpochChange, EpochMember } from '../gen/cosigner/cosigner.js';
 import type { CosignerConfig } from './config.js';
 import type { OthersAnswer } from './cosigner-interface.js';
 
 /** A peer has several seconds to answer, because it may have to search its history. */
 export const ANSWER_MS_MAX = 4000;
 
-type Addresses = Pick<CosignerConfig, 'cosigner' | 'members' | 'addresses'>;
+type Addresses = Pick<CosignerConfig, 'cluster' | 'cosigner' | 'members' | 'addresses'>;
 
 export class Peers {
   readonly transport: GrpcPeerTransport;
@@ -72,6 +73,30 @@ export class Peers {
   /** Returns the address at which a cosigner is dialled. The name may be this cosigner's own. */
   addressOf(name: string): string {
     return this.#config.addresses.get(name) ?? this.#known.find((member) => member.name === name)?.address ?? '';
+  }
+
+  /**
+   * A change brings addresses with it, and they count from the yes on. They are those that its
+   * proposer dials, and may not work from here.
+   *
+   * @param current - the epoch of this cosigner
+   * @returns why the change must not be authorised here, for the operator
+   */
+  problemOfAddresses(
+    change: EpochChange,
+    { epoch, members }: Pick<KeyShareSet, 'epoch' | 'members'>,
+  ): string | undefined {
+    const { cluster, cosigner, addresses } = this.#config;
+    // The core refuses these with a better reason.
+    if (change.cluster !== cluster || change.epoch !== epoch.number + 1) return undefined;
+    const follows = (name: string) =>
+      name !== cosigner && !addresses.has(name) && members.some((member) => member.name === name);
+    const moved = [...change.fromMembers, ...change.members].find(
+      ({ name, address }) => follows(name) && address !== this.addressOf(name),
+    );
+    if (moved === undefined) return undefined;
+    const { name, address } = moved;
+    return `expected ${name} at ${this.addressOf(name)}, found ${address} in the change. Put the address that works from here into quorumsign.yaml, as peers: { ${name}: HOST:PORT }, and run quorumsign config reload. Or propose the change on another cosigner`;
   }
 
   get #known(): readonly EpochMember[] {

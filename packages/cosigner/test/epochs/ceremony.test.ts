@@ -131,6 +131,19 @@ describe('a change of epoch', () => {
     expect(cluster.vote('c', 3n)).toBe('signed');
   });
 
+  it('is not proposed with the name of a former member, whose certificate is still valid', () => {
+    const cluster = new EpochCluster(ABC, 2);
+    for (const epoch of [2, 3]) {
+      cluster.authorise(cluster.change(['a', 'b'], 2, ['a', 'b']), ['a', 'b']);
+      cluster.until(() => areIn(cluster, epoch, ['a', 'b']) && areDone(cluster, ['a', 'b']));
+      const adding = (name: string) => ({ remove: [], renew: [], threshold: 2, add: [{ name, address: 'new:1' }] });
+      const propose = (name: string) =>
+        cluster.input('a', (core) => core.proposeChange(adding(name), (each) => `${each}:1`));
+      expect(propose('c')).toEqual({ problem: expect.stringContaining('a name that no member has had, found c') });
+      expect(propose('d')).toHaveProperty('id');
+    }
+  });
+
   it('replaces a lost store, under the same name and with a new identifier', () => {
     const cluster = new EpochCluster(ABC, 2);
     expect(cluster.vote('c', 1n)).toBe('signed');

@@ -1,6 +1,7 @@
 /** The work that a running cosigner does for the commands `members …`, over its admin socket. */
 
 import type { Cosigner, EpochedStatus } from '@quorumsign/cosigner';
+import { assertWritable } from '@quorumsign/keystore';
 import { z } from 'zod';
 import { decodeChange, encodeChange } from '../../home/change-file.js';
 
@@ -56,9 +57,14 @@ export type PartyJson = z.infer<typeof partySchema>;
 
 type Command = (body: unknown) => Promise<unknown>;
 
-/** By path. A command that throws is refused with the error's message. */
+/**
+ * By path. A command that throws is refused with the error's message.
+ *
+ * @param shares - the folder of the home
+ */
 export function memberCommands(
   name: string,
+  shares: string,
   cosigner: Pick<Cosigner, 'epochStatus' | 'proposeChange' | 'authoriseChange' | 'withdrawFromChange'>,
 ): Readonly<Record<string, Command>> {
   return {
@@ -69,6 +75,10 @@ export function memberCommands(
       return { id, change: encodeChange(change) };
     },
     '/members/apply': async (body) => {
+      await assertWritable(shares).catch((cause: unknown) => {
+        const reason = cause instanceof Error ? cause.message : String(cause);
+        throw new Error(`new shares could not be written: ${reason}. Check the disk, then apply again`, { cause });
+      });
       await cosigner.authoriseChange(decodeChange(authorised.parse(body).change));
       return {};
     },

@@ -94,12 +94,18 @@ async function propose(
   const applying = [...new Set([...change.dealers, ...change.members.map(({ name }) => name)])].filter(
     (name) => !newcomers.includes(name),
   );
+  const { cosigner, connected } = await readMembers(options);
+  const away = applying.filter((name) => name !== cosigner && !connected.includes(name));
+  const warnings = away.map(
+    (name) =>
+      `!! ${name} is NOT CONNECTED, and is to stay. If it is gone, make a change with --remove ${name} or --renew ${name}.`,
+  );
   const next = [
     ...(out === undefined || newcomers.length === 0
       ? []
       : [
           `where the authority is: quorumsign members admit ${isPrinted ? 'FILE' : out} --ca ca/ --out new/ (with another --http HOST:PORT for a cosigner that shares a machine)`,
-          `on the machine of ${newcomers.join(', ')}: quorumsign start with the home from there`,
+          `on the machine of ${newcomers.join(', ')}: quorumsign start with the home from there, and its passphrase`,
         ]),
     `on each of ${applying.join(', ')}: quorumsign members apply ${id.slice(0, ID_SHOWN)}`,
   ];
@@ -107,7 +113,9 @@ async function propose(
   const answering = isPrinted ? { ...context, stdout: context.stderr } : context;
   printAnswer(answering, options, {
     json: { id, epoch: change.epoch, change: encoded, out: out ?? null, apply: applying },
-    text: [summary, 'Nothing has begun. Next:', ...next.map((line, at) => `${at + 1}. ${line}`)].join('\n'),
+    text: [summary, ...warnings, 'Nothing has begun. Next:', ...next.map((line, at) => `${at + 1}. ${line}`)].join(
+      '\n',
+    ),
   });
 }
 
@@ -193,9 +201,14 @@ async function readMembers(options: GlobalOptions): Promise<MembersJson> {
 }
 
 async function findProposal(start: string, options: GlobalOptions) {
-  const { proposals, change: current } = await readMembers(options);
+  const { proposals, change: current, epoch, epochName } = await readMembers(options);
   const all = [...(current === null ? [] : [current]), ...proposals.filter(({ id }) => id !== current?.id)];
   const [found, other] = all.filter(({ id }) => id.startsWith(start));
+  if (found === undefined && epochName.startsWith(start.slice(0, ID_SHOWN)))
+    throw new CliError({
+      code: 'REFUSED',
+      problem: `change ${start} is over: this cosigner is in epoch ${epoch}. Nothing is left to do here`,
+    });
   if (found === undefined || other !== undefined) {
     const known = all.map(({ id }) => id.slice(0, ID_SHOWN)).join(', ') || 'none';
     throw usageError(

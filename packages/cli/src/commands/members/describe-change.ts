@@ -20,6 +20,11 @@ export function describeChange(id: string, change: EpochChange): string {
     ...(out.length === 0 ? [] : [`Out: ${out.map(({ name }) => name).join(', ')}, for good.`]),
     `${threshold} of ${members.length} sign${same ? ', as before' : `; before ${fromThreshold} of ${fromMembers.length}`}.`,
   ];
+  for (const { name, identifier } of members)
+    if (fromMembers.some((member) => member.name === name && member.identifier !== identifier))
+      lines.push(
+        `The old tls/ of ${name} stays valid. If it may be in other hands, use --remove and a new name instead.`,
+      );
   if (threshold === members.length && threshold > 1) lines.push('If one of them stops, nothing is signed.');
   if (threshold === 1)
     lines.push(

@@ -13,18 +13,17 @@ export function membersText(found: MembersJson): string {
       : [`epoch ${epoch}${since}; ${threshold} of ${members.length} sign`, ...memberLines(found)];
   if (change !== null) {
     const name = `change ${change.id.slice(0, ID_SHOWN)} to epoch ${change.epoch}`;
-    if (!change.isWithdrawn) lines.push('', `${name}: under way`, partiesText(change.parties));
+    // A cosigner follows the others without its own yes, too.
+    const follows = change.parties.some(({ name, hasClosed }) => name === found.cosigner && hasClosed);
+    if (!change.isWithdrawn || follows) lines.push('', `${name}: under way`, partiesText(change.parties));
     else if (decodeChange(change.change).scheduled)
       lines.push('', `${name}: a scheduled refresh, given up. The next try follows by itself`);
     else lines.push('', `${name}: this cosigner has withdrawn from it`, partiesText(change.parties));
   }
   for (const { id, change: encoded } of proposals) {
-    if (id === change?.id) continue;
-    lines.push(
-      '',
-      `proposed: ${describeChange(id, decodeChange(encoded))}`,
-      `  quorumsign members apply ${id.slice(0, ID_SHOWN)}`,
-    );
+    const proposed = decodeChange(encoded);
+    if (id === change?.id || proposed.epoch <= epoch) continue;
+    lines.push('', `proposed: ${describeChange(id, proposed)}`, `  quorumsign members apply ${id.slice(0, ID_SHOWN)}`);
   }
   return lines.join('\n');
 }

@@ -95,6 +95,11 @@ export function withoutChange(record: ChangeRecord, { change }: NamedChange, has
   return hasBegun ? { ...record, changes: [] } : { ...NO_CHANGES, left: change.epoch - 1 };
 }
 
+/** The members of the earlier epochs that are remembered. */
+export function formerMembers({ start, past }: ChangeRecord): string[] {
+  return [start, ...past].flatMap((each) => each?.end?.change?.fromMembers ?? []).map(({ name }) => name);
+}
+
 /**
  * Everybody that this cosigner has to reach: the members of its epoch, of the one before and of the
  * next. Empty: it is in the first epoch, whose members the configuration has, and knows of no

@@ -15,7 +15,7 @@ import type { Connection, CoreDeps, CoreRecord, KeyShareSet, Outcome, RawOutcome
 import { Ceremony } from './ceremony.js';
 import { aboutChange, decodeCeremony, encodeCeremony, epochOfFrame, isCeremony } from './ceremony-frames.js';
 import { ChainPolicies } from './chain-policies.js';
-import { partiesOfRecord } from './change-record.js';
+import { formerMembers, partiesOfRecord } from './change-record.js';
 import { CurrentCore } from './current-core.js';
 import type { NamedChange } from './epoch-change.js';
 import type { ConfiguredChain, EpochedOptions, EpochedStatus } from './epoched-types.js';
@@ -248,7 +248,8 @@ export class EpochedCore {
     if (shareSet === undefined) return { problem: 'this cosigner is in no epoch; propose the change on another one' };
     const { cluster, name } = this.#options;
     const present = [name, ...this.#connections.keys()];
-    const planned = planChange({ cluster, shareSet, present, addressOf }, wanted, this.#deps.randomBytes(16));
+    const former = formerMembers(this.#ceremony.record);
+    const planned = planChange({ cluster, shareSet, present, former, addressOf }, wanted, this.#deps.randomBytes(16));
     return 'problem' in planned
       ? planned
       : this.#proposals.propose({ ...planned, scheduled }, this.#connections.keys());

@@ -29,6 +29,8 @@ export interface CurrentEpoch {
   readonly shareSet: KeyShareSet;
   /** Members that can deal now, this cosigner among them. */
   readonly present: readonly string[];
+  /** Members of earlier epochs. Their certificates may still be valid. */
+  readonly former?: readonly string[];
   addressOf(name: string): string;
 }
 
@@ -47,6 +49,11 @@ export function planChange(
   const names = shareSet.members.map(({ name }) => name);
   const problem = problemOfWanted(wanted, names);
   if (problem !== undefined) return { problem };
+  const used = wanted.add.find(({ name }) => current.former?.includes(name));
+  if (used !== undefined)
+    return {
+      problem: `expected a name that no member has had, found ${used.name}: whoever has the certificate of the old ${used.name} could take the new share`,
+    };
   const isNew = new Map(wanted.add.map(({ name, address }) => [name, address]));
   const connected = wanted.renew.find((name) => present.includes(name));
   if (connected !== undefined)
