@@ -16,8 +16,8 @@ import {
 } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { foldRecords, newStoreRecords } from '@quorumsign/cosigner';
-import { epochRecord } from '@quorumsign/cosigner/core';
+import { Admission, foldRecords, newStoreRecords } from '@quorumsign/cosigner';
+import { admissionRecord, epochRecord } from '@quorumsign/cosigner/core';
 import { encodeVoteSignBytes, parseSignBytes } from '@quorumsign/sign-state';
 import { openStore, readStore, replaceStore } from '@quorumsign/store';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -79,8 +79,12 @@ describe('members recover', () => {
     expect(await recover('--floor', '77')).toBe(0);
     expect((await marks()).marks).toMatchObject([{ height: 77n }]);
     await replaceStore(store(), { cluster: 'one', cosigner: 'alpha' }, async () => newStoreRecords([mark]));
-    expect(await recover('--floor', '89')).toBe(1);
-    expect(context.err).toContain('found 89, but this cosigner has signed at 90');
+    expect(await recover('--floor', '88')).toBe(1);
+    expect(context.err).toContain('found 88, but this cosigner has signed at 90');
+    expect(context.err).not.toContain('HAS SIGNED AT THE NEXT HEIGHT');
+    // The chain may stand still at 89.
+    expect(await recover('--floor', '89')).toBe(0);
+    expect(context.err).toContain('HAS SIGNED AT THE NEXT HEIGHT');
     expect((await marks()).marks).toMatchObject([{ height: 90n, step: 'prevote' }]);
     expect(await recover('--floor', '90')).toBe(0);
     expect((await marks()).marks).toMatchObject([{ height: 90n, signBytes: undefined }]);
@@ -100,6 +104,21 @@ describe('members recover', () => {
     expect(await recover('--floor', '77', '--lost', 'gamma')).toBe(2);
     expect(context.err).toContain('expected --restored alpha, on every machine');
     expect(existsSync(store())).toBe(false);
+  });
+
+  it('does not take a home with a refused store for it either', async () => {
+    await replaceStore(store(), { cluster: 'one', cosigner: 'alpha' }, async () => [
+      admissionRecord(Admission.REFUSED),
+    ]);
+    expect(await recover('--floor', '77', '--lost', 'gamma')).toBe(2);
+    expect(context.err).toContain('expected --restored alpha, on every machine');
+  });
+
+  it('does not forget a restored cosigner when it is run again', async () => {
+    expect(await recover('--floor', '77', '--restored', 'beta')).toBe(0);
+    expect(await recover('--floor', '78', '--lost', 'gamma')).toBe(2);
+    expect(context.err).toContain('expected --restored beta, on every machine, because an earlier run had it');
+    expect(await recover('--floor', '78', '--lost', 'beta')).toBe(0);
   });
 
   it.each([
@@ -209,7 +228,7 @@ describe('members recover', () => {
 
   it('makes the same epoch on every machine that gets the same command, and another one for another command', async () => {
     const epochs = new Map<string, string>();
-    for (const line of ['alpha', 'beta', 'alpha --restored beta', 'beta --lost gamma', 'alpha --lost gamma']) {
+    for (const line of ['alpha', 'beta', 'beta --lost gamma', 'alpha --lost gamma', 'beta --restored beta']) {
       const [name, ...more] = line.split(' ');
       const at = join(directory, 'cluster', name ?? '');
       context.out = '';

@@ -85,7 +85,7 @@ describe('an epoch is recovered only if no other one can sign beside it:', () =>
     const before = setOf(1, '', FIVE.slice(0, 4), 3);
     const after = setOf(2, 'aa'.repeat(8), [...FIVE.slice(0, 2), member('f', 6), member('g', 7)], 3);
     const onA = (gone: Partial<Gone>) => check(after, 'a', gone, foldRecords([]), [before, after]);
-    expect(() => onA({ lost: ['c', 'd'] })).toThrow(/c, d could sign.*1 of the rest may lie.*at least 1 of them/);
+    expect(() => onA({ lost: ['c', 'd'] })).toThrow(/c, d could sign.*1 may lie.*at least 1 of them/);
     expect(() => onA({ lost: ['c'], destroyed: ['d'] })).not.toThrow();
   });
 

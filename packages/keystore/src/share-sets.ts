@@ -43,6 +43,7 @@ const epochSchema = fields({
     )
     .min(1, 'expected at least one member'),
   recoveredFrom: z.array(fields({ epoch: wholeNumber(1), name: shortText(0, 16) })).optional(),
+  restored: z.array(shortText(1, 63)).optional(),
 });
 
 /** The name of an epoch: its number, and the first 8 bytes of its change's id in hexadecimal. */
@@ -60,6 +61,8 @@ export interface EpochDescription {
   readonly members: readonly { readonly name: string; readonly identifier: number; readonly address: string }[];
   /** `members recover` made this epoch. These are over since. */
   readonly recoveredFrom?: readonly EpochName[] | undefined;
+  /** Members that `members recover` took from backups. Their old machines may still exist. */
+  readonly restored?: readonly string[] | undefined;
 }
 
 /** The folder with the shares of an epoch. @param directory - the `shares` folder of a home */
@@ -85,9 +88,9 @@ export async function listEpochs(directory: string): Promise<EpochDescription[]>
       const problem = `expected epoch ${number} (${name}), as in the folder's name, found ${epoch} (${read.name})`;
       throw new KeystoreError({ code: 'KEY_FILE_MISMATCH', file, problem });
     }
-    const { cluster, threshold, members, recoveredFrom: from } = read;
+    const { cluster, threshold, members, recoveredFrom: from, restored } = read;
     const recoveredFrom = from?.map((each) => ({ number: each.epoch, name: each.name }));
-    epochs.push({ cluster, epoch: { number: epoch, name }, threshold, members, recoveredFrom });
+    epochs.push({ cluster, epoch: { number: epoch, name }, threshold, members, recoveredFrom, restored });
   }
   return epochs.sort((a, b) => a.epoch.number - b.epoch.number);
 }
@@ -139,10 +142,10 @@ export async function copyShareSet(
 
 async function writeDescription(
   folder: string,
-  { cluster, epoch: { number: epoch, name }, threshold, members, recoveredFrom: from }: EpochDescription,
+  { cluster, epoch: { number: epoch, name }, threshold, members, recoveredFrom: from, restored }: EpochDescription,
 ): Promise<void> {
   const recoveredFrom = from?.map((each) => ({ epoch: each.number, name: each.name }));
-  const content = { version: VERSION, cluster, epoch, name, threshold, members, recoveredFrom };
+  const content = { version: VERSION, cluster, epoch, name, threshold, members, recoveredFrom, restored };
   await writePrivateFile(join(folder, EPOCH_FILE), `${JSON.stringify(content, undefined, 2)}\n`);
 }
 

@@ -27,7 +27,7 @@ export async function giveToOwnerOf(home: string, path: string): Promise<void> {
   }
 }
 
-/** Follows no link: the owner of the home could have made one that leads anywhere. */
+/** A link inside the folder is not followed. It could lead anywhere. */
 async function give(path: string, uid: number, gid: number): Promise<void> {
   const found = await lstat(path);
   if (found.isDirectory()) for (const name of await readdir(path)) await give(join(path, name), uid, gid);

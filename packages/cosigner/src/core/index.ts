@@ -30,6 +30,7 @@ export { changeFrom, planChange, type WantedChange } from './epochs/plan-change.
 export { type ChainLimits, DEFAULT_LIMITS } from './limits.js';
 export { beginBudget } from './signer/height-budget.js';
 export {
+  admissionRecord,
   epochRecord,
   foldRecords,
   heightBudgetRecord,

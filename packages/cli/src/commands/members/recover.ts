@@ -18,7 +18,7 @@ import {
   recoveredStoreRecords,
   StoreContentError,
 } from '@quorumsign/cosigner';
-import { copyShareSet, shareSetFolder } from '@quorumsign/keystore';
+import { copyShareSet, listEpochs, shareSetFolder } from '@quorumsign/keystore';
 import { floorMark, type MarkRecord, MarkRecordError, SignBytesError } from '@quorumsign/sign-state';
 import { hasStore, readStore, replaceStore, StoreError } from '@quorumsign/store';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
@@ -29,10 +29,13 @@ import { giveToOwnerOf } from '../../home/give-to-owner.js';
 import { homePaths } from '../../home/home-paths.js';
 import { loadConfig } from '../../home/load-config.js';
 import { confirm } from '../confirm.js';
-import { absentOf, checkGone, chooseShares, findShareSets, type Gone } from './recovered-shares.js';
+import { absentOf, checkGone, checkRestored, chooseShares, findShareSets, type Gone } from './recovered-shares.js';
 
 /** Errors that mean that an old store is unreadable. */
 const UNREADABLE = [StoreError, StoreContentError, MarkRecordError, SignBytesError];
+
+const STANDS_STILL =
+  ' THIS COSIGNER HAS SIGNED AT THE NEXT HEIGHT. If the chain goes on, read the height again. If it stands still, nobody can rule out a second signature there: ask the other validators first.';
 
 export interface RecoverFlags extends Gone {
   /** HEIGHT if there is only one chain, otherwise CHAIN=HEIGHT for each. */
@@ -55,7 +58,10 @@ export async function membersRecover(
   const before = await readOldStore(store);
   const all = await findShareSets(shares, config);
   const from = chooseShares(all, flags.epoch);
-  if (!flags.restored.includes(cosigner) && !(await hasStore(store))) throw saysNothingOfOldMachine(cosigner);
+  // Only this machine can see that its home is a copy. The name of the epoch tells the others.
+  const isCopy = !(await hasStore(store)) || before?.admission === Admission.REFUSED;
+  const earlier = (await listEpochs(shares)).flatMap(({ restored = [] }) => restored);
+  checkRestored(flags, isCopy ? [cosigner] : [], earlier);
   checkGone(flags, from, { all, before, own: cosigner });
   // A chain with `keyOf` gets its share at the next start, also if the backup is older than it.
   const further = config.chains.flatMap(({ chainId, keyOf }) => (keyOf === undefined ? [] : chainId));
@@ -74,7 +80,8 @@ export async function membersRecover(
       chainId,
       `Nobody remembers for sure what was signed for ${chainId}. Height ${height} must be one that the chain has committed after the last ` +
         'cosigner had stopped, read from a node of somebody else. With a lower one, the validator can sign twice and lose its stake. Every cosigner must be ' +
-        'stopped. Name each one that runs from a copy with --restored: its old machine may come back.',
+        'stopped. Name each one that runs from a copy with --restored: its old machine may come back.' +
+        (marks.some((mark) => mark.chainId === chainId && mark.height > height) ? STANDS_STILL : ''),
       options,
       context,
     );
@@ -84,7 +91,7 @@ export async function membersRecover(
   const recoveredFrom = over.filter(
     ({ number, name }, at) => number > 0 && name !== epoch.name && over.findIndex((each) => each.name === name) === at,
   );
-  await copyShareSet(shares, [from.epoch, ...from.copies], { ...from, epoch, recoveredFrom }, from.chainIds);
+  await copyShareSet(shares, [from.epoch, ...from.copies], { ...from, epoch, recoveredFrom, restored }, from.chainIds);
   const retired = await replaceStore(store, { cluster, cosigner }, async () =>
     recoveredStoreRecords(marks, epoch, gone),
   );
@@ -97,27 +104,19 @@ export async function membersRecover(
       epoch: name,
       gone,
       retired: retired ?? null,
-      floors: marks.map(({ chainId, height }) => ({ chainId, height: height.toString() })),
+      floors: floors.map(({ chainId, height }) => ({ chainId, height: height.toString() })),
     },
     text: [
       retired === undefined
         ? `${cosigner} had no store`
         : `the old store is kept in ${retired}; it must never be used again`,
-      ...marks.map(
+      ...floors.map(
         ({ chainId, height }) => `${chainId}: nothing at or below height ${height} is ever signed by ${cosigner}`,
       ),
       `${cosigner} is now in epoch ${name}. Compare this name: it must be the same on every machine. If the number before the dash differs, the shares are of different epochs`,
       `Next: the same command, with the same flags, on every other cosigner${gone.length === 0 ? '' : ` but ${gone.join(' and ')}`}. Then start them all`,
     ].join('\n'),
   });
-}
-
-/** Only this machine can see that its home is a copy. The name of the epoch tells the others. */
-function saysNothingOfOldMachine(cosigner: string): CliError {
-  return usageError(
-    `expected --restored ${cosigner}, on every machine, because this home has no store. The old machine of ${cosigner} has the same share, and may come back. ` +
-      `If its store does not exist any more, give --destroyed ${cosigner} too. If only its volume is not mounted, mount it. Nothing was changed`,
-  );
 }
 
 /** The values that must be the same on all machines, as text. */
@@ -181,12 +180,13 @@ function withOlder(floors: readonly MarkRecord[], older: readonly MarkRecord[]):
   for (const floor of floors) {
     const { chainId, height } = floor;
     const signed = marks.get(chainId)?.height ?? 0n;
-    if (signed > height)
+    if (signed > height + 1n)
       throw new CliError({
         code: 'REFUSED',
-        problem: `--floor: expected the newest height of ${chainId}, found ${height}, but this cosigner has signed at ${signed}. Read the height again, from a node of somebody else that has caught up. Nothing was changed`,
+        problem: `--floor: expected the newest height of ${chainId}, found ${height}, but this cosigner has signed at ${signed}. Read the height again, from a node of somebody else that has caught up. Do not delete the store. Nothing was changed`,
       });
-    marks.set(chainId, floor);
+    // A chain that stands still waits for votes at the next height. There the mark stays.
+    if (signed <= height) marks.set(chainId, floor);
   }
   return [...marks.values()];
 }

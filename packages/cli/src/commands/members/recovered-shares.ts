@@ -84,6 +84,27 @@ export function chooseShares(all: readonly ShareSet[], wanted: string | undefine
 }
 
 /**
+ * Checks that the operator says what became of the old machines that are known here.
+ *
+ * @param copies - cosigners whose homes are copies
+ * @param earlier - cosigners that an earlier run of the command took from backups
+ * @throws CliError `USAGE`
+ */
+export function checkRestored(said: Gone, copies: readonly string[], earlier: readonly string[]): void {
+  const copy = copies.find((name) => !said.restored.includes(name));
+  const name = copy ?? earlier.find((each) => ![...said.restored, ...absentOf(said)].includes(each));
+  if (name === undefined) return;
+  const why =
+    copy === undefined
+      ? 'an earlier run had it'
+      : 'this home has no store, or one that the others have refused. If only its volume is not mounted, mount it';
+  throw usageError(
+    `expected --restored ${name}, on every machine, because ${why}. The old machine of ${name} has the same share, and may come back. ` +
+      `If its store does not exist any more, give --destroyed ${name} too. Nothing was changed`,
+  );
+}
+
+/**
  * Checks that enough members are left, and that no other epoch that this home knows of can sign.
  *
  * @param before - the old store, if it can be read
@@ -107,7 +128,9 @@ export function checkGone(
   const names = [...new Set(known.flatMap(({ members }) => members.map(({ name }) => name)))];
   const stranger = [...gone, ...restored].find((name) => !names.includes(name));
   if (stranger !== undefined)
-    throw usageError(`--lost, --destroyed, --restored: expected one of ${names.join(', ')}, found ${stranger}`);
+    throw usageError(
+      `--lost, --destroyed, --restored: expected one of ${names.join(', ')}, found ${stranger}. If ${stranger} was ever a member, do not leave the name out: these shares are older than the cluster, and its later members can still sign. See docs/operation/when-too-few-are-left.md`,
+    );
   const both = lost.find((name) => restored.includes(name));
   if (both !== undefined) throw usageError(`expected ${both} after --lost or after --restored, found it after both`);
   if (gone.includes(own))
@@ -124,10 +147,10 @@ export function checkGone(
       left.some(({ name, identifier }) => name === member.name && identifier === member.identifier);
     const others = members.filter((member) => !isLeft(member) && !destroyed.includes(member.name));
     // A liar signs with them too, wherever its own machine is.
-    const liars = Math.min(safetyMargin(threshold, members.length), members.length - others.length);
+    const liars = safetyMargin(threshold, members.length);
     const few = others.length + liars - threshold + 1;
     if (few <= 0) continue;
-    const helped = liars === 0 ? '' : `, and ${liars} of the rest may lie`;
+    const helped = liars === 0 ? '' : `, and ${liars} may lie`;
     throw refused(
       `${others.map(({ name }) => name).join(', ')} could sign beside the recovered cosigners if their old machines came back: ${threshold} of ${members.map(({ name }) => name).join(', ')} are enough${helped}. ` +
         `Destroy the disks of at least ${few} of them, and name those with --destroyed. A machine that you cannot reach is not destroyed`,
