@@ -101,15 +101,18 @@ describe('a cosigner', () => {
 
   it.each(['members', 'fromMembers'])('authorises no change that moves a peer unasked, in its %s', async (list) => {
     const moved = { name: 'beta', identifier: 2, address: '127.0.0.1:2' };
-    const change = { ...EpochChange.decode(new Uint8Array()), cluster: 'cluster', epoch: 2, [list]: [moved] };
-    const authorise = vi.spyOn(EpochedCore.prototype, 'changeEpoch').mockReturnValue('it has reached the core');
-    await expect((await idleCosigner()).authoriseChange(change)).rejects.toThrow(
-      'expected beta at 127.0.0.1:1, found 127.0.0.1:2 in the change',
-    );
-    expect(authorise).not.toHaveBeenCalled();
+    const authorise = (cosigner: Cosigner, key = cosigner.status().chains[0]?.publicKey ?? new Uint8Array()) => {
+      const chains = [{ chainId: 'chain-1', epoch: 1, commitments: [key], verificationShares: [] }];
+      return cosigner.authoriseChange({ ...EpochChange.decode(new Uint8Array()), epoch: 2, chains, [list]: [moved] });
+    };
+    vi.spyOn(EpochedCore.prototype, 'changeEpoch').mockReturnValue('it has reached the core');
+    const cosigner = await idleCosigner();
+    await expect(authorise(cosigner)).rejects.toThrow('expected beta at 127.0.0.1:1, found 127.0.0.1:2 in the change');
+    // The core says what is wrong with a change of another key.
+    await expect(authorise(cosigner, new Uint8Array(32))).rejects.toThrow('it has reached the core');
     // An address in `peers` stays, whatever the change says.
     const settled = await idleCosigner(new Map([['beta', '127.0.0.1:3']]));
-    await expect(settled.authoriseChange(change)).rejects.toThrow('it has reached the core');
+    await expect(authorise(settled)).rejects.toThrow('it has reached the core');
   });
 
   it('stops at an impossible state during a transfer of leadership, and takes no input after it', async () => {

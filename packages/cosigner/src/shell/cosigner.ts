@@ -289,7 +289,7 @@ class CosignerShell implements Cosigner {
 
   authoriseChange(change: EpochChange): Promise<void> {
     return this.#command(
-      (core, durable) => this.#peers.problemOfAddresses(change, core.status()) ?? core.changeEpoch(change, durable),
+      (core, durable) => this.#peers.problemOfAddresses(change, core) ?? core.changeEpoch(change, durable),
     );
   }
 

@@ -3,7 +3,8 @@
 import { randomBytes } from 'node:crypto';
 import { createGrpcTransport, type GrpcPeerTransport, type PeerAddress } from '@quorumsign/peer';
 import { type Logger, systemClock } from '@quorumsign/runtime';
-import type { KeyShareSet } from '../core/types.js';
+import { equalBytes } from '@quorumsign/sign-state';
+import type { EpochedCore } from '../core/epochs/epoched-core.js';
 import type { EpochChange, EpochMember } from '../gen/cosigner/cosigner.js';
 import type { CosignerConfig } from './config.js';
 import type { OthersAnswer } from './cosigner-interface.js';
@@ -11,7 +12,7 @@ import type { OthersAnswer } from './cosigner-interface.js';
 /** A peer has several seconds to answer, because it may have to search its history. */
 export const ANSWER_MS_MAX = 4000;
 
-type Addresses = Pick<CosignerConfig, 'cluster' | 'cosigner' | 'members' | 'addresses'>;
+type Addresses = Pick<CosignerConfig, 'cosigner' | 'members' | 'addresses'>;
 
 export class Peers {
   readonly transport: GrpcPeerTransport;
@@ -79,16 +80,17 @@ export class Peers {
    * A change brings addresses with it, and they count from the yes on. They are those that its
    * proposer dials, and may not work from here.
    *
-   * @param current - the epoch of this cosigner
    * @returns why the change must not be authorised here, for the operator
    */
-  problemOfAddresses(
-    change: EpochChange,
-    { epoch, members }: Pick<KeyShareSet, 'epoch' | 'members'>,
-  ): string | undefined {
-    const { cluster, cosigner, addresses } = this.#config;
-    // The core refuses these with a better reason.
-    if (change.cluster !== cluster || change.epoch !== epoch.number + 1) return undefined;
+  problemOfAddresses(change: EpochChange, core: EpochedCore): string | undefined {
+    const { cosigner, addresses } = this.#config;
+    const { epoch, members } = core.status();
+    const hasOwnKey = change.chains.some(({ chainId, commitments: [key] }) => {
+      const own = core.sharedChain(chainId)?.group.groupKey;
+      return key !== undefined && own !== undefined && equalBytes(key, own);
+    });
+    // The core refuses a change of another cluster or epoch, with a better reason.
+    if (!hasOwnKey || change.epoch !== epoch.number + 1) return undefined;
     const follows = (name: string) =>
       name !== cosigner && !addresses.has(name) && members.some((member) => member.name === name);
     const moved = [...change.fromMembers, ...change.members].find(
