@@ -7,6 +7,7 @@ import { changed } from './changed-row.mjs';
 import { control } from './control-row.mjs';
 import { listening, withCertificates } from './grpc.mjs';
 import { harness } from './harness-row.mjs';
+import { installAge, mishaps } from './mishaps-row.mjs';
 import { install } from './nodes.mjs';
 import { outage } from './outage-row.mjs';
 import { dialled, noise, served } from './served-row.mjs';
@@ -130,6 +131,7 @@ export const ROWS = [
   chain('0.38.25', 'tcp', 'killed when idle', { commit: '1s', killAfterStep: 'precommit' }),
   changing('2s', 'members change', 0),
   changing('200ms', 'members change, short blocks', 2),
+  { ...chain('0.38.25', 'tcp', 'members change, mishaps'), lacking: () => installAge().reason, run: mishaps },
   chain('0.38.25', 'unix'),
   chain('0.38.25', 'tcp', 'empty extensions', { genesis: abciExtensions, check: extensionsEnabled }),
   filled('0.38.25', abciExtensions),

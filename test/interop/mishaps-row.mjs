@@ -1,0 +1,160 @@
+// A chain of real nodes goes on while changes of epoch go wrong. Strangers come, operators withdraw,
+// a cosigner dies in the middle, and an old home is copied back. The shares are encrypted, and the
+// `age` program opens a backup of them. No height may be missed.
+
+import { deepEqual, equal, match } from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Cluster, freePorts, HEIGHT_JUMP } from '../support/cluster.mjs';
+import { refreshShares } from '../support/members.mjs';
+import { fromDebian, installOnce } from '../support/programs.mjs';
+import { Move, passphraseFlags } from './move.mjs';
+import { FIRST, listenForSigner, onChain } from './served-row.mjs';
+
+/** Short, so that a kill comes within the few milliseconds between closing and beginning. */
+const POLL_MS = 1;
+
+export function installAge() {
+  return installOnce('age', (folder) => fromDebian(folder, 'age'));
+}
+
+export function mishaps({ program, keep }) {
+  return onChain({ program, commit: '2s', connect, keep }, async (net, cluster) => {
+    const move = new Move(net, net.address, FIRST);
+    await refuseStrangers(cluster, net.chainId);
+    await killInTheMiddle(cluster, net);
+    await openBackup(cluster, net.chainId);
+    await copyOldHomeBack(cluster);
+    await move.signedByUs('during all of this');
+    return move.outcome();
+  });
+}
+
+async function connect(net) {
+  const lock = passphraseFlags(net);
+  const cluster = await Cluster.create({
+    chainId: net.chainId,
+    nodes: listenForSigner(net),
+    keyFile: net.keyFile,
+    keyFlags: ['--never-signed', ...lock],
+    heightJump: HEIGHT_JUMP,
+  });
+  cluster.startFlags = lock;
+  return cluster;
+}
+
+/** The other cluster has the same name, and a cosigner delta. Only its keys differ. */
+async function refuseStrangers(cluster, chainId) {
+  const other = await Cluster.create({ chainId, names: ['alpha', 'beta', 'delta'] });
+  try {
+    await other.startAll();
+    const theirs = join(other.directory, 'change.json');
+    await other.must('alpha', 'members', 'change', '--threshold', '3', '--out', theirs);
+    for (const name of other.names) await other.kill(name);
+    await refused(cluster, 'a change of another cluster', /REFUSED: expected the members/, 'apply', theirs, '--yes');
+    await refuseForeignCertificate(cluster, other);
+  } finally {
+    await other.stop();
+  }
+}
+
+async function refuseForeignCertificate(cluster, other) {
+  const [peer, http] = await freePorts(2);
+  const [file, homes] = [join(cluster.directory, 'change.json'), join(cluster.directory, 'new')];
+  const members = cluster.names;
+  await cluster.must(
+    'alpha',
+    'members',
+    'change',
+    '--remove',
+    'gamma',
+    '--add',
+    `delta=127.0.0.1:${peer}`,
+    '--out',
+    file,
+  );
+  const admit = ['admit', file, '--out', homes, '--plaintext-shares', '--http', `delta=127.0.0.1:${http}`];
+  await refused(cluster, 'a foreign authority', /expected the authority/, ...admit, '--ca', join(other.out, 'ca'));
+  await cluster.must('alpha', 'members', ...admit, '--ca', join(cluster.out, 'ca'));
+  cluster.adopt('delta', join(homes, 'delta'));
+  cpSync(join(other.home('delta'), 'tls'), join(cluster.home('delta'), 'tls'), { recursive: true });
+  cluster.start('delta');
+  for (const name of members) await cluster.must(name, 'members', 'apply', file, '--detach', '--yes');
+  const refusal = () =>
+    /"peer":"delta","reason":"[^"]*certificate[^"]*"/.exec(members.map((name) => cluster.log(name)).join());
+  await cluster.until(() => refusal() !== null, 'a member to refuse the certificate of delta');
+  console.log(`   a newcomer with a foreign certificate: ${refusal()}`);
+  for (const name of members) await cluster.must(name, 'members', 'withdraw');
+  await cluster.must('delta', 'members', 'withdraw');
+  await cluster.kill('delta');
+  cluster.start('delta');
+  await cluster.until(() => cluster.log('delta').split('"msg":"started"').length > 2, 'delta to start again');
+  match(await cluster.must('delta', 'members', 'show'), /this cosigner has withdrawn/);
+  deepEqual(sharesOf(cluster, 'delta'), []);
+  await cluster.lose('delta');
+}
+
+/** beta deals, and dies when it has closed the old epoch. The others go on without it. */
+async function killInTheMiddle(cluster, net) {
+  const hasClosed = () => cluster.log('beta').includes('"msg":"epoch closed"');
+  const killed = cluster.until(hasClosed, 'beta to close the first epoch', POLL_MS).then(() => cluster.kill('beta'));
+  await refreshShares(cluster, async () => {
+    await killed;
+    const height = await net.height();
+    await net.untilHeight(height + 2, 20_000);
+    const { epoch } = await cluster.status('alpha');
+    console.log(`   beta was killed after its closing, at height ${height}; alpha signs in epoch ${epoch}`);
+    cluster.start('beta');
+  });
+}
+
+/** The steps of docs/operation/backing-up.md, and then a refresh. */
+async function openBackup(cluster, chainId) {
+  const key = join(cluster.directory, 'alpha-backup.key');
+  age('age-keygen', '-o', key);
+  const config = join(cluster.home('alpha'), 'quorumsign.yaml');
+  const setting = `keys: { backup: [${age('age-keygen', '-y', key).stdout.trim()}] }`;
+  writeFileSync(config, readFileSync(config, 'utf8').replace(/^keys: .*$/m, setting));
+  await cluster.must('alpha', 'config', 'reload');
+  cpSync(cluster.home('gamma'), oldHome(cluster), { recursive: true, filter: (path) => !path.endsWith('.sock') });
+  const epoch = await refreshShares(cluster);
+  const isOnlyNew = (name) => sharesOf(cluster, name).every((each) => each.startsWith(`${epoch}-`));
+  await cluster.until(() => cluster.names.every(isOnlyNew), 'the old shares to be destroyed');
+  const [folder] = sharesOf(cluster, 'alpha');
+  const open = (name) => age('age', '-d', '-i', key, join(cluster.home(name), 'shares', folder, `${chainId}.age`));
+  match(open('alpha').stdout, /"share"/);
+  match(open('beta').stderr, /no identity matched/);
+  console.log(`   each home has only shares/${folder}; age opens that of alpha with its backup key, not that of beta`);
+}
+
+async function copyOldHomeBack(cluster) {
+  await cluster.kill('gamma');
+  rmSync(cluster.home('gamma'), { recursive: true });
+  cpSync(oldHome(cluster), cluster.home('gamma'), { recursive: true });
+  const child = cluster.start('gamma');
+  await cluster.until(() => child.ended !== undefined, 'gamma to end');
+  const said = /FENCED[^"]*/.exec(cluster.log('gamma'))?.[0] ?? '';
+  console.log(`   an old home ends with ${child.ended}: ${said}`);
+  equal(child.ended, '3');
+  match(said, /members change --renew gamma/);
+}
+
+/** Runs `members …` on alpha, which must refuse it with these words. */
+async function refused(cluster, what, words, ...args) {
+  const { status, stderr } = await cluster.runBeside('alpha', 'members', ...args);
+  console.log(`   ${what}: exit ${status}, ${stderr.trim()}`);
+  match(stderr, words);
+}
+
+function oldHome(cluster) {
+  return join(cluster.directory, 'old-gamma');
+}
+
+function sharesOf(cluster, name) {
+  return readdirSync(join(cluster.home(name), 'shares')).filter((each) => each !== 'home.key');
+}
+
+function age(name, ...args) {
+  return spawnSync(join(installAge().folder, 'usr', 'bin', name), args, { encoding: 'utf8' });
+}
