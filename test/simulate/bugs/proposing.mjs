@@ -38,7 +38,8 @@ export const PROPOSING_BUGS = [
       { file: REPORTS, from: 'this.#byMember.clear();', to: '' },
       LOG_IS_NOT_ASKED,
     ],
-    { size: [4, 3], contrary: 0.5, faults: ['isolate', 'cut', 'transfer', 'slow-network'], faultsMax: 24 },
+    // Two of three elect a leader, and all three must sign. So one old report is enough for harm.
+    { size: [3, 3], faulty: [], contrary: 1, changes: 0, faults: ['isolate', 'transfer'], faultsMax: 16 },
   ),
   bug(
     'a leader proposes two messages at one place in a term',
