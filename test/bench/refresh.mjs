@@ -7,14 +7,11 @@
 // machine.
 
 import { parseArgs } from 'node:util';
-import { Checker, percentile } from '../support/checker.mjs';
 import { Cluster, sleep } from '../support/cluster.mjs';
+import { Load } from '../support/load.mjs';
 import { refreshShares } from '../support/members.mjs';
-import { untilNextVote, Validator } from '../support/validator.mjs';
 
 const CHAINS = ['one', 'two', 'three', 'four', 'five'];
-const P50_GOAL_MS = 300;
-const MAX_GOAL_MS = 1000;
 
 const { values } = parseArgs({
   options: {
@@ -26,10 +23,6 @@ const { values } = parseArgs({
   },
 });
 const everyMs = Number(values.every) * 1000;
-/**
- * Between two heights of a chain. A height has a prevote and a precommit, each asked by two
- * sentries.
- */
 const paceMs = Number(values.pace);
 const paceBetweenMs = Number(values['pace-between'] ?? paceMs);
 const endMs =
@@ -40,67 +33,23 @@ if (!(endMs > performance.now() && changesMax > 0))
 if (!(everyMs >= 0 && paceMs >= 0 && paceBetweenMs >= 0))
   throw new Error('expected a number after --every, --pace and --pace-between');
 
-const validators = CHAINS.map((chainId) => new Validator({ chainId, checker: new Checker() }));
-const [first, ...others] = validators;
-const cluster = await Cluster.create({ chainId: CHAINS[0], nodes: await first.start() });
-const gaps = [];
-let isVoting = true;
-let isRefreshing = false;
+const load = new Load(CHAINS, { paceMs, paceBetweenMs });
+const [[chainId, nodes], ...others] = await load.listen();
+const cluster = await Cluster.create({ chainId, nodes });
 try {
   await cluster.startAll();
-  for (const [at, validator] of others.entries()) await cluster.addChain(CHAINS[at + 1], await validator.start());
+  for (const [id, addresses] of others) await cluster.addChain(id, addresses);
   for (const name of cluster.names) await cluster.must(name, 'config', 'reload');
-  const voting = Promise.all(validators.map(vote));
-  while (gaps.length < changesMax && performance.now() < endMs) {
+  load.vote();
+  while (load.gaps.length < changesMax && performance.now() < endMs) {
     const nextMs = performance.now() + everyMs;
-    gaps.push(await refresh());
+    await load.measure(cluster, () => refreshShares(cluster));
     await sleep(Math.max(0, nextMs - performance.now()));
   }
-  isVoting = false;
-  await voting;
 } finally {
-  isVoting = false;
-  for (const validator of validators) await validator.stop();
+  await load.stop();
   await cluster.stop();
 }
-report();
-
-async function vote(validator) {
-  for (let height = 1n; isVoting; height++) {
-    await validator.vote('prevote', height);
-    await validator.vote('precommit', height);
-    await sleep(isRefreshing ? paceMs : paceBetweenMs);
-  }
-}
-
-/** @returns the longest time between two signatures of one chain during the change, ms */
-async function refresh() {
-  isRefreshing = true;
-  await untilNextVote(cluster, validators);
-  for (const validator of validators) validator.longestGapMs = 0;
-  const epoch = await refreshShares(cluster);
-  await untilNextVote(cluster, validators);
-  isRefreshing = false;
-  const gapMs = Math.max(...validators.map(({ longestGapMs }) => longestGapMs));
-  console.log(`epoch ${epoch}: longest gap ${gapMs.toFixed(0)} ms`);
-  return gapMs;
-}
-
-function report() {
-  const all = (of) => validators.flatMap((validator, at) => of(validator).map((each) => `${CHAINS[at]}: ${each}`));
-  const problems = {
-    missed: all(({ missed }) => missed),
-    refused: all(({ refused }) => refused),
-    doubled: all(({ checker }) => checker.doubled),
-  };
-  for (const [kind, each] of Object.entries(problems)) for (const words of each) console.log(`!! ${kind}: ${words}`);
-  const votes = validators.reduce((sum, { asked }) => sum + asked, 0);
-  const counts = Object.entries(problems).map(([kind, { length }]) => `${length} ${kind}`);
-  const late = all(({ delayed }) => delayed).length;
-  console.log(
-    `${gaps.length} refreshes, ${votes} votes: ${counts.join(', ')}, ${late} late while the machine was busy\n` +
-      `longest gap of a refresh: p50 ${percentile(gaps, 0.5).toFixed(0)} ms (goal ${P50_GOAL_MS}), ` +
-      `max ${Math.max(...gaps).toFixed(0)} ms (goal ${MAX_GOAL_MS})`,
-  );
-  process.exitCode = Object.values(problems).every(({ length }) => length === 0) ? 0 : 1;
-}
+const problems = load.report();
+for (const problem of problems) console.log(`!! ${problem}`);
+process.exitCode = problems.length === 0 ? 0 : 1;

@@ -218,12 +218,13 @@ export class Cluster {
 
   /**
    * Makes a key for one more chain, copies its shares into the homes, and adds it to each
-   * quorumsign.yaml.
+   * quorumsign.yaml. `keyFile`: splits this key instead, which has never signed.
    */
-  async addChain(chainId, addresses) {
+  async addChain(chainId, addresses, keyFile = undefined) {
     const out = join(this.directory, `shares-${chainId}`);
     const [first] = this.names;
-    await this.must(first, 'keys', 'generate', '--chain-id', chainId, '--plaintext-shares', '--out', out);
+    const make = keyFile === undefined ? ['generate'] : ['split', '--key', keyFile, '--never-signed'];
+    await this.must(first, 'keys', ...make, '--chain-id', chainId, '--plaintext-shares', '--out', out);
     const nodes = addresses.map((address) => `      - { address: "${address}" }\n`).join('');
     const entry = `  - chainId: ${chainId}\n    limits: { heightJump: ${HEIGHT_JUMP_MAX} }\n    nodes:\n${nodes}`;
     for (const name of this.names) {

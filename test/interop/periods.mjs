@@ -1,0 +1,71 @@
+// Divides the heights of real chains into periods, one for each change of epoch. At the end it reads
+// from the blocks what each period has cost.
+
+import { faultsOf, judge } from './outcome.mjs';
+import { FIRST } from './served-row.mjs';
+
+/** Heights that are checked after the last period. */
+const AFTER = 3;
+const HEIGHT_MS_MAX = 8000;
+
+export class Periods {
+  #chains;
+  #periods;
+
+  /**
+   * @param chains - each has `net`; `commit`, its timeout_commit; and `missedMax`, the heights that
+   *   one change may cost there
+   */
+  constructor(chains) {
+    this.#chains = chains;
+    this.#periods = [{ what: 'before any change', changes: 0, firsts: chains.map(() => FIRST) }];
+  }
+
+  /** The period before ends. `changes`: so many changes are made in this one. */
+  async begin(what, changes = 1) {
+    const firsts = await Promise.all(this.#chains.map(async ({ net }) => (await net.height()) + 1));
+    this.#periods.push({ what, changes, firsts });
+  }
+
+  /**
+   * @param found - problems that the caller has found
+   * @returns what the table shows, for all chains together
+   */
+  async outcome(found = []) {
+    const lasts = await Promise.all(this.#chains.map(async ({ net }) => (await net.height()) + AFTER));
+    const chains = [];
+    for (const [at, last] of lasts.entries()) chains.push(await this.#judge(at, last));
+    const sum = (of) => chains.reduce((total, chain) => total + chain[of], 0);
+    const problems = [...found, ...chains.flatMap((chain) => chain.problems)];
+    return {
+      good: problems.length === 0,
+      problems,
+      heights: sum('heights'),
+      missed: sum('missed'),
+      evidence: sum('evidence'),
+      longestGapMs: Math.max(...chains.map(({ longestGapMs }) => longestGapMs)),
+    };
+  }
+
+  async #judge(chain, last) {
+    const { net, commit, missedMax } = this.#chains[chain];
+    await net.untilHeight(last + 1, (AFTER + 1) * HEIGHT_MS_MAX);
+    const judged = await judge(net, FIRST, last);
+    const problems = faultsOf(judged, net);
+    let most = 0;
+    for (const [at, { what, changes, firsts }] of this.#periods.entries()) {
+      const end = this.#periods[at + 1]?.firsts[chain] ?? last + 1;
+      const missed = judged.missed.filter((height) => height >= firsts[chain] && height < end);
+      const words = `timeout_commit ${commit}, ${what}: missed ${missed.join(', ')}`;
+      if (missed.length > missedMax * changes) problems.push(`${words}; expected at most ${missedMax * changes}`);
+      else if (missed.length > 0) console.log(`   ${words}`);
+      most = Math.max(most, missed.length);
+    }
+    const { missed, evidence, longestGapMs } = judged;
+    const found = missed.length === 0 ? 'none missed' : `${missed.length} missed, at most ${most} in one period`;
+    console.log(
+      `   timeout_commit ${commit}: ${this.#periods.length - 1} periods, heights ${FIRST} to ${last}, ${found}`,
+    );
+    return { problems, heights: last - FIRST + 1, missed: missed.length, evidence: evidence.length, longestGapMs };
+  }
+}

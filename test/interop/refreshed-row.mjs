@@ -1,0 +1,28 @@
+// The shares of a 2-of-3 cluster are refreshed every 20 seconds, with the commands that an operator
+// types. The cluster signs for five chains: two of real nodes, and three of test nodes.
+
+import { sleep } from '../support/cluster.mjs';
+import { Load } from '../support/load.mjs';
+import { refreshShares } from '../support/members.mjs';
+import { onTwoChains } from './two-chains.mjs';
+
+const EVERY_MS = 20_000;
+
+export async function refreshed({ refreshes, ...row }) {
+  const load = new Load(['one', 'two', 'three'], { paceMs: 50, paceBetweenMs: 250 });
+  try {
+    return await onTwoChains({ ...row, further: await load.listen() }, async ({ cluster, periods }) => {
+      load.vote();
+      const startMs = performance.now();
+      for (let done = 1; done <= refreshes; done++) {
+        await periods.begin(`refresh ${done}`);
+        await load.measure(cluster, () => refreshShares(cluster));
+        await sleep(Math.max(0, startMs + done * EVERY_MS - performance.now()));
+      }
+      await load.stop();
+      return periods.outcome(load.report());
+    });
+  } finally {
+    await load.stop();
+  }
+}
