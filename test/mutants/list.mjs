@@ -433,8 +433,8 @@ export const MUTANTS = [
   {
     rule: 'a closing from an older disk does not count',
     file: 'packages/cosigner/src/core/epochs/carried-marks.ts',
-    from: 'return accusers <= liars && (',
-    to: 'return accusers >= 0 && (',
+    from: 'return accusers <= liars && ',
+    to: 'return accusers >= 0 && ',
     tests: ['packages/cosigner/test/epochs/carried-marks.test.ts'],
   },
   {

@@ -191,6 +191,14 @@ it('show does not say that a cosigner has withdrawn when it has followed the oth
   expect(context.out).toContain('to epoch 2: under way');
 });
 
+it('show names a cosigner whose message was refused, and its words stay in one line', async () => {
+  const steps = { isNeeded: true, isHeard: true, takesPart: true, holds: false, hasClosed: false, hasBegun: false };
+  const beta = { ...steps, name: 'beta', address: 'x:1', role: 'stays', refusal: 'DEAL_REFUSED: x\nOver\u001b[2J' };
+  expect(await members({ change: { ...PROPOSAL, epoch: 2, isWithdrawn: false, parties: [beta] } }, 'show')).toBe(0);
+  expect(context.out).toContain('!! a message of beta was refused: DEAL_REFUSED: x?Over?[2J\n');
+  expect(context.out).toContain('--remove beta');
+});
+
 it('apply says that a cosigner is out if that has ended already', async () => {
   const without = { ...change, members: change.members.filter(({ name }) => name !== 'alpha') };
   const server = await answering({

@@ -222,6 +222,17 @@ describe('a frame of a peer', () => {
     cluster.deliver('b', 'a', lie(Uint8Array.from(Buffer.from(changeId(change, hashes.sha256), 'hex'))));
     const reason = expect.stringMatching(`^${code}: `);
     expect(cluster.member('a').events).toContainEqual({ kind: 'bad-ceremony', peer: 'b', reason });
+    const refusals = () =>
+      cluster
+        .core('a')
+        .status()
+        .change?.parties.map(({ refusal }) => refusal);
+    // Nobody can tell which change a malformed frame is about.
+    expect(refusals()).toEqual([undefined, code === 'FRAME_MALFORMED' ? undefined : reason, undefined]);
+    cluster.kill('b');
+    cluster.start('b');
+    cluster.run(10);
+    expect(refusals()).toEqual([undefined, undefined, undefined]);
     cluster.authorise(change, ['b', 'c']);
     cluster.until(() => cluster.epochs().every((each) => each === 2));
   });

@@ -27,6 +27,7 @@ const partySchema = z.object({
   holds: z.boolean(),
   hasClosed: z.boolean(),
   hasBegun: z.boolean(),
+  refusal: z.string().optional(),
 });
 
 export const membersSchema = z.object({

@@ -4,6 +4,8 @@ import { decodeChange } from '../../home/change-file.js';
 import type { MembersJson, PartyJson } from './answer.js';
 import { describeChange, ID_SHOWN } from './describe-change.js';
 
+const REFUSAL_CHARACTERS_MAX = 240;
+
 export function membersText(found: MembersJson): string {
   const { epoch, begunMs, threshold, members, change, proposals } = found;
   const since = begunMs === 0 ? '' : `, since ${new Date(begunMs).toISOString().slice(0, 16)}Z`;
@@ -38,7 +40,7 @@ function memberLines({ cosigner, members, connected, change }: MembersJson): str
   });
 }
 
-/** One line for each cosigner that has a part in a change. */
+/** One line for each cosigner that has a part in a change. Then the messages that were refused. */
 export function partiesText(parties: readonly PartyJson[]): string {
   const rows = [
     ['', 'yes', 'new share', 'old epoch', 'next epoch'],
@@ -51,14 +53,23 @@ export function partiesText(parties: readonly PartyJson[]): string {
     ]),
   ];
   const widths = (rows[0] ?? []).map((_, at) => Math.max(...rows.map((row) => row[at]?.length ?? 0)));
-  return rows
-    .map((row) =>
-      row
-        .map((cell, at) => cell.padEnd(widths[at] ?? 0))
-        .join('  ')
-        .trimEnd(),
-    )
-    .join('\n');
+  const table = rows.map((row) =>
+    row
+      .map((cell, at) => cell.padEnd(widths[at] ?? 0))
+      .join('  ')
+      .trimEnd(),
+  );
+  return [...table, ...parties.flatMap(refusalLines)].join('\n');
+}
+
+function refusalLines({ name, refusal }: PartyJson): string[] {
+  if (refusal === undefined) return [];
+  // A liar chooses some of these words. They must not look like a line of ours.
+  const words = refusal.slice(0, REFUSAL_CHARACTERS_MAX).replace(/\p{C}/gu, '?');
+  return [
+    `!! a message of ${name} was refused: ${words}`,
+    `   Look at that machine. If the change stands still, withdraw, and make another one with --remove ${name}.`,
+  ];
 }
 
 /** A cosigner is out when it has left the epoch, or has ended for that. */

@@ -1,7 +1,7 @@
 /** A new member begins the next epoch, with the closings of t old members. */
 
 import { equalBytes, type MarkRecord } from '@quorumsign/sign-state';
-import { markOfOther, markToBegin } from './carried-marks.js';
+import { type Carrying, markOfOther, markToBegin, tooHigh } from './carried-marks.js';
 import type { CeremonyDeps, NextEpoch } from './ceremony-deps.js';
 import { liarsOf } from './ceremony-rules.js';
 import type { CeremonyContext } from './ceremony-state.js';
@@ -25,6 +25,8 @@ export class Beginning {
   /** The epoch is on its way to the disk. */
   #isUnderWay = false;
   #hasForeignShares = false;
+  /** Members whose high marks are in the log. */
+  readonly #warnedOf = new Set<string>();
 
   constructor(deps: CeremonyDeps, context: CeremonyContext, receiver: Receiver, begin: Begin) {
     this.#deps = deps;
@@ -69,12 +71,10 @@ export class Beginning {
     const carrying = { threshold: fromThreshold, liars, wallMs: this.#deps.wallMs() };
     const ownMark = (chainId: string) => this.#deps.marks().find((each) => each.chainId === chainId);
     for (const { chainId, commitments } of chains) {
-      const mark = markToBegin(chainId, closings.verified, {
-        ...carrying,
-        mayWait,
-        own: ownMark(chainId),
-        signedHeight: this.#highestSigned(chainId, commitments[0] ?? NOTHING),
-      });
+      const signedHeight = this.#highestSigned(chainId, commitments[0] ?? NOTHING);
+      const ofChain = { ...carrying, mayWait, own: ownMark(chainId), signedHeight };
+      this.#warnOfHighMarks(chainId, ofChain);
+      const mark = markToBegin(chainId, closings.verified, ofChain);
       if (mark === 'waits') return mark;
       if (mark !== undefined) marks.push(mark);
     }
@@ -96,6 +96,16 @@ export class Beginning {
       .sort((a, b) => Number((b.message?.height ?? 0n) - (a.message?.height ?? 0n)));
     const highest = signed.find(({ signBytes, signature }) => this.#deps.verify(groupKey, signBytes, signature));
     return highest?.message?.height ?? 0n;
+  }
+
+  #warnOfHighMarks(chainId: string, carrying: Carrying): void {
+    const { closings, peers } = this.#context;
+    for (const { member, marks } of tooHigh(chainId, closings.verified, carrying)) {
+      const reason = `CLOSING_REFUSED: expected a mark of ${chainId} near those of the others, found height ${marks.get(chainId)?.height}`;
+      peers.refuse(member.name, reason);
+      if (!this.#warnedOf.has(member.name)) this.#deps.event({ kind: 'bad-ceremony', peer: member.name, reason });
+      this.#warnedOf.add(member.name);
+    }
   }
 
   #warnOfForeignShares(): void {

@@ -39,16 +39,13 @@ export interface Carrying {
 export function markToBegin(
   chainId: string,
   closings: readonly VerifiedClosing[],
-  { threshold, liars, mayWait, own, signedHeight, wallMs }: Carrying,
+  carrying: Carrying,
 ): MarkRecord | undefined | 'waits' {
-  const heightOf = ({ marks }: VerifiedClosing) => marks.get(chainId)?.height ?? 0n;
-  /** How far a closing is above everything else that is known. */
-  const aheadOf = (closing: VerifiedClosing, others: readonly VerifiedClosing[]) =>
-    heightOf(closing) -
-    [own?.height ?? 0n, signedHeight, ...others.filter((each) => each !== closing).map(heightOf)].reduce(max);
+  const { threshold, liars, mayWait, own, wallMs } = carrying;
+  const doubted = tooHigh(chainId, closings, carrying);
   const believed = closings.filter((each) => {
     const accusers = closings.filter((other) => !remembersRightly(other, each)).length;
-    return accusers <= liars && (liars === 0 || aheadOf(each, closings) <= BELIEVED_AHEAD_MAX);
+    return accusers <= liars && !doubted.includes(each);
   });
   // Any t closings are enough. With the lowest ones, a liar cannot push the mark up.
   const chosen = firstWithoutContradiction(
@@ -56,8 +53,27 @@ export function markToBegin(
     threshold,
   );
   if (chosen === undefined) return 'waits';
-  if (liars > 0 && mayWait && chosen.some((each) => aheadOf(each, chosen) > SUSPICIOUS_AHEAD)) return 'waits';
+  const isSuspicious = chosen.some((each) => aheadOf(chainId, each, chosen, carrying) > SUSPICIOUS_AHEAD);
+  if (liars > 0 && mayWait && isSuspicious) return 'waits';
   return highestMark([...chosen.flatMap(({ marks }) => marks.get(chainId) ?? []), ...(own ? [own] : [])], wallMs);
+}
+
+/** The closings with a mark that nobody believes. If no liar is tolerated, every mark counts. */
+export function tooHigh(chainId: string, closings: readonly VerifiedClosing[], carrying: Carrying): VerifiedClosing[] {
+  if (carrying.liars === 0) return [];
+  return closings.filter((each) => aheadOf(chainId, each, closings, carrying) > BELIEVED_AHEAD_MAX);
+}
+
+/** How many heights a closing is above the others, and above everything else that is known. */
+function aheadOf(
+  chainId: string,
+  closing: VerifiedClosing,
+  all: readonly VerifiedClosing[],
+  { own, signedHeight }: Carrying,
+): bigint {
+  const heightOf = ({ marks }: VerifiedClosing) => marks.get(chainId)?.height ?? 0n;
+  const others = all.filter((each) => each !== closing).map(heightOf);
+  return heightOf(closing) - [own?.height ?? 0n, signedHeight, ...others].reduce(max);
 }
 
 /**

@@ -52,6 +52,8 @@ export class PeerStates {
   /** Peers that have, or had, shares of the next epoch. */
   readonly #holders = new Set<string>();
   readonly #begun = new Set<string>();
+  /** Why the last invalid message on the current connection was refused. */
+  readonly #refusals = new Map<string, string>();
 
   /**
    * @param remembered - what the fence of this cosigner's epoch remembers of the peer's store
@@ -79,6 +81,16 @@ export class PeerStates {
 
   disconnected(peer: string): void {
     this.#states.delete(peer);
+    this.#refusals.delete(peer);
+  }
+
+  /** Remembers a reason for the operator. No rule depends on it. */
+  refuse(peer: string, reason: string): void {
+    this.#refusals.set(peer, reason);
+  }
+
+  refusalOf(peer: string): string | undefined {
+    return this.#refusals.get(peer);
   }
 
   of(peer: string): CeremonyState | undefined {

@@ -206,7 +206,9 @@ export class Ceremony {
       if (!isParty(underWay.named, peer)) return;
       this.#hear(underWay, peer, message);
     } catch (error) {
-      if (error instanceof PeerInputError) this.#refusedMs.set(peer, nowMs);
+      if (!(error instanceof PeerInputError)) throw error;
+      this.#refusedMs.set(peer, nowMs);
+      this.#underWay?.peers.refuse(peer, error.message);
       throw error;
     }
     this.advance();

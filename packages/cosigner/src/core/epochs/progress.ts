@@ -18,6 +18,8 @@ export interface PartyProgress {
   /** It releases no share of the old epoch any more. */
   readonly hasClosed: boolean;
   readonly hasBegun: boolean;
+  /** Why this cosigner has refused a message of it. It may have words of the party. */
+  readonly refusal: string | undefined;
 }
 
 /** @param self - this cosigner, and what it holds */
@@ -39,6 +41,7 @@ export function progressOf(
       holds: isSelf ? self.holds : state?.holds !== undefined,
       hasClosed: before !== undefined && closings.members.includes(before.identifier),
       hasBegun: isSelf ? isBegun() : peers.begun.has(name),
+      refusal: peers.refusalOf(name),
     };
   });
 }
