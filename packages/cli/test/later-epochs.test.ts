@@ -1,6 +1,7 @@
 /** What homes and commands do around a change of the members, and after it. */
 
 import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -170,6 +171,18 @@ it('a proposal names a cosigner that is to stay but is not connected, and its fi
   expect(await members({}, 'change', '--remove', 'gamma', '--add', 'delta=10.0.4.5:7070', '--out', file)).toBe(0);
   expect(context.out.match(/\w+ is NOT CONNECTED/g)).toEqual(['beta is NOT CONNECTED']);
   expect((await readChangeFile(file)).authorities).toBe(await readFile(join(home(), 'tls', 'ca.pem'), 'utf8'));
+});
+
+it('admit refuses a file whose settings were altered, by the checksum that the proposal printed', async () => {
+  const [file, out] = [join(directory, 'change.json'), join(directory, 'new')];
+  expect(await members({}, 'change', '--remove', 'gamma', '--add', 'delta=10.0.4.5:7070', '--out', file)).toBe(0);
+  const [, sha256 = ''] = /members admit \S+ --sha256 (\w{64}) /.exec(context.out) ?? [];
+  const text = await readFile(file, 'utf8');
+  expect(sha256).toBe(createHash('sha256').update(text).digest('hex'));
+  await writeFile(file, text.replace('heightJump: 100', 'heightJump: 999'));
+  expect(await run(['members', 'admit', file, '--sha256', sha256, '--out', out], context)).toBe(2);
+  expect(context.err).toContain('the file was altered');
+  expect(existsSync(out)).toBe(false);
 });
 
 it('apply says that a change is over, and does not take its id for a typing mistake', async () => {

@@ -10,7 +10,6 @@ import {
   readlink,
   rename,
   rm,
-  stat,
   symlink,
   writeFile,
 } from 'node:fs/promises';
@@ -45,13 +44,7 @@ const store = () => join(home(), 'store');
 const recover = (...more: string[]) => quorumsign('members', 'recover', '--home', home(), '--yes', ...more);
 const NOBODY = 65534;
 const isRoot = process.getuid?.() === 0;
-if (!isRoot) console.warn('!! SKIPPED what root leaves to the owner of a home: only root can give files away');
-const ownedBySomebodyElse = it.skipIf(!isRoot);
-
-async function ownersOf(folder: string): Promise<Set<number>> {
-  const files = [folder, ...(await readdir(folder)).map((name) => join(folder, name))];
-  return new Set(await Promise.all(files.map(async (file) => (await stat(file)).uid)));
-}
+if (!isRoot) console.warn('!! SKIPPED root in the home of another user: only root can give files away');
 
 const marks = async () => foldRecords((await readStore(store())).records);
 
@@ -88,6 +81,29 @@ describe('members recover', () => {
     expect((await marks()).marks).toMatchObject([{ height: 90n, step: 'prevote' }]);
     expect(await recover('--floor', '90')).toBe(0);
     expect((await marks()).marks).toMatchObject([{ height: 90n, signBytes: undefined }]);
+  });
+
+  it('remembers what was signed before an earlier recovery, also a mark without its bytes', async () => {
+    const mark = { chainId: 'one', height: 90n, round: 0, step: 'prevote', signBytes: undefined, timeMs: 0 } as const;
+    await replaceStore(store(), { cluster: 'one', cosigner: 'alpha' }, async () => newStoreRecords([mark]));
+    expect(await recover('--floor', '95')).toBe(0);
+    expect(context.err).not.toContain('HAS A HIGHER FLOOR');
+    expect(await recover('--floor', '90')).toBe(0);
+    expect(context.err).toContain('HAS A HIGHER FLOOR');
+    expect(await recover('--floor', '88')).toBe(1);
+    expect(context.err).toMatch(/has signed at 90\..* That is in .*store\.retired-2/);
+    expect(await recover('--floor', '89')).toBe(0);
+    expect(context.err).toContain('HAS SIGNED AT THE NEXT HEIGHT');
+    expect((await marks()).marks).toMatchObject([{ height: 90n, step: 'prevote' }]);
+  });
+
+  it('goes by the current store if that has signed since a reset', async () => {
+    const mark = { chainId: 'one', round: 0, step: 'prevote', signBytes: undefined, timeMs: 0 } as const;
+    for (const height of [900n, 7n])
+      await replaceStore(store(), { cluster: 'one', cosigner: 'alpha' }, async () =>
+        newStoreRecords([{ ...mark, height }]),
+      );
+    expect(await recover('--floor', '9')).toBe(0);
   });
 
   it('works if the store is damaged or missing', async () => {
@@ -136,23 +152,15 @@ describe('members recover', () => {
     expect(await recover('--floor', '77', '--restored', 'alpha')).toBe(0);
   });
 
-  ownedBySomebodyElse('by root leaves the new store to the owner of the home', async () => {
-    await chown(home(), NOBODY, NOBODY);
-    expect(await recover('--floor', '77')).toBe(0);
-    expect(await ownersOf(store())).toEqual(new Set([NOBODY]));
-  });
-
   it('follows a link: the old and the new store stay on the linked volume', async () => {
     const volume = join(directory, 'volume');
     await mkdir(volume);
     await rename(store(), join(volume, 'alpha'));
     await symlink(join(volume, 'alpha'), store());
-    if (isRoot) await chown(home(), NOBODY, NOBODY);
     expect(await recover('--floor', '77')).toBe(0);
     expect((await lstat(store())).isSymbolicLink()).toBe(true);
     expect((await readdir(volume)).sort()).toEqual(['alpha', 'alpha.retired-1']);
     expect((await marks()).marks).toMatchObject([{ height: 77n }]);
-    if (isRoot) expect(await ownersOf(store())).toEqual(new Set([NOBODY]));
   });
 
   it.each([
@@ -325,15 +333,24 @@ describe('store init', () => {
     expect((await marks()).marks).toEqual([]);
   });
 
-  ownedBySomebodyElse('by root leaves the store to the owner of the home', async () => {
-    await rm(store(), { recursive: true });
-    await chown(home(), NOBODY, NOBODY);
-    expect(await init('--never-signed')).toBe(0);
-    expect(await ownersOf(store())).toEqual(new Set([NOBODY]));
-  });
-
   it('never overwrites a store', async () => {
     expect(await init('--never-signed')).toBe(2);
     expect(context.err).toContain('STORE_EXISTS');
   });
+});
+
+it
+  .skipIf(!isRoot)
+  .each([
+    ['members recover --floor 77'],
+    ['state reset one'],
+    ['store init'],
+    ['keys rotate-passphrase'],
+    ['keys import --from horcrux nowhere'],
+  ])('%s refuses root in the home of another user, also behind a link of root', async (command) => {
+  await chown(home(), NOBODY, NOBODY);
+  const link = join(directory, 'link');
+  await symlink(home(), link);
+  expect(await quorumsign(...command.split(' '), '--home', link, '--yes')).toBe(2);
+  expect(context.err).toContain(`found root; nothing was changed. Run it as that user: sudo -u '#${NOBODY}'`);
 });

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { chown, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { changeId, changeRecord, type EpochChange, foldRecords, newStoreRecords } from '@quorumsign/cosigner';
@@ -17,7 +17,6 @@ const folder = await mkdtemp(join(tmpdir(), 'quorumsign-members-'));
 afterAll(() => rm(folder, { recursive: true }));
 const out = join(folder, 'cluster');
 const pass = join(folder, 'pass');
-const NOBODY = 65534;
 
 const member = (name: string, identifier: number) => ({ name, identifier, address: `10.0.${identifier}.5:7070` });
 const point = new Uint8Array(32).fill(1);
@@ -66,6 +65,8 @@ describe('the home of a newcomer', () => {
     const made = join(folder, 'new');
     const args = ['members', 'admit', file, '--ca', join(out, 'ca'), '--out', made, '--passphrase-file', pass];
     expect(await run(args, context), context.err).toBe(0);
+    const checksum = createHash('sha256').update(await readFile(file));
+    expect(context.out).toMatch(new RegExp(`^!! The file was not checked.* ${checksum.digest('hex')}$`, 'm'));
     const home = join(made, 'delta');
     const config = parseConfig(await readFile(join(home, 'quorumsign.yaml'), 'utf8'), 'q');
     expect(config).toMatchObject({ cosigner: 'delta', threshold: 2, peer: { listen: '0.0.0.0:7070' } });
@@ -134,10 +135,7 @@ it('a home opens with its new passphrase only', async () => {
       ['keys', 'rotate-passphrase', '--home', home, '--passphrase-file', from, '--new-passphrase-file', to],
       testContext(folder),
     );
-  // Root leaves the files to the owner of the home. Anybody else is the owner.
-  if (process.getuid?.() === 0) await chown(home, NOBODY, NOBODY);
   expect(await rotate(pass, next)).toBe(0);
-  expect((await stat(join(home, 'shares', 'home.key'))).uid).toBe((await stat(home)).uid);
   expect(await rotate(pass, next)).toBe(2);
   expect(await rotate(next, pass)).toBe(0);
 });

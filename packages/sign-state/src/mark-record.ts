@@ -31,6 +31,11 @@ export function floorMark(height: bigint, chainId: string, timeMs: number): Mark
   return { height, round: ROUND_MAX, step: 'precommit', signBytes: undefined, chainId, timeMs };
 }
 
+/** Whether {@link floorMark} made this mark. Any other mark shows that something was signed. */
+export function isFloor({ round, signBytes }: MarkRecord): boolean {
+  return round === ROUND_MAX && signBytes === undefined;
+}
+
 /** Encodes a mark for the log. */
 export function encodeMarkRecord(record: MarkRecord): Uint8Array {
   const chainId = encodeUtf8(record.chainId);

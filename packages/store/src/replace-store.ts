@@ -3,8 +3,8 @@
  */
 
 import nodeFs from 'node:fs';
-import { lstat, realpath, rename, rm, stat } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+import { lstat, readdir, realpath, rename, rm, stat } from 'node:fs/promises';
+import { basename, dirname, join, resolve } from 'node:path';
 import type { LogRecord, StoreIdentity } from './durable-log.js';
 import { StoreError } from './errors.js';
 import { syncDirectory } from './node-directory.js';
@@ -12,6 +12,7 @@ import { errorCode, translateError } from './node-errors.js';
 import { lockDirectory } from './node-lock.js';
 import { createStore } from './node-store.js';
 
+const RETIRED = '.retired-';
 const RETIRED_MAX = 1000;
 
 /**
@@ -42,6 +43,21 @@ export async function replaceStore(
   } finally {
     await lock?.close();
   }
+}
+
+/**
+ * The folders in which {@link replaceStore} has kept the earlier stores of this place.
+ *
+ * @throws StoreError `STORE_PLACE`, `STORE_IO`
+ */
+export async function retiredStores(directory: string): Promise<string[]> {
+  const path = await findPlace(resolve(directory));
+  const names = await readdir(dirname(path)).catch((error: unknown) => {
+    throw translateError(error, 'open', dirname(path));
+  });
+  return names
+    .filter((name) => name.startsWith(`${basename(path)}${RETIRED}`))
+    .map((name) => join(dirname(path), name));
 }
 
 /** @param isOld - there is a store in this place already */
@@ -100,7 +116,7 @@ function mountPoint(directory: string, cause?: unknown): StoreError {
 
 async function freeName(path: string): Promise<string> {
   for (let number = 1; number <= RETIRED_MAX; number++) {
-    const name = `${path}.retired-${number}`;
+    const name = `${path}${RETIRED}${number}`;
     if (!(await isThere(name))) return name;
   }
   throw new Error(`expected fewer than ${RETIRED_MAX} retired stores beside ${path}`);

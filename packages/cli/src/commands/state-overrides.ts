@@ -12,9 +12,9 @@ import type { Config } from '../config/schema.js';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
 import { parseHeight } from '../create/floor.js';
 import { CliError, usageError } from '../errors.js';
+import { assertNotRootIn } from '../home/assert-not-root.js';
 import { assertStopped } from '../home/assert-stopped.js';
 import { readCurrentEpoch } from '../home/current-epoch.js';
-import { giveToOwnerOf } from '../home/give-to-owner.js';
 import { homePaths } from '../home/home-paths.js';
 import { loadConfig } from '../home/load-config.js';
 import { ask } from './admin.js';
@@ -60,6 +60,7 @@ export async function stateReset(
   context: CommandContext,
 ): Promise<void> {
   const config = await loadConfig(options.home);
+  await assertNotRootIn(options.home);
   const { cluster, cosigner, chains } = config;
   const chain = chains.find((each) => each.chainId === chainId);
   if (chain === undefined) {
@@ -99,7 +100,6 @@ export async function stateReset(
     const marks = above === undefined ? others : [...others, above];
     return [...newStoreRecords(marks, before.epoch, before.lost), changeRecord(before.changes)];
   });
-  await giveToOwnerOf(options.home, store);
   printAnswer(context, options, {
     json: { chainId, cosigner, retired: retired ?? null },
     text: [

@@ -7,9 +7,9 @@ import { resolve } from 'node:path';
 import { newStoreRecords } from '@quorumsign/cosigner';
 import { createStore } from '@quorumsign/store';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
+import { assertNotRootIn } from '../home/assert-not-root.js';
 import { assertStopped } from '../home/assert-stopped.js';
 import { assertFirstEpoch, firstMarks } from '../home/first-store.js';
-import { giveToOwnerOf } from '../home/give-to-owner.js';
 import { homePaths } from '../home/home-paths.js';
 import { loadConfig } from '../home/load-config.js';
 
@@ -20,12 +20,12 @@ export async function storeInit(
   context: CommandContext,
 ): Promise<void> {
   const config = await loadConfig(options.home);
+  await assertNotRootIn(options.home);
   await assertFirstEpoch(options.home);
   const marks = firstMarks(config, context.now(), flags.neverSigned);
   const { store } = homePaths(options.home);
   await assertStopped(options.home);
   await createStore(store, { cluster: config.cluster, cosigner: config.cosigner }, newStoreRecords(marks));
-  await giveToOwnerOf(options.home, store);
   printAnswer(context, options, {
     json: {
       cosigner: config.cosigner,

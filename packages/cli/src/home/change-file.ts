@@ -1,7 +1,8 @@
 /**
  * A change of epoch as a file: `members change --out` writes it, `members admit` and
  * `members apply` read it. It contains no secret. Its id says whether it is the change that the
- * others know.
+ * others know. The id does not cover the settings for newcomers. Only the checksum of the whole file
+ * does.
  */
 
 import { changeId, EpochChange, hashes, problemOf } from '@quorumsign/cosigner';
@@ -48,14 +49,19 @@ export function renderChangeFile({ id, change, configuration, authorities }: Cha
   return `${JSON.stringify(content, undefined, 2)}\n`;
 }
 
+/** SHA-256 of a file's text, hexadecimal, as `sha256sum` prints it. */
+export function checksumOf(text: string): string {
+  return Buffer.from(hashes.sha256(Buffer.from(text))).toString('hex');
+}
+
 /** @throws CliError `FILE` */
-export async function readChangeFile(path: string): Promise<ChangeFile> {
+export async function readChangeFile(path: string): Promise<ChangeFile & { readonly checksum: string }> {
   const text = await readTextFile(path, FILE_BYTES_MAX, 'give the file that quorumsign members change --out wrote');
   try {
     const { id, change, configuration, authorities } = changeFile.parse(JSON.parse(text));
     const decoded = decodeChange(change);
     if (changeId(decoded, hashes.sha256) !== id) throw new Error('its content does not have its id');
-    return { id, change: decoded, configuration, authorities };
+    return { id, change: decoded, configuration, authorities, checksum: checksumOf(text) };
   } catch (error) {
     const problem =
       'expected a change of epoch, found something else or a damaged file; make it again: quorumsign members change --out';

@@ -23,8 +23,8 @@ import type { Config } from '../../config/schema.js';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { writeHomeKey } from '../../create/write-cluster.js';
 import { CliError, usageError } from '../../errors.js';
+import { assertNotRootIn } from '../../home/assert-not-root.js';
 import { assertStopped } from '../../home/assert-stopped.js';
-import { giveToOwnerOf } from '../../home/give-to-owner.js';
 import { homePaths } from '../../home/home-paths.js';
 import { loadConfig } from '../../home/load-config.js';
 import { type FloorFlags, horcruxFloor } from '../../horcrux/horcrux-floor.js';
@@ -49,8 +49,9 @@ export async function importShare(
 ): Promise<void> {
   const { home } = options;
   const config = await loadConfig(home);
+  await assertNotRootIn(home);
   const chainId = chainIn(config, flags.chainId);
-  const { shares: directory, store } = homePaths(home);
+  const { shares: directory } = homePaths(home);
   await assertHasFirstShares(directory);
   const horcrux = await openHorcruxHome(flags.folder, flags.keyDir);
   const group = await readGroup(directory, chainId);
@@ -68,7 +69,6 @@ export async function importShare(
           : await writeHomeKey(directory, passphrase, context);
       await writeShareAlone({ directory, chainId, homeKey, backup: config.keys.backup }, group, share);
     }
-    for (const folder of [directory, store]) await giveToOwnerOf(home, folder);
     const had = isAwaited ? 'has its share now' : 'had its share already';
     printAnswer(context, options, {
       json: {

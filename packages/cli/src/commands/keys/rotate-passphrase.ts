@@ -3,8 +3,8 @@
 import { readBackupKey, replaceHomeKey, rotatePassphrase } from '@quorumsign/keystore';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { usageError } from '../../errors.js';
+import { assertNotRootIn } from '../../home/assert-not-root.js';
 import { assertStopped } from '../../home/assert-stopped.js';
-import { giveToOwnerOf } from '../../home/give-to-owner.js';
 import { homePaths } from '../../home/home-paths.js';
 import { loadConfig } from '../../home/load-config.js';
 import { findPassphrase } from '../../passphrase.js';
@@ -28,6 +28,7 @@ export async function keysRotatePassphrase(
   context: CommandContext,
 ): Promise<void> {
   const { keys } = await loadConfig(options.home);
+  await assertNotRootIn(options.home);
   const files = {
     directory: homePaths(options.home).shares,
     backup: keys.backup,
@@ -41,7 +42,6 @@ export async function keysRotatePassphrase(
     const backupKey = await readBackupKey(flags.identity);
     await replaceHomeKey({ ...files, backupKey, passphrase: await newPassphrase(flags, context) });
   }
-  await giveToOwnerOf(options.home, files.directory);
   printAnswer(context, options, {
     json: { rotated: true },
     text: 'the shares of this home have the new passphrase; use it at the next start. Older backups keep the old one. If it was stolen, this is not enough: see docs/operation/backing-up.md',

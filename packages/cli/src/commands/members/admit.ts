@@ -16,7 +16,7 @@ import { type CommandContext, type GlobalOptions, printAnswer } from '../../cont
 import { assertNothingThere, writeFreshFolder } from '../../create/fresh-folder.js';
 import { parseHttp, peerListenOf } from '../../create/plan-cluster.js';
 import { writeHomeKey } from '../../create/write-cluster.js';
-import { usageError } from '../../errors.js';
+import { CliError, usageError } from '../../errors.js';
 import { type ChangeFile, readChangeFile, renderChangeFile } from '../../home/change-file.js';
 import { homePaths } from '../../home/home-paths.js';
 import { writeNodeIdentity } from '../../home/node-identity.js';
@@ -27,8 +27,12 @@ import { passphraseForShares } from '../cluster-create.js';
 import { describeChange, ID_SHOWN } from './describe-change.js';
 
 const NODE_IDENTITY_BYTES = 32;
+const UNCHECKED =
+  '!! The file was not checked, and an altered one can give a new home away. Before you go on, compare this with the --sha256 that members change printed:';
 
 export interface AdmitFlags {
+  /** Of the file, hexadecimal; undefined: the operator compares it. */
+  readonly sha256: string | undefined;
   readonly ca: string;
   readonly out: string;
   /** Instead of `out`: where values and Secrets for the Helm chart are written. */
@@ -50,7 +54,8 @@ export async function membersAdmit(
   context: CommandContext,
 ): Promise<void> {
   const admitted = await readChangeFile(file);
-  const { id, change } = admitted;
+  const { id, change, checksum } = admitted;
+  assertUnaltered(file, checksum, flags.sha256);
   const newcomers = newcomersOf(change);
   if (newcomers.length === 0)
     throw usageError('expected a change that takes somebody in, found none: no home is needed');
@@ -91,10 +96,21 @@ export async function membersAdmit(
     json: { id, homes: newcomers.map(({ name }) => join(out, helm === undefined ? name : `${name}.yaml`)) },
     text: [
       describeChange(id, change),
+      ...(flags.sha256 === undefined ? [`${UNCHECKED} ${checksum}`] : []),
       ...next,
       `then on the others: quorumsign members apply ${id.slice(0, ID_SHOWN)}. Delete the copies here`,
     ].join('\n'),
   });
+}
+
+/**
+ * The file has the settings of the newcomers. Altered ones can name the nodes of an attacker, or
+ * send a private file to its Redis as a password.
+ */
+function assertUnaltered(path: string, found: string, expected: string | undefined): void {
+  if (expected === undefined || expected.toLowerCase() === found) return;
+  const problem = `expected SHA-256 ${expected}, found ${found}; the file was altered, or is of another change. Copy it again. Nothing was written`;
+  throw new CliError({ code: 'FILE', path, problem });
 }
 
 /** The members would refuse a certificate of another authority, but only when its machine runs. */

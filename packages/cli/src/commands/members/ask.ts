@@ -11,7 +11,7 @@ import { writePrivateFile } from '@quorumsign/keystore';
 import { peerAddress } from '../../config/schema.js';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { CliError, usageError } from '../../errors.js';
-import { decodeChange, encodeChange, readChangeFile, renderChangeFile } from '../../home/change-file.js';
+import { checksumOf, decodeChange, encodeChange, readChangeFile, renderChangeFile } from '../../home/change-file.js';
 import { homePaths } from '../../home/home-paths.js';
 import { loadConfig } from '../../home/load-config.js';
 import { ask } from '../admin.js';
@@ -83,11 +83,13 @@ async function propose(
   const { id, change: encoded } = proposalSchema.parse(body);
   const change = decodeChange(encoded);
   const summary = describeChange(id, change);
+  let checksum: string | undefined;
   if (out !== undefined) {
     const paths = homePaths(options.home);
     const configuration = await readFile(paths.config, 'utf8');
     const authorities = await readPemText(join(paths.tls, 'ca.pem'));
     const file = renderChangeFile({ id, change, configuration, authorities }, summary);
+    checksum = checksumOf(file);
     if (isPrinted) context.stdout.write(file);
     else await writePrivateFile(out, file);
   }
@@ -104,7 +106,7 @@ async function propose(
     ...(out === undefined || newcomers.length === 0
       ? []
       : [
-          `where the authority is: quorumsign members admit ${isPrinted ? 'FILE' : out} --ca ca/ --out new/ (with another --http HOST:PORT for a cosigner that shares a machine)`,
+          `where the authority is: quorumsign members admit ${isPrinted ? 'FILE' : out} --sha256 ${checksum} --ca ca/ --out new/ (with another --http HOST:PORT for a cosigner that shares a machine)`,
           `on the machine of ${newcomers.join(', ')}: quorumsign start with the home from there, and its passphrase`,
         ]),
     `on each of ${applying.join(', ')}: quorumsign members apply ${id.slice(0, ID_SHOWN)}`,
@@ -112,7 +114,7 @@ async function propose(
   // The file is the answer then.
   const answering = isPrinted ? { ...context, stdout: context.stderr } : context;
   printAnswer(answering, options, {
-    json: { id, epoch: change.epoch, change: encoded, out: out ?? null, apply: applying },
+    json: { id, epoch: change.epoch, change: encoded, out: out ?? null, sha256: checksum ?? null, apply: applying },
     text: [summary, ...warnings, 'Nothing has begun. Next:', ...next.map((line, at) => `${at + 1}. ${line}`)].join(
       '\n',
     ),

@@ -29,6 +29,7 @@ export function addMembers(members: Command, { verb, option, globals }: CommandM
     );
   verb(members, 'admit', 'make the homes of new cosigners, where the authority is')
     .argument('<file>', 'written by quorumsign members change --out')
+    .option('--sha256 <hex>', 'of the file, as members change printed it; an altered file is refused')
     .addOption(option('--ca <dir>', "folder of the cluster's authority").default('ca'))
     .addOption(option('--out <dir>', 'where the homes are written').default('new'))
     .addOption(option('--helm <dir>', 'writes values and Secrets for the Helm chart there, instead of homes'))
@@ -44,6 +45,7 @@ export function addMembers(members: Command, { verb, option, globals }: CommandM
       async (
         file: string,
         flags: {
+          sha256?: string;
           ca: string;
           out: string;
           helm?: string;
@@ -53,8 +55,9 @@ export function addMembers(members: Command, { verb, option, globals }: CommandM
         },
         command: Command,
       ) => {
-        const { ca, out, helm, http, passphraseFile, plaintextShares = false } = flags;
-        await membersAdmit(file, { ca, out, helm, http, passphraseFile, plaintextShares }, globals(command), context);
+        const { sha256, ca, out, helm, http, passphraseFile, plaintextShares = false } = flags;
+        const admitting = { sha256, ca, out, helm, http, passphraseFile, plaintextShares };
+        await membersAdmit(file, admitting, globals(command), context);
       },
     );
   verb(members, 'apply', 'have this cosigner take part in a change, and show how far it is')

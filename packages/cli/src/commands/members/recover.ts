@@ -9,33 +9,26 @@
  * the same command. Old shares stay until the next change of the members is over.
  */
 
-import {
-  Admission,
-  foldRecords,
-  hashes,
-  type RestoredStore,
-  recoveredEpoch,
-  recoveredStoreRecords,
-  StoreContentError,
-} from '@quorumsign/cosigner';
-import { copyShareSet, listEpochs, shareSetFolder } from '@quorumsign/keystore';
-import { floorMark, type MarkRecord, MarkRecordError, SignBytesError } from '@quorumsign/sign-state';
-import { hasStore, readStore, replaceStore, StoreError } from '@quorumsign/store';
+import { Admission, hashes, recoveredEpoch, recoveredStoreRecords } from '@quorumsign/cosigner';
+import { copyShareSet, listEpochs } from '@quorumsign/keystore';
+import { floorMark, type MarkRecord } from '@quorumsign/sign-state';
+import { hasStore, replaceStore } from '@quorumsign/store';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { parseHeight } from '../../create/floor.js';
 import { CliError, usageError } from '../../errors.js';
+import { assertNotRootIn } from '../../home/assert-not-root.js';
 import { assertStopped } from '../../home/assert-stopped.js';
-import { giveToOwnerOf } from '../../home/give-to-owner.js';
 import { homePaths } from '../../home/home-paths.js';
 import { loadConfig } from '../../home/load-config.js';
 import { confirm } from '../confirm.js';
+import { readOldStore, signedBefore, withSigned } from './recovered-marks.js';
 import { absentOf, checkGone, checkRestored, chooseShares, findShareSets, type Gone } from './recovered-shares.js';
-
-/** Errors that mean that an old store is unreadable. */
-const UNREADABLE = [StoreError, StoreContentError, MarkRecordError, SignBytesError];
 
 const STANDS_STILL =
   ' THIS COSIGNER HAS SIGNED AT THE NEXT HEIGHT. If the chain goes on, read the height again. If it stands still, nobody can rule out a second signature there: ask the other validators first.';
+
+const LOWERED =
+  ' THIS COSIGNER HAS A HIGHER FLOOR NOW. Go on only if that one was a typing mistake, and this height is of today.';
 
 export interface RecoverFlags extends Gone {
   /** HEIGHT if there is only one chain, otherwise CHAIN=HEIGHT for each. */
@@ -52,6 +45,7 @@ export async function membersRecover(
 ): Promise<void> {
   const { home } = options;
   const config = await loadConfig(home);
+  await assertNotRootIn(home);
   const { cluster, cosigner } = config;
   const { store, shares } = homePaths(home);
   await assertStopped(home);
@@ -66,7 +60,7 @@ export async function membersRecover(
   // A chain with `keyOf` gets its share at the next start, also if the backup is older than it.
   const further = config.chains.flatMap(({ chainId, keyOf }) => (keyOf === undefined ? [] : chainId));
   const floors = readFloors(flags.floor, [...new Set([...from.chainIds, ...further])], context.now());
-  const marks = withOlder(floors, before?.marks ?? []);
+  const marks = withSigned(floors, await signedBefore(store, before));
   const gone = absentOf(flags);
   const restored = [...new Set(flags.restored)].sort();
   const epoch = recoveredEpoch(from.epoch, termsOf({ cluster, floors, gone, restored }), hashes.sha256);
@@ -81,7 +75,7 @@ export async function membersRecover(
       `Nobody remembers for sure what was signed for ${chainId}. Height ${height} must be one that the chain has committed after the last ` +
         'cosigner had stopped, read from a node of somebody else. With a lower one, the validator can sign twice and lose its stake. Every cosigner must be ' +
         'stopped. Name each one that runs from a copy with --restored: its old machine may come back.' +
-        (marks.some((mark) => mark.chainId === chainId && mark.height > height) ? STANDS_STILL : ''),
+        (isAbove(marks, chainId, height) ? STANDS_STILL : isAbove(before?.marks ?? [], chainId, height) ? LOWERED : ''),
       options,
       context,
     );
@@ -95,7 +89,6 @@ export async function membersRecover(
   const retired = await replaceStore(store, { cluster, cosigner }, async () =>
     recoveredStoreRecords(marks, epoch, gone),
   );
-  for (const path of [store, shareSetFolder(shares, epoch)]) await giveToOwnerOf(home, path);
   const name = `${epoch.number}-${epoch.name}`;
   printAnswer(context, options, {
     json: {
@@ -109,7 +102,7 @@ export async function membersRecover(
     text: [
       retired === undefined
         ? `${cosigner} had no store`
-        : `the old store is kept in ${retired}; it must never be used again`,
+        : `the old store is kept in ${retired}. It must never be used again, but keep it: a further recovery reads what it has signed`,
       ...floors.map(
         ({ chainId, height }) => `${chainId}: nothing at or below height ${height} is ever signed by ${cosigner}`,
       ),
@@ -117,6 +110,10 @@ export async function membersRecover(
       `Next: the same command, with the same flags, on every other cosigner${gone.length === 0 ? '' : ` but ${gone.join(' and ')}`}. Then start them all`,
     ].join('\n'),
   });
+}
+
+function isAbove(marks: readonly MarkRecord[], chainId: string, height: bigint): boolean {
+  return marks.some((mark) => mark.chainId === chainId && mark.height > height);
 }
 
 /** The values that must be the same on all machines, as text. */
@@ -133,17 +130,6 @@ function termsOf({
 }): string {
   const heights = floors.map(({ chainId, height }) => `${chainId}=${height}`).sort();
   return JSON.stringify([cluster, heights, gone, restored]);
-}
-
-/** @returns undefined if there is none, or if it cannot be read */
-async function readOldStore(directory: string): Promise<RestoredStore | undefined> {
-  try {
-    return foldRecords((await readStore(directory)).records);
-  } catch (error) {
-    // Any other error is a bug here. It must not lose marks that exist.
-    if (UNREADABLE.some((each) => error instanceof each)) return undefined;
-    throw error;
-  }
 }
 
 function readFloors(floors: readonly string[], chainIds: readonly string[], now: Date): MarkRecord[] {
@@ -166,27 +152,4 @@ function readFloors(floors: readonly string[], chainIds: readonly string[], now:
       `--floor: expected one for ${chainId}, found none: a height that the chain has committed after the last cosigner had stopped`,
     );
   });
-}
-
-/**
- * The marks of the old store count too. Its floors do not: one of them may have been a typing
- * mistake.
- *
- * @throws CliError `REFUSED` if a mark shows that a floor is too low. Cosigners that are gone may
- *   have signed still more, so the mark cannot take its place.
- */
-function withOlder(floors: readonly MarkRecord[], older: readonly MarkRecord[]): MarkRecord[] {
-  const marks = new Map(older.filter(({ signBytes }) => signBytes !== undefined).map((mark) => [mark.chainId, mark]));
-  for (const floor of floors) {
-    const { chainId, height } = floor;
-    const signed = marks.get(chainId)?.height ?? 0n;
-    if (signed > height + 1n)
-      throw new CliError({
-        code: 'REFUSED',
-        problem: `--floor: expected the newest height of ${chainId}, found ${height}, but this cosigner has signed at ${signed}. Read the height again, from a node of somebody else that has caught up. Do not delete the store. Nothing was changed`,
-      });
-    // A chain that stands still waits for votes at the next height. There the mark stays.
-    if (signed <= height) marks.set(chainId, floor);
-  }
-  return [...marks.values()];
 }
