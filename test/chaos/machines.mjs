@@ -3,7 +3,7 @@
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { Cluster, freePorts } from '../support/cluster.mjs';
+import { Cluster, freePorts, NODE_FLAGS } from '../support/cluster.mjs';
 import { changeMembers } from '../support/members.mjs';
 import { prng } from '../support/prng.mjs';
 import { FAULTS } from './faults.mjs';
@@ -11,10 +11,15 @@ import { Links } from './links.mjs';
 import { judgeStores } from './stores.mjs';
 
 const testBuild = fileURLToPath(new URL('test-build.mjs', import.meta.url));
-/** As the first line of the program has them. */
-const NODE_FLAGS = ['--max-semi-space-size=4', '--single-threaded-gc', '--max-old-space-size=256'];
 /** Exit code of a cosigner that must not sign any more. */
 const OUT = '3';
+
+/** A cosigner is the test build from its next start on. A test build that runs takes the setting. */
+export function useTestBuild(cluster, name, setting) {
+  const file = join(cluster.directory, `${name}.control`);
+  writeFileSync(file, JSON.stringify(setting));
+  cluster.programs.set(name, [process.execPath, ...NODE_FLAGS, testBuild, file]);
+}
 
 export class Machines {
   /** Whether the next fault may come while one cosigner serves all sentries. */
@@ -34,7 +39,7 @@ export class Machines {
     const links = needs === 'links' || apartMs > 0 ? await Links.between(cluster, ofLinks) : undefined;
     if (links !== undefined) links.delayMs = apartMs / 2;
     const machines = new Machines({ cluster, links, asker, threshold, random, sentries: nodes.length });
-    if (needs === 'build') for (const name of names) machines.useTestBuild(name);
+    if (needs === 'build') for (const name of names) machines.control(name, {});
     await cluster.startAll();
     return machines;
   }
@@ -93,18 +98,9 @@ export class Machines {
     await this.cluster.until(async () => this.asker.votes.length >= last, `${count} votes`);
   }
 
-  useTestBuild(name) {
-    this.control(name, {});
-    this.cluster.programs.set(name, [process.execPath, ...NODE_FLAGS, testBuild, this.#controlFile(name)]);
-  }
-
   /** What the test build of a cosigner does from now on. */
   control(name, setting) {
-    writeFileSync(this.#controlFile(name), JSON.stringify(setting));
-  }
-
-  #controlFile(name) {
-    return join(this.cluster.directory, `${name}.control`);
+    useTestBuild(this.cluster, name, setting);
   }
 
   /**

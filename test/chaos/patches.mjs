@@ -8,6 +8,31 @@ const PATCHES = {
     'shares: answer.shares,',
     'shares: answer.shares.map((share) => share.map((byte, at) => (at === 0 ? byte ^ 1 : byte))),',
   ],
+  /** In a change of epoch, the dealt shares do not fit the dealer's commitments. */
+  'wrong-deals': [
+    '/cosigner/dist/core/epochs/deals.js',
+    'subShare: deal.subShare }',
+    // The liar deals rightly to itself, or it would end.
+    'subShare: deal.subShare.map((byte, at) => (at === 0 && identifier !== own.identifier ? byte ^ 1 : byte)) }',
+  ],
+  /** It sends closings that their members have not attested. */
+  'forged-closings': [
+    '/cosigner/dist/core/epochs/reporter.js',
+    'closings: [...closings.all] }',
+    'closings: closings.all.map((each) => ({ ...each, attestation: each.attestation.toReversed() })) }',
+  ],
+  /** Its closing has marks that the chain will not reach for weeks. */
+  'high-closing': [
+    '/cosigner/dist/core/epochs/closings.js',
+    'mark: mark && reportedMark(mark, true),',
+    'mark: mark && reportedMark({ ...mark, height: mark.height + 1000000n, signBytes: undefined }, true),',
+  ],
+  /** It says that it holds other shares than those that it was dealt. */
+  'other-shares': [
+    '/cosigner/dist/core/epochs/reporter.js',
+    'const holds = this.#receiver?.statement;',
+    'const holds = this.#receiver?.statement && { ...this.#receiver.statement, digest: new Uint8Array(32) };',
+  ],
   'older-version': ['/peer/dist/hello.js', 'PROTOCOL_VERSION = 2;', 'PROTOCOL_VERSION = 1;'],
 };
 

@@ -4,10 +4,10 @@
 
 import { deepEqual, equal, match } from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster, freePorts, HEIGHT_JUMP } from '../support/cluster.mjs';
-import { refreshShares } from '../support/members.mjs';
+import { refreshShares, sharesOf } from '../support/members.mjs';
 import { fromDebian, installOnce } from '../support/programs.mjs';
 import { Move, passphraseFlags } from './move.mjs';
 import { FIRST, listenForSigner, onChain } from './served-row.mjs';
@@ -149,10 +149,6 @@ async function refused(cluster, what, words, ...args) {
 
 function oldHome(cluster) {
   return join(cluster.directory, 'old-gamma');
-}
-
-function sharesOf(cluster, name) {
-  return readdirSync(join(cluster.home(name), 'shares')).filter((each) => each !== 'home.key');
 }
 
 function age(name, ...args) {

@@ -18,13 +18,18 @@ export class Periods {
    */
   constructor(chains) {
     this.#chains = chains;
-    this.#periods = [{ what: 'before any change', changes: 0, firsts: chains.map(() => FIRST) }];
+    this.#periods = [{ what: 'before any change', changes: 0, isExcused: false, firsts: chains.map(() => FIRST) }];
   }
 
   /** The period before ends. `changes`: so many changes are made in this one. */
   async begin(what, changes = 1) {
     const firsts = await Promise.all(this.#chains.map(async ({ net }) => (await net.height()) + 1));
-    this.#periods.push({ what, changes, firsts });
+    this.#periods.push({ what, changes, isExcused: false, firsts });
+  }
+
+  /** Nobody may be able to sign in this period. So it may miss any number of heights. */
+  excuse() {
+    this.#periods.at(-1).isExcused = true;
   }
 
   /**
@@ -51,15 +56,18 @@ export class Periods {
     const { net, commit, missedMax } = this.#chains[chain];
     await net.untilHeight(last + 1, (AFTER + 1) * HEIGHT_MS_MAX);
     const judged = await judge(net, FIRST, last);
-    const problems = faultsOf(judged, net);
+    const periodOf = (height) => this.#periods.findLast(({ firsts }) => firsts[chain] <= height);
+    const failedByOurs = judged.failedByOurs.filter((round) => !periodOf(Number.parseInt(round, 10)).isExcused);
+    const problems = faultsOf({ ...judged, failedByOurs }, net);
     let most = 0;
-    for (const [at, { what, changes, firsts }] of this.#periods.entries()) {
-      const end = this.#periods[at + 1]?.firsts[chain] ?? last + 1;
-      const missed = judged.missed.filter((height) => height >= firsts[chain] && height < end);
+    for (const period of this.#periods) {
+      const { what, changes, isExcused } = period;
+      const missed = judged.missed.filter((height) => periodOf(height) === period);
+      most = Math.max(most, missed.length);
+      if (isExcused) continue;
       const words = `timeout_commit ${commit}, ${what}: missed ${missed.join(', ')}`;
       if (missed.length > missedMax * changes) problems.push(`${words}; expected at most ${missedMax * changes}`);
       else if (missed.length > 0) console.log(`   ${words}`);
-      most = Math.max(most, missed.length);
     }
     const { missed, evidence, longestGapMs } = judged;
     const found = missed.length === 0 ? 'none missed' : `${missed.length} missed, at most ${most} in one period`;

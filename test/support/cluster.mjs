@@ -26,6 +26,8 @@ export { sleep };
 
 export const root = fileURLToPath(new URL('../..', import.meta.url));
 export const program = join(root, 'packages', 'cli', 'bin', 'quorumsign.js');
+/** For a test build of the program. Its first line has the same. */
+export const NODE_FLAGS = ['--max-semi-space-size=4', '--single-threaded-gc', '--max-old-space-size=256'];
 /** Time limit of a status request. A busy machine needs longer for an answer too. */
 const STATUS_MS_MAX = 5000;
 /** Lines of each log that are shown when a wait has failed. */

@@ -1,12 +1,14 @@
 // Changes the members of a running cluster, with the commands that an operator types on every
 // machine (docs/operation/changing-the-members.md).
 
-import { mkdtempSync } from 'node:fs';
+import { mkdtempSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { adminRequest } from '@quorumsign/console';
 import { freePorts } from './cluster.mjs';
 
 /** Exit code of a cosigner that a change has removed. */
 const REMOVED = '3';
+const ANSWER_MS_MAX = 30_000;
 
 /**
  * Proposes a change, makes the homes of the newcomers and starts them, and applies the change
@@ -16,7 +18,18 @@ const REMOVED = '3';
  *   `renewed`: names of cosigners that get a new home
  * @returns {Promise<number>} the number of the epoch
  */
-export async function changeMembers(cluster, { flags = [], added = [], renewed = [] }) {
+export async function changeMembers(cluster, options) {
+  const proposed = await proposeChange(cluster, options);
+  for (const name of proposed.newcomers) cluster.start(name);
+  return apply(cluster, proposed);
+}
+
+/**
+ * The first half of `changeMembers`. The newcomers have their homes, and are not started.
+ *
+ * @returns the answer of `members change`, and `newcomers`
+ */
+export async function proposeChange(cluster, { flags = [], added = [], renewed = [] }) {
   const [proposer] = cluster.names;
   const newcomers = [...added, ...renewed];
   const ports = await freePorts(added.length + newcomers.length);
@@ -26,18 +39,16 @@ export async function changeMembers(cluster, { flags = [], added = [], renewed =
   ];
   const directory = mkdtempSync(join(cluster.directory, 'change-'));
   const file = join(directory, 'change.json');
-  const proposed = await cluster.must(proposer, 'members', 'change', ...flags, ...names, '--out', file, '-o', 'json');
+  const answer = await cluster.must(proposer, 'members', 'change', ...flags, ...names, '--out', file, '-o', 'json');
+  const proposed = JSON.parse(answer);
   if (newcomers.length > 0) {
     const homes = join(directory, 'new');
-    const where = ['--ca', join(cluster.out, 'ca'), '--out', homes];
+    const where = ['--sha256', proposed.sha256, '--ca', join(cluster.out, 'ca'), '--out', homes];
     const http = newcomers.flatMap((name, at) => ['--http', `${name}=127.0.0.1:${ports[added.length + at]}`]);
     await cluster.must(proposer, 'members', 'admit', file, ...where, '--plaintext-shares', ...http);
-    for (const name of newcomers) {
-      cluster.adopt(name, join(homes, name));
-      cluster.start(name);
-    }
+    for (const name of newcomers) cluster.adopt(name, join(homes, name));
   }
-  return apply(cluster, JSON.parse(proposed));
+  return { ...proposed, newcomers };
 }
 
 /**
@@ -49,6 +60,28 @@ export async function changeMembers(cluster, { flags = [], added = [], renewed =
 export async function refreshShares(cluster, applied = async () => {}) {
   const [proposer] = cluster.names;
   return apply(cluster, JSON.parse(await cluster.must(proposer, 'keys', 'refresh', '-o', 'json')), applied);
+}
+
+/**
+ * Sends what `members COMMAND` sends, without the half second that the program needs to start.
+ *
+ * @returns {Promise<any>} the answer
+ * @throws Error if the cosigner refuses; ConsoleError if it does not answer
+ */
+export async function admin(cluster, name, command, body = {}) {
+  const answer = await adminRequest(join(cluster.home(name), 'admin.sock'), {
+    method: 'POST',
+    path: `/members/${command}`,
+    body,
+    timeoutMs: ANSWER_MS_MAX,
+  });
+  if (answer.status !== 200) throw new Error(`${name}: members ${command}: ${JSON.stringify(answer.body)}`);
+  return answer.body;
+}
+
+/** What `shares/` of a home has, without the home's own key. */
+export function sharesOf(cluster, name) {
+  return readdirSync(join(cluster.home(name), 'shares')).filter((each) => each !== 'home.key');
 }
 
 async function apply(cluster, { id, epoch, apply: members }, applied = async () => {}) {
