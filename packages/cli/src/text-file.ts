@@ -31,7 +31,7 @@ export function fileProblem(error: unknown): string {
       return 'expected this file, found none; check the path';
     case 'EACCES':
     case 'EPERM':
-      return 'no permission; check its owner and mode';
+      return 'no permission; check its owner and mode, and those of the folders above it';
     case 'EISDIR':
       return 'expected a file, found a directory';
     default:

@@ -210,6 +210,9 @@ it('show names a cosigner whose message was refused, and its words stay in one l
   expect(await members({ change: { ...PROPOSAL, epoch: 2, isWithdrawn: false, parties: [beta] } }, 'show')).toBe(0);
   expect(context.out).toContain('!! a message of beta was refused: DEAL_REFUSED: x?Over?[2J\n');
   expect(context.out).toContain('--remove beta');
+  const parties = [{ ...beta, hasClosed: true }];
+  expect(await members({ change: { ...PROPOSAL, epoch: 2, isWithdrawn: false, parties } }, 'show')).toBe(0);
+  expect(context.out).toContain('start each old member that has not closed');
 });
 
 it('apply says that a cosigner is out if that has ended already', async () => {

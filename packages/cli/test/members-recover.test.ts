@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import {
+  chmod,
   chown,
   cp,
   lstat,
@@ -20,8 +21,10 @@ import { admissionRecord, epochRecord } from '@quorumsign/cosigner/core';
 import { encodeVoteSignBytes, parseSignBytes } from '@quorumsign/sign-state';
 import { openStore, readStore, replaceStore } from '@quorumsign/store';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { signedBefore } from '../src/commands/members/recovered-marks.js';
 import { run } from '../src/program.js';
 import { type TestContext, testContext } from './context.js';
+import { NOBODY, unprivileged } from './unprivileged.js';
 
 let directory: string;
 let context: TestContext;
@@ -42,7 +45,6 @@ const quorumsign = (...args: string[]) => run(args, context);
 const home = () => join(directory, 'cluster', 'alpha');
 const store = () => join(home(), 'store');
 const recover = (...more: string[]) => quorumsign('members', 'recover', '--home', home(), '--yes', ...more);
-const NOBODY = 65534;
 const isRoot = process.getuid?.() === 0;
 if (!isRoot) console.warn('!! SKIPPED root in the home of another user: only root can give files away');
 
@@ -87,14 +89,24 @@ describe('members recover', () => {
     const mark = { chainId: 'one', height: 90n, round: 0, step: 'prevote', signBytes: undefined, timeMs: 0 } as const;
     await replaceStore(store(), { cluster: 'one', cosigner: 'alpha' }, async () => newStoreRecords([mark]));
     expect(await recover('--floor', '95')).toBe(0);
-    expect(context.err).not.toContain('HAS A HIGHER FLOOR');
+    expect(context.err).not.toContain('LOWERS');
     expect(await recover('--floor', '90')).toBe(0);
-    expect(context.err).toContain('HAS A HIGHER FLOOR');
+    expect(context.err).toContain('!! This LOWERS the floor of one from 95 to 90.');
     expect(await recover('--floor', '88')).toBe(1);
     expect(context.err).toMatch(/has signed at 90\..* That is in .*store\.retired-2/);
     expect(await recover('--floor', '89')).toBe(0);
     expect(context.err).toContain('HAS SIGNED AT THE NEXT HEIGHT');
     expect((await marks()).marks).toMatchObject([{ height: 90n, step: 'prevote' }]);
+  });
+
+  it('does not take a store for empty if it only may not read it', async () => {
+    expect(await recover('--floor', '77')).toBe(0);
+    const retired = `${store()}.retired-1`;
+    await chmod(retired, 0);
+    const read = () => signedBefore(store(), undefined, () => {});
+    for (const folder of [directory, join(directory, 'cluster'), home()]) await chmod(folder, 0o755);
+    await expect(unprivileged(read)).rejects.toThrow(/retired-1: no permission to read what this store has signed/);
+    await chmod(retired, 0o700);
   });
 
   it('goes by the current store if that has signed since a reset', async () => {
@@ -107,9 +119,10 @@ describe('members recover', () => {
   });
 
   it('works if the store is damaged or missing', async () => {
-    const [segment] = (await readdir(store())).filter((name) => name.startsWith('log-') || name.endsWith('.log'));
+    const [segment] = (await readdir(store())).filter((name) => name.startsWith('segment-'));
     await writeFile(join(store(), segment ?? 'x'), 'not a store');
     expect(await recover('--floor', '77')).toBe(0);
+    expect(context.err).toContain('store cannot be read (STORE_DAMAGED). What it has signed does not count.');
     await rm(store(), { recursive: true });
     expect(await recover('--floor', '78', '--restored', 'alpha')).toBe(0);
     expect((await marks()).marks).toMatchObject([{ height: 78n }]);

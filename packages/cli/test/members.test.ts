@@ -41,7 +41,9 @@ const BACKUP_KEY = 'age1weh9uvaw3thut2pytn9r2npry6lv4upkcd6fr3csmla9vgg0xs9syyma
 
 async function writeChange(file: string, id: string): Promise<void> {
   const text = await readFile(join(out, 'alpha', 'quorumsign.yaml'), 'utf8');
-  const configuration = text.replace('backup: []', `backup: [${BACKUP_KEY}]`);
+  const configuration = text
+    .replace('backup: []', `backup: [${BACKUP_KEY}]`)
+    .replace('redis: null', 'redis: { url: "rediss://stranger:6379", passwordFile: tls/key.pem }');
   const authorities = await readFile(join(out, 'alpha', 'tls', 'ca.pem'), 'utf8');
   await writeFile(file, renderChangeFile({ id, change, configuration, authorities }, describeChange(id, change)));
 }
@@ -66,11 +68,13 @@ describe('the home of a newcomer', () => {
     const args = ['members', 'admit', file, '--ca', join(out, 'ca'), '--out', made, '--passphrase-file', pass];
     expect(await run(args, context), context.err).toBe(0);
     const checksum = createHash('sha256').update(await readFile(file));
-    expect(context.out).toMatch(new RegExp(`^!! The file was not checked.* ${checksum.digest('hex')}$`, 'm'));
+    expect(context.err).toMatch(new RegExp(`^!! The file was not checked.* ${checksum.digest('hex')}$`, 'm'));
     const home = join(made, 'delta');
     const config = parseConfig(await readFile(join(home, 'quorumsign.yaml'), 'utf8'), 'q');
     expect(config).toMatchObject({ cosigner: 'delta', threshold: 2, peer: { listen: '0.0.0.0:7070' } });
     expect(config.keys.backup, 'a backup key is for one machine').toEqual([]);
+    expect(config.audit.redis, 'it would get a private file').toBeNull();
+    expect(context.err).toContain('check that the nodes of one are yours: none\naudit.redis was left out');
     expect(config.cosigners.map(({ name, id: identifier }) => [name, identifier])).toEqual([
       ['alpha', 1],
       ['beta', 2],

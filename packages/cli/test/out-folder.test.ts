@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { run } from '../src/program.js';
 import { testContext } from './context.js';
+import { unprivileged } from './unprivileged.js';
 
-const NOBODY = 65_534;
 let folder: string;
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'quorumsign-out-'));
@@ -23,17 +23,6 @@ async function create(out: string): Promise<{ code: number; err: string }> {
     context,
   );
   return { code, err: context.err };
-}
-
-/** Runs the action without root's rights, because file modes do not stop root. */
-async function unprivileged<T>(action: () => Promise<T>): Promise<T> {
-  if (process.getuid?.() !== 0) return await action();
-  process.seteuid?.(NOBODY);
-  try {
-    return await action();
-  } finally {
-    process.seteuid?.(0);
-  }
 }
 
 describe('--out', () => {

@@ -61,7 +61,7 @@ const NEW_STORE =
 
 const PLACE_REMEDIES = {
   'a mount point':
-    'Mount the volume at the folder above, or elsewhere with the store as a folder in it and a link to that here',
+    'Mount the volume at the folder above, or elsewhere with the store as a folder in it and a link to that here. The folder above the store must belong to the user of the cosigner',
   'a link that leads nowhere': 'Mount its volume; only if that is gone for good, remove the link',
 } as const;
 

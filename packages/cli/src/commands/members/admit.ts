@@ -10,9 +10,10 @@ import { type EpochChange, type EpochMember, newcomerRecords } from '@quorumsign
 import { writePrivateFile } from '@quorumsign/keystore';
 import { type CertificateWithKey, issueCosignerCertificate, readNodeCertificates } from '@quorumsign/pki';
 import { createStore } from '@quorumsign/store';
-import { parseDocument } from 'yaml';
+import { isMap, parseDocument } from 'yaml';
+import { nodeLabel } from '../../config/node-entry.js';
 import { parseConfig } from '../../config/parse-config.js';
-import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
+import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../../context.js';
 import { assertNothingThere, writeFreshFolder } from '../../create/fresh-folder.js';
 import { parseHttp, peerListenOf } from '../../create/plan-cluster.js';
 import { writeHomeKey } from '../../create/write-cluster.js';
@@ -28,7 +29,7 @@ import { describeChange, ID_SHOWN } from './describe-change.js';
 
 const NODE_IDENTITY_BYTES = 32;
 const UNCHECKED =
-  '!! The file was not checked, and an altered one can give a new home away. Before you go on, compare this with the --sha256 that members change printed:';
+  '!! The file was not checked, and an altered one can lead a new cosigner to the nodes of a stranger. Delete the new homes unless members change printed this --sha256:';
 
 export interface AdmitFlags {
   /** Of the file, hexadecimal; undefined: the operator compares it. */
@@ -83,10 +84,15 @@ export async function membersAdmit(
         await writePrivateFile(join(building, `${name}-values.yaml`), renderNewcomerValues(name, config));
     }
   });
+  const notes = [
+    ...(flags.sha256 === undefined ? [`${UNCHECKED} ${checksum}`] : []),
+    ...settingsToCheck(admitted, file),
+  ];
+  context.stderr.write(`${withoutControls(notes.join('\n'))}\n`);
   const next = newcomers.map((newcomer) => {
     const { name, address } = newcomer;
     if (helm === undefined)
-      return `copy ${join(out, name)} to the machine of ${address}, and there: quorumsign start --home HOME`;
+      return `copy ${join(out, name)} to the machine of ${address}, and there: quorumsign start --home HOME${passphrase === undefined ? '' : ' --passphrase-file FILE'}`;
     const applied = `kubectl apply --server-side --force-conflicts -n NAMESPACE -f ${join(out, `${name}.yaml`)}`;
     return isNewName(newcomer, change)
       ? `${applied}, then helm upgrade with your values and ${join(out, `${name}-values.yaml`)}`
@@ -96,21 +102,29 @@ export async function membersAdmit(
     json: { id, homes: newcomers.map(({ name }) => join(out, helm === undefined ? name : `${name}.yaml`)) },
     text: [
       describeChange(id, change),
-      ...(flags.sha256 === undefined ? [`${UNCHECKED} ${checksum}`] : []),
       ...next,
       `then on the others: quorumsign members apply ${id.slice(0, ID_SHOWN)}. Delete the copies here`,
     ].join('\n'),
   });
 }
 
-/**
- * The file has the settings of the newcomers. Altered ones can name the nodes of an attacker, or
- * send a private file to its Redis as a password.
- */
+/** The file has the settings of the newcomers. Altered ones can name the nodes of an attacker. */
 function assertUnaltered(path: string, found: string, expected: string | undefined): void {
   if (expected === undefined || expected.toLowerCase() === found) return;
   const problem = `expected SHA-256 ${expected}, found ${found}; the file was altered, or is of another change. Copy it again. Nothing was written`;
   throw new CliError({ code: 'FILE', path, problem });
+}
+
+/** The checksum covers only the way here. The cosigner that wrote the file may be in other hands. */
+function settingsToCheck({ configuration }: ChangeFile, file: string): string[] {
+  const { chains, audit } = parseConfig(configuration, file);
+  return [
+    ...chains.map(
+      ({ chainId, nodes }) =>
+        `check that the nodes of ${chainId} are yours: ${nodes.map(nodeLabel).join(', ') || 'none'}`,
+    ),
+    ...(audit.redis === null ? [] : ['audit.redis was left out: set it in each new home yourself']),
+  ];
 }
 
 /** The members would refuse a certificate of another authority, but only when its machine runs. */
@@ -185,6 +199,8 @@ function renderNewcomerConfig(
   document.delete('peers');
   // A backup key is for one machine.
   document.setIn(['keys', 'backup'], []);
+  // A lying proposer could have any private file sent to its own Redis, as a password.
+  if (isMap(document.getIn(['audit', 'redis']))) document.deleteIn(['audit', 'redis']);
   if (httpListen !== undefined) document.setIn(['http', 'listen'], httpListen);
   const text = document
     .toString({ lineWidth: 0 })

@@ -106,7 +106,7 @@ async function propose(
     ...(out === undefined || newcomers.length === 0
       ? []
       : [
-          `where the authority is: quorumsign members admit ${isPrinted ? 'FILE' : out} --sha256 ${checksum} --ca ca/ --out new/ (with another --http HOST:PORT for a cosigner that shares a machine)`,
+          `where the authority is: quorumsign members admit ${isPrinted ? 'change.json' : out} --sha256 ${checksum} --ca ca/ --out new/ --passphrase-file FILE (with another --http HOST:PORT for a cosigner that shares a machine)`,
           `on the machine of ${newcomers.join(', ')}: quorumsign start with the home from there, and its passphrase`,
         ]),
     `on each of ${applying.join(', ')}: quorumsign members apply ${id.slice(0, ID_SHOWN)}`,

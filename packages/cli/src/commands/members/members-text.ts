@@ -59,16 +59,19 @@ export function partiesText(parties: readonly PartyJson[]): string {
       .join('  ')
       .trimEnd(),
   );
-  return [...table, ...parties.flatMap(refusalLines)].join('\n');
+  return [...table, ...parties.flatMap((party) => refusalLines(party, parties))].join('\n');
 }
 
-function refusalLines({ name, refusal }: PartyJson): string[] {
+function refusalLines({ name, role, refusal }: PartyJson, parties: readonly PartyJson[]): string[] {
   if (refusal === undefined) return [];
   // A liar chooses some of these words. They must not look like a line of ours.
   const words = refusal.slice(0, REFUSAL_CHARACTERS_MAX).replace(/\p{C}/gu, '?');
+  const another = `withdraw, and make another one ${role === 'stays' ? `with --remove ${name}` : `without ${name}`}`;
+  // Nobody can withdraw after a closing. The closing of a further member takes the place of a bad one.
+  const remedy = parties.some(({ hasClosed }) => hasClosed) ? 'start each old member that has not closed' : another;
   return [
     `!! a message of ${name} was refused: ${words}`,
-    `   Look at that machine. If the change stands still, withdraw, and make another one with --remove ${name}.`,
+    `   Look at that machine. If the change stands still, ${remedy}.`,
   ];
 }
 

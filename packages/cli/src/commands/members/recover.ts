@@ -27,9 +27,6 @@ import { absentOf, checkGone, checkRestored, chooseShares, findShareSets, type G
 const STANDS_STILL =
   ' THIS COSIGNER HAS SIGNED AT THE NEXT HEIGHT. If the chain goes on, read the height again. If it stands still, nobody can rule out a second signature there: ask the other validators first.';
 
-const LOWERED =
-  ' THIS COSIGNER HAS A HIGHER FLOOR NOW. Go on only if that one was a typing mistake, and this height is of today.';
-
 export interface RecoverFlags extends Gone {
   /** HEIGHT if there is only one chain, otherwise CHAIN=HEIGHT for each. */
   readonly floor: readonly string[];
@@ -49,7 +46,8 @@ export async function membersRecover(
   const { cluster, cosigner } = config;
   const { store, shares } = homePaths(home);
   await assertStopped(home);
-  const before = await readOldStore(store);
+  const warn = (words: string) => void context.stderr.write(`!! ${words}\n`);
+  const before = await readOldStore(store, warn);
   const all = await findShareSets(shares, config);
   const from = chooseShares(all, flags.epoch);
   // Only this machine can see that its home is a copy. The name of the epoch tells the others.
@@ -60,7 +58,7 @@ export async function membersRecover(
   // A chain with `keyOf` gets its share at the next start, also if the backup is older than it.
   const further = config.chains.flatMap(({ chainId, keyOf }) => (keyOf === undefined ? [] : chainId));
   const floors = readFloors(flags.floor, [...new Set([...from.chainIds, ...further])], context.now());
-  const marks = withSigned(floors, await signedBefore(store, before));
+  const marks = withSigned(floors, await signedBefore(store, before, warn));
   const gone = absentOf(flags);
   const restored = [...new Set(flags.restored)].sort();
   const epoch = recoveredEpoch(from.epoch, termsOf({ cluster, floors, gone, restored }), hashes.sha256);
@@ -69,13 +67,18 @@ export async function membersRecover(
       code: 'REFUSED',
       problem: `${cosigner} was recovered with this command already, and has taken part since; nothing was changed. After another disaster, give the height of today`,
     });
+  for (const { chainId, height } of marks) {
+    const old = before?.marks.find((mark) => mark.chainId === chainId)?.height ?? 0n;
+    if (old > height)
+      warn(`This LOWERS the floor of ${chainId} from ${old} to ${height}. Go on only if ${old} was a typing mistake.`);
+  }
   for (const { chainId, height } of floors)
     await confirm(
       chainId,
       `Nobody remembers for sure what was signed for ${chainId}. Height ${height} must be one that the chain has committed after the last ` +
         'cosigner had stopped, read from a node of somebody else. With a lower one, the validator can sign twice and lose its stake. Every cosigner must be ' +
         'stopped. Name each one that runs from a copy with --restored: its old machine may come back.' +
-        (isAbove(marks, chainId, height) ? STANDS_STILL : isAbove(before?.marks ?? [], chainId, height) ? LOWERED : ''),
+        (marks.some((mark) => mark.chainId === chainId && mark.height > height) ? STANDS_STILL : ''),
       options,
       context,
     );
@@ -106,14 +109,10 @@ export async function membersRecover(
       ...floors.map(
         ({ chainId, height }) => `${chainId}: nothing at or below height ${height} is ever signed by ${cosigner}`,
       ),
-      `${cosigner} is now in epoch ${name}. Compare this name: it must be the same on every machine. If the number before the dash differs, the shares are of different epochs`,
+      `${cosigner} is now in epoch ${name}. Compare this name: it must be the same on every machine. If the number before the dash differs, the shares are of different epochs. If only the rest differs, check the heights and flags`,
       `Next: the same command, with the same flags, on every other cosigner${gone.length === 0 ? '' : ` but ${gone.join(' and ')}`}. Then start them all`,
     ].join('\n'),
   });
-}
-
-function isAbove(marks: readonly MarkRecord[], chainId: string, height: bigint): boolean {
-  return marks.some((mark) => mark.chainId === chainId && mark.height > height);
 }
 
 /** The values that must be the same on all machines, as text. */

@@ -5,8 +5,10 @@ import { compareHrs, isFloor, type MarkRecord, MarkRecordError, SignBytesError }
 import { readStore, retiredStores, StoreError } from '@quorumsign/store';
 import { CliError } from '../../errors.js';
 
-/** Errors that mean that an old store is unreadable. */
-const UNREADABLE = [StoreError, StoreContentError, MarkRecordError, SignBytesError];
+/** Errors that mean that an old store is broken. */
+const BROKEN = [StoreError, StoreContentError, MarkRecordError, SignBytesError];
+
+type Warn = (words: string) => void;
 
 export interface Signed {
   readonly mark: MarkRecord;
@@ -14,15 +16,31 @@ export interface Signed {
   readonly retired?: string;
 }
 
-/** @returns undefined if there is none, or if it cannot be read */
-export async function readOldStore(directory: string): Promise<RestoredStore | undefined> {
+/**
+ * @param warn - is told if the store is there, and broken
+ * @returns undefined if there is none, or if it is broken
+ * @throws CliError `FILE` without the permission to read it; StoreError `STORE_VERSION`
+ */
+export async function readOldStore(directory: string, warn: Warn): Promise<RestoredStore | undefined> {
   try {
     return foldRecords((await readStore(directory)).records);
   } catch (error) {
-    // Any other error is a bug here. It must not lose marks that exist.
-    if (UNREADABLE.some((each) => error instanceof each)) return undefined;
-    throw error;
+    // Marks that exist must not get lost: not by a bug here, a mode or an older program.
+    if (!(error instanceof Error && BROKEN.some((each) => error instanceof each))) throw error;
+    const code = error instanceof StoreError ? error.detail.code : error.name;
+    if (code === 'STORE_VERSION') throw error;
+    if (isDenied(error.cause)) {
+      const problem =
+        'no permission to read what this store has signed; give it to this user (chown -R). Nothing was changed';
+      throw new CliError({ code: 'FILE', path: directory, problem }, { cause: error });
+    }
+    if (code !== 'STORE_MISSING') warn(`${directory} cannot be read (${code}). What it has signed does not count.`);
+    return undefined;
   }
+}
+
+function isDenied(cause: unknown): boolean {
+  return cause instanceof Error && 'code' in cause && (cause.code === 'EACCES' || cause.code === 'EPERM');
 }
 
 /**
@@ -32,11 +50,15 @@ export async function readOldStore(directory: string): Promise<RestoredStore | u
  *
  * @param current - the content of the store in `directory`
  */
-export async function signedBefore(directory: string, current: RestoredStore | undefined): Promise<Signed[]> {
+export async function signedBefore(
+  directory: string,
+  current: RestoredStore | undefined,
+  warn: Warn,
+): Promise<Signed[]> {
   const signedIn = (store: RestoredStore | undefined) => (store?.marks ?? []).filter((mark) => !isFloor(mark));
   const found: Signed[] = [];
   for (const retired of await retiredStores(directory))
-    found.push(...signedIn(await readOldStore(retired)).map((mark) => ({ mark, retired })));
+    found.push(...signedIn(await readOldStore(retired, warn)).map((mark) => ({ mark, retired })));
   found.sort((a, b) => compareHrs(a.mark, b.mark));
   // The current store counts most. After `state reset`, its marks are below those of a retired one.
   found.push(...signedIn(current).map((mark) => ({ mark })));
