@@ -27,7 +27,7 @@ const PATCHES = {
     'mark: mark && reportedMark(mark, true),',
     'mark: mark && reportedMark({ ...mark, height: mark.height + 1000000n, signBytes: undefined }, true),',
   ],
-  /** It says that it holds other shares than those that it was dealt. */
+  /** It says that it holds other shares than those that it has attested. */
   'other-shares': [
     '/cosigner/dist/core/epochs/reporter.js',
     'const holds = this.#receiver?.statement;',

@@ -8,10 +8,10 @@ import { onTwoChains } from './two-chains.mjs';
 
 const EVERY_MS = 20_000;
 
-export async function refreshed({ refreshes, ...row }) {
+export async function refreshed({ program, keep, refreshes }) {
   const load = new Load(['one', 'two', 'three'], { paceMs: 50, paceBetweenMs: 250 });
   try {
-    return await onTwoChains({ ...row, further: await load.listen() }, async ({ cluster, periods }) => {
+    return await onTwoChains({ program, keep, further: await load.listen() }, async ({ cluster, periods }) => {
       load.vote();
       const startMs = performance.now();
       for (let done = 1; done <= refreshes; done++) {

@@ -49,16 +49,17 @@ function step(kind) {
 function wrap(owner, method, around) {
   const real = owner[method];
   owner[method] = function (...args) {
-    return around.call(this, () => real.apply(this, args), ...args);
+    return around(() => real.apply(this, args), ...args);
   };
 }
 
 const hasNonce = (bytes) => Buffer.from(bytes).includes(nonce);
 
-wrap(CoreHost.prototype, 'startTicks', function (run) {
+const { startTicks } = CoreHost.prototype;
+CoreHost.prototype.startTicks = function () {
   host = this;
-  run();
-});
+  startTicks.call(this);
+};
 
 wrap(EpochedCore.prototype, 'changeEpoch', (run, change) => {
   order = fs.existsSync(file) ? JSON.parse(fs.readFileSync(file, 'utf8')) : undefined;

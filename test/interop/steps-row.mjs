@@ -13,6 +13,9 @@ import { onTwoChains } from './two-chains.mjs';
 const BUILD = fileURLToPath(new URL('stepped-build.mjs', import.meta.url));
 /** The steps differ a little from one change to the next. So many in a row must bring no new one. */
 const WITHOUT_NEWS = 2;
+/** Kinds of steps that every cosigner has, and that only members of the next epoch have. */
+const OF_ALL = ['frame with state', 'frame with closings', 'before batch', 'after batch', 'file rm'];
+const OF_MEMBERS = ['frame with deal', 'file link', 'file rename'];
 const CHANGES_MAX = 200;
 const POLL_MS = 10;
 const HEIGHTS_MS_MAX = 60_000;
@@ -42,19 +45,25 @@ export const allKilled = (row) =>
   });
 
 /** One cosigner withdraws at the step, and the others a moment later. Then another change follows. */
-export const withdrawn = (row) =>
-  atEachStep(row, 'alpha', async (trial) => {
+export async function withdrawn(row) {
+  const ends = new Set();
+  const outcome = await atEachStep(row, 'alpha', async (trial) => {
     if (!(await trial.strike({ kills: [], withdraws: true }))) return;
     const { cluster, periods } = trial;
     // It is refused where the old epoch ends already.
     await Promise.allSettled(cluster.names.map((name) => admin(cluster, name, 'withdraw')));
     await trial.heights(1);
     const { epoch } = await admin(cluster, 'alpha', 'show');
-    trial.notes.push(epoch === trial.proposed.epoch ? 'too late' : 'given up');
+    const end = epoch === trial.proposed.epoch ? 'too late' : 'given up';
+    trial.notes.push(end);
+    ends.add(end);
     await periods.begin(`the change after ${trial.step}`);
     await trial.propose();
     await trial.apply(cluster.names);
   });
+  deepEqual([...ends].sort(), ['given up', 'too late']);
+  return outcome;
+}
 
 /** @param who - a name in a refresh; `newcomer` or `leaver` while the third cosigner is replaced */
 function atEachStep(row, who, mishap) {
@@ -77,9 +86,7 @@ function atEachStep(row, who, mishap) {
     const kinds = done.map((step) => step.replace(/ \d+$/, ''));
     const counts = [...new Set(kinds)].map((kind) => `${kinds.filter((each) => each === kind).length} × ${kind}`);
     console.log(`   ${done.length} steps: ${counts.join(', ')}`);
-    const lacking = ['frame with state', 'before batch', 'after batch', 'file rm'].filter(
-      (kind) => !kinds.includes(kind),
-    );
+    const lacking = [...OF_ALL, ...(who === 'leaver' ? [] : OF_MEMBERS)].filter((kind) => !kinds.includes(kind));
     return chains.periods.outcome(lacking.map((kind) => `expected a step "${kind}", found none`));
   });
 }
@@ -190,7 +197,7 @@ class Trial {
     const isDone = async (name) => {
       if (name === this.#leaver) return !cluster.processes.has(name);
       const status = await cluster.status(name);
-      const isClean = sharesOf(cluster, name).every((each) => each.startsWith(`${proposed.epoch}-`));
+      const isClean = sharesOf(cluster, name).join() === `${proposed.epoch}-${proposed.id.slice(0, 16)}`;
       return status?.epoch === proposed.epoch && status.ready && isClean;
     };
     return (await Promise.all(cluster.names.map(isDone))).every(Boolean);
