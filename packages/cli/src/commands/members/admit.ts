@@ -68,6 +68,10 @@ export async function membersAdmit(
   const http = flags.http.map((text) => parseHttp(text, names));
   const authority = await readClusterAuthority(flags.ca, 'run this where ca/ of the cluster is kept, or give --ca DIR');
   assertTrusted(authority, flags.ca, admitted, file);
+  const notes = [
+    ...(flags.sha256 === undefined ? [`${UNCHECKED} ${checksum}`] : []),
+    ...settingsToCheck(admitted, file),
+  ];
   const passphrase = await passphraseForShares(flags, context);
   await writeFreshFolder(out, context, async (building) => {
     for (const newcomer of newcomers) {
@@ -84,10 +88,6 @@ export async function membersAdmit(
         await writePrivateFile(join(building, `${name}-values.yaml`), renderNewcomerValues(name, config));
     }
   });
-  const notes = [
-    ...(flags.sha256 === undefined ? [`${UNCHECKED} ${checksum}`] : []),
-    ...settingsToCheck(admitted, file),
-  ];
   context.stderr.write(`${withoutControls(notes.join('\n'))}\n`);
   const next = newcomers.map((newcomer) => {
     const { name, address } = newcomer;
