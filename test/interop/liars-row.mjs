@@ -6,8 +6,11 @@ import { useTestBuild } from '../chaos/machines.mjs';
 import { changeMembers, proposeChange, refreshShares } from '../support/members.mjs';
 import { onTwoChains } from './two-chains.mjs';
 
-/** So slow that the closing of a liar is among the first three. */
-const SLOW_WRITE_MS = 100;
+/**
+ * An honest member is this slow, so that the closing of a liar is among the first three. Nothing is
+ * signed while the others wait for its closing.
+ */
+const SLOW_WRITE_MS = 20;
 const BAD_MESSAGE = '"msg":"bad message in the change of epoch"';
 const LIES = [
   { what: 'a dealer deals wrong shares', liar: 'beta', words: /^DEAL_REFUSED/, lie: asDealer },
