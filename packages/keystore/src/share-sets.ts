@@ -159,13 +159,23 @@ export async function removeShareFiles(folder: string, chainIds: readonly string
 }
 
 /**
- * Removes shares that were being written when the process was killed.
+ * Removes shares that were being written when the process was killed, and the folder of an epoch
+ * whose removal was almost over.
  *
  * @throws KeystoreError `KEY_FILE_UNUSABLE`
  */
 export async function removeUnfinishedShareSets(directory: string): Promise<void> {
-  const unfinished = (await readPrivateFolder(directory)).filter((name) => name.endsWith(UNFINISHED));
-  await removePrivate(unfinished.map((name) => join(directory, name)));
+  const unfinished: string[] = [];
+  for (const name of await readPrivateFolder(directory)) {
+    const path = join(directory, name);
+    if (name.endsWith(UNFINISHED) || (FOLDER.test(name) && (await isEmptied(path)))) unfinished.push(path);
+  }
+  await removePrivate(unfinished);
+}
+
+/** Whether only public parts are left in the folder of an epoch. */
+async function isEmptied(folder: string): Promise<boolean> {
+  return (await readPrivateFolder(folder)).every((name) => name.endsWith('.json') && name !== EPOCH_FILE);
 }
 
 /**

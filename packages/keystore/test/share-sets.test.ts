@@ -118,6 +118,18 @@ describe('the shares of an epoch', () => {
     expect(await readdir(directory)).toEqual([]);
   });
 
+  it('leave no folder if their removal was almost over, but a share without its epoch stays', async () => {
+    await writeShareSet({ directory }, described, [deal()]);
+    const folder = shareSetFolder(directory, epoch);
+    await rm(join(folder, '@epoch.json'));
+    await removeUnfinishedShareSets(directory);
+    const shares = (await readdir(folder)).filter((name) => name.endsWith('.share'));
+    expect(shares).toHaveLength(1);
+    for (const name of shares) await rm(join(folder, name));
+    await removeUnfinishedShareSets(directory);
+    expect(await readdir(directory)).toEqual([]);
+  });
+
   it('are removed with everything that belongs to them, and nothing else', async () => {
     const { group, share } = deal();
     const passphrase = 'correct horse';
