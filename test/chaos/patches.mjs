@@ -27,6 +27,12 @@ const PATCHES = {
     'mark: mark && reportedMark(mark, true),',
     'mark: mark && reportedMark({ ...mark, height: mark.height + 1000000n, signBytes: undefined }, true),',
   ],
+  /** No lie: it tells its closing only when it has three others. */
+  'last-closing': [
+    '/cosigner/dist/core/epochs/closer.js',
+    'if (closings.of(this.#identifier) !== undefined)',
+    'if (closings.of(this.#identifier) !== undefined || closings.size < 3)',
+  ],
   /** It says that it holds other shares than those that it has attested. */
   'other-shares': [
     '/cosigner/dist/core/epochs/reporter.js',

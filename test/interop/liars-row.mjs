@@ -7,7 +7,7 @@ import { changeMembers, proposeChange, refreshShares } from '../support/members.
 import { onTwoChains } from './two-chains.mjs';
 
 /**
- * An honest member is this slow, so that the closing of a liar is among the first three. Nothing is
+ * An honest member is this slow, so that the closing of the forger is among the first three. Nothing is
  * signed while the others wait for its closing.
  */
 const SLOW_WRITE_MS = 20;
@@ -59,12 +59,16 @@ async function asNewcomer(cluster) {
 async function asForger(cluster) {
   await restart(cluster, 'gamma', {});
   await restart(cluster, 'delta', { patches: ['forged-closings'] });
-  await refreshBeside(cluster);
+  useTestBuild(cluster, 'gamma', { writeMs: SLOW_WRITE_MS });
+  await refreshShares(cluster);
+  useTestBuild(cluster, 'gamma', {});
 }
 
+/** gamma closes last. Otherwise the epoch could begin before anybody has seen the lie. */
 async function withHighMarks(cluster) {
+  await restart(cluster, 'gamma', { patches: ['last-closing'] });
   await restart(cluster, 'delta', { patches: ['high-closing'] });
-  await refreshBeside(cluster);
+  await refreshShares(cluster);
 }
 
 async function withdrawFrom(cluster, proposed, liar) {
@@ -79,12 +83,6 @@ async function withdrawFrom(cluster, proposed, liar) {
   equal(said[1], liar);
   for (const name of proposed.apply) await cluster.must(name, 'members', 'withdraw');
   equal((await cluster.status('alpha')).epoch, epoch);
-}
-
-async function refreshBeside(cluster) {
-  useTestBuild(cluster, 'gamma', { writeMs: SLOW_WRITE_MS });
-  await refreshShares(cluster);
-  useTestBuild(cluster, 'gamma', {});
 }
 
 async function restart(cluster, name, control) {
