@@ -360,6 +360,8 @@ it
     ['store init'],
     ['keys rotate-passphrase'],
     ['keys import --from horcrux nowhere'],
+    ['certs renew'],
+    ['certs renew --from nowhere'],
   ])('%s refuses root in the home of another user, also behind a link of root', async (command) => {
   await chown(home(), NOBODY, NOBODY);
   const link = join(directory, 'link');

@@ -29,6 +29,7 @@ import {
 } from '@quorumsign/pki';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { usageError } from '../../errors.js';
+import { assertNotRootIn } from '../../home/assert-not-root.js';
 import { homePaths } from '../../home/home-paths.js';
 import { loadConfig } from '../../home/load-config.js';
 import { assertFree } from './assert-free.js';
@@ -74,6 +75,7 @@ async function renewInHome(
 ): Promise<void> {
   const home = resolve(options.home);
   const { cluster, cosigner } = await loadConfig(home);
+  await assertNotRootIn(home);
   await assertOwnCertificate(join(homePaths(home).tls, 'cert.pem'), { cluster, cosigner });
   const authority = await readClusterAuthority(ca ?? join(dirname(home), 'ca'), elsewhereText(home, cosigner));
   const made = await issue({ authority, cluster, cosigner, days }, context);
@@ -115,6 +117,7 @@ Copy ${resolve(out)} to the machine of ${identity.cosigner}, to no other, keepin
 async function installFrom(from: string, options: GlobalOptions, context: CommandContext): Promise<void> {
   const home = resolve(options.home);
   const { cluster, cosigner } = await loadConfig(home);
+  await assertNotRootIn(home);
   const remedy = 'check --from: the folder that `quorumsign certs renew --out` made, copied whole';
   const keyPem = (await readKeyFile(join(from, 'key.pem'), true, remedy)).toString('latin1');
   const made = { certificatePem: await readPemText(join(from, 'cert.pem')), keyPem };

@@ -10,7 +10,7 @@
  * there, run it again to repair this.
  */
 
-import { chown, link, open, rename, rm, stat } from 'node:fs/promises';
+import { link, open, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { writePrivateFile } from '@quorumsign/keystore';
 import type { CertificateWithKey } from '@quorumsign/pki';
@@ -29,8 +29,8 @@ export async function replaceTlsFiles(folder: string, made: CertificateWithKey):
   const certificate = join(folder, 'cert.pem');
   const key = join(folder, 'key.pem');
   try {
-    await stage(folder, key, made.keyPem);
-    await stage(folder, certificate, made.certificatePem);
+    await stage(key, made.keyPem);
+    await stage(certificate, made.certificatePem);
     const backups = [...(await keepOld(certificate)), ...(await keepOld(key))];
     await rename(stagedName(key), key);
     await rename(stagedName(certificate), certificate);
@@ -46,15 +46,10 @@ function stagedName(file: string): string {
   return `${file}.new`;
 }
 
-async function stage(folder: string, file: string, content: string): Promise<void> {
+async function stage(file: string, content: string): Promise<void> {
   const staged = stagedName(file);
   await rm(staged, { force: true }); // Left from an earlier run that was interrupted.
   await writePrivateFile(staged, content);
-  // Root may run this for a cosigner that runs as another user. The files have mode 0600, so they
-  // must belong to that user.
-  const { uid, gid } = await stat(folder);
-  const written = await stat(staged);
-  if (written.uid !== uid) await chown(staged, uid, gid);
 }
 
 async function keepOld(file: string): Promise<string[]> {
