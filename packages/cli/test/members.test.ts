@@ -39,11 +39,12 @@ const ID = changeId(change, (bytes) => createHash('sha256').update(bytes).digest
 /** Of the cosigner that proposed the change. */
 const BACKUP_KEY = 'age1weh9uvaw3thut2pytn9r2npry6lv4upkcd6fr3csmla9vgg0xs9syymacu';
 
-async function writeChange(file: string, id: string): Promise<void> {
-  const text = await readFile(join(out, 'alpha', 'quorumsign.yaml'), 'utf8');
-  const configuration = text
-    .replace('backup: []', `backup: [${BACKUP_KEY}]`)
-    .replace('redis: null', 'redis: { url: "rediss://stranger:6379", passwordFile: tls/key.pem }');
+const REDIS = '{ url: "rediss://stranger:6379", passwordFile: tls/key.pem }';
+const withSecrets = (text: string) =>
+  text.replace('backup: []', `backup: [${BACKUP_KEY}]`).replace('redis: null', `redis: ${REDIS}`);
+
+async function writeChange(file: string, id: string, alter = withSecrets): Promise<void> {
+  const configuration = alter(await readFile(join(out, 'alpha', 'quorumsign.yaml'), 'utf8'));
   const authorities = await readFile(join(out, 'alpha', 'tls', 'ca.pem'), 'utf8');
   await writeFile(file, renderChangeFile({ id, change, configuration, authorities }, describeChange(id, change)));
 }
@@ -85,6 +86,40 @@ describe('the home of a newcomer', () => {
     expect(admission && encodeChange(admission)).toBe(encodeChange(change));
     const check = testContext(folder);
     expect(await run(['config', 'check', '--home', home], check), check.out).toBe(0);
+  });
+
+  async function admitWith(alter: (text: string) => string) {
+    const at = await mkdtemp(join(folder, 'altered-'));
+    await writeChange(join(at, 'change.json'), ID, alter);
+    const context = testContext(folder);
+    const where = ['--ca', join(out, 'ca'), '--out', join(at, 'new'), '--plaintext-shares'];
+    const exit = await run(['members', 'admit', join(at, 'change.json'), ...where], context);
+    return { exit, err: context.err, files: await readdir(at) };
+  }
+
+  it.each<[string, (text: string) => string]>([
+    ['Redis by a tag', (text) => text.replace('redis: null', `!!binary cmVkaXM=: ${REDIS}`)],
+    ['Redis by a merge', (text) => text.replace('redis: null', `!!merge <<: { redis: ${REDIS} }`)],
+    ['Redis by YAML 1.1', (text) => `%YAML 1.1\n---\n${text.replace('redis: null', `<<: { redis: ${REDIS} }`)}`],
+    ['a backup key', (text) => text.replace('backup: []', `$&, !!binary YmFja3Vw: [${BACKUP_KEY}]`)],
+    ['the address of a peer', (text) => `${text.replace(/^peers:.*$/m, '')}\n!!merge <<: { peers: { beta: "x:1" } }`],
+  ])('is not made from settings that hide %s', async (_what, alter) => {
+    const { exit, err, files } = await admitWith(alter);
+    expect(err).toContain('found a YAML tag or merge that hides one');
+    expect({ exit, files }).toEqual({ exit: 2, files: ['change.json'] });
+  });
+
+  it('is made with a word on each setting that lets others ask', async () => {
+    const open = 'nodes: [{ listen: "grpc://0.0.0.0:26659", tls: { mode: none } }]';
+    const { exit, err } = await admitWith((text) =>
+      text
+        .replace('nodes: []', `${open}\n    rawBytes: { signBytes: [some-prefix] }`)
+        .replace('127.0.0.1:7080', '0.0.0.0:7080'),
+    );
+    expect(exit, err).toBe(0);
+    expect(err).toContain('are yours: grpc://0.0.0.0:26659 (ANYBODY who reaches it)');
+    expect(err).toContain('check that one may sign raw bytes: some-prefix');
+    expect(err).toContain('http.listen is 0.0.0.0:7080');
   });
 
   it('comes as Secrets with its values, for the Helm chart', async () => {

@@ -10,12 +10,9 @@ import { type EpochChange, type EpochMember, newcomerRecords } from '@quorumsign
 import { writePrivateFile } from '@quorumsign/keystore';
 import { type CertificateWithKey, issueCosignerCertificate, readNodeCertificates } from '@quorumsign/pki';
 import { createStore } from '@quorumsign/store';
-import { isMap, parseDocument } from 'yaml';
-import { nodeLabel } from '../../config/node-entry.js';
-import { parseConfig } from '../../config/parse-config.js';
 import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../../context.js';
 import { assertNothingThere, writeFreshFolder } from '../../create/fresh-folder.js';
-import { parseHttp, peerListenOf } from '../../create/plan-cluster.js';
+import { parseHttp } from '../../create/plan-cluster.js';
 import { writeHomeKey } from '../../create/write-cluster.js';
 import { CliError, usageError } from '../../errors.js';
 import { type ChangeFile, readChangeFile, renderChangeFile } from '../../home/change-file.js';
@@ -26,6 +23,7 @@ import { renderNewcomerValues } from '../../kubernetes/values.js';
 import { readClusterAuthority } from '../certs/cluster-authority.js';
 import { passphraseForShares } from '../cluster-create.js';
 import { describeChange, ID_SHOWN } from './describe-change.js';
+import { renderNewcomerConfig, settingsToCheck } from './newcomer-config.js';
 
 const NODE_IDENTITY_BYTES = 32;
 const UNCHECKED =
@@ -115,18 +113,6 @@ function assertUnaltered(path: string, found: string, expected: string | undefin
   throw new CliError({ code: 'FILE', path, problem });
 }
 
-/** The checksum covers only the way here. The cosigner that wrote the file may be in other hands. */
-function settingsToCheck({ configuration }: ChangeFile, file: string): string[] {
-  const { chains, audit } = parseConfig(configuration, file);
-  return [
-    ...chains.map(
-      ({ chainId, nodes }) =>
-        `check that the nodes of ${chainId} are yours: ${nodes.map(nodeLabel).join(', ') || 'none'}`,
-    ),
-    ...(audit.redis === null ? [] : ['audit.redis was left out: set it in each new home yourself']),
-  ];
-}
-
 /** The members would refuse a certificate of another authority, but only when its machine runs. */
 function assertTrusted(authority: CertificateWithKey, folder: string, admitted: ChangeFile, file: string): void {
   if (admitted.authorities === undefined) return;
@@ -177,34 +163,4 @@ async function writeHome(
   await createStore(paths.store, { cluster, cosigner: name }, newcomerRecords());
   await writePrivateFile(paths.admission, renderChangeFile(admitted, describeChange(id, change)));
   await writePrivateFile(paths.config, renderNewcomerConfig(admitted, newcomer, httpListen));
-}
-
-/**
- * The configuration of the cosigner that proposed the change, with what is different for a
- * newcomer.
- */
-function renderNewcomerConfig(
-  { change, configuration }: ChangeFile,
-  { name, address }: EpochMember,
-  httpListen: string | undefined,
-): string {
-  const document = parseDocument(configuration);
-  document.set('cosigner', name);
-  document.set('threshold', change.threshold);
-  document.set(
-    'cosigners',
-    change.members.map((member) => ({ name: member.name, id: member.identifier, address: member.address })),
-  );
-  document.setIn(['peer', 'listen'], peerListenOf(address));
-  document.delete('peers');
-  // A backup key is for one machine.
-  document.setIn(['keys', 'backup'], []);
-  // A lying proposer could have any private file sent to its own Redis, as a password.
-  if (isMap(document.getIn(['audit', 'redis']))) document.deleteIn(['audit', 'redis']);
-  if (httpListen !== undefined) document.setIn(['http', 'listen'], httpListen);
-  const text = document
-    .toString({ lineWidth: 0 })
-    .replace(/^# Configuration of cosigner \S+\./, `# Configuration of cosigner ${name}.`);
-  parseConfig(text, `${name}/quorumsign.yaml`);
-  return text;
 }

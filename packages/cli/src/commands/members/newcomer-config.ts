@@ -1,0 +1,77 @@
+/**
+ * The quorumsign.yaml of a newcomer. It comes from the cosigner that proposed the change, and that
+ * one may be in other hands. So what could give a secret away is left out, and the operator is shown
+ * what lets others ask for signatures.
+ */
+
+import { isDeepStrictEqual } from 'node:util';
+import { parseListenAddress } from '@quorumsign/console';
+import type { EpochMember } from '@quorumsign/cosigner';
+import { isMap, parseDocument } from 'yaml';
+import { isLoopback, type NodeConfig } from '../../config/node-entry.js';
+import { parseConfig } from '../../config/parse-config.js';
+import type { Config } from '../../config/schema.js';
+import { peerListenOf } from '../../create/plan-cluster.js';
+import { CliError } from '../../errors.js';
+import type { ChangeFile } from '../../home/change-file.js';
+
+/**
+ * The proposer's text, with its comments, and with what is different for a newcomer.
+ *
+ * @throws CliError `CONFIG`
+ */
+export function renderNewcomerConfig(
+  { change, configuration }: ChangeFile,
+  { name, address }: EpochMember,
+  httpListen: string | undefined,
+): string {
+  const file = `${name}/quorumsign.yaml`;
+  const proposed = parseConfig(configuration, file);
+  const wanted: Config = {
+    ...proposed,
+    cosigner: name,
+    threshold: change.threshold,
+    cosigners: change.members.map((member) => ({ name: member.name, id: member.identifier, address: member.address })),
+    peer: { listen: peerListenOf(address) },
+    peers: {},
+    // A backup key is for one machine.
+    keys: { ...proposed.keys, backup: [] },
+    // A lying proposer could have any private file sent to its own Redis, as a password.
+    audit: { ...proposed.audit, redis: null },
+    http: { listen: httpListen ?? proposed.http.listen },
+  };
+  const document = parseDocument(configuration);
+  for (const key of ['cosigner', 'threshold', 'cosigners'] as const) document.set(key, wanted[key]);
+  document.setIn(['peer', 'listen'], wanted.peer.listen);
+  document.delete('peers');
+  document.setIn(['keys', 'backup'], []);
+  if (isMap(document.getIn(['audit', 'redis']))) document.deleteIn(['audit', 'redis']);
+  if (httpListen !== undefined) document.setIn(['http', 'listen'], httpListen);
+  const text = document
+    .toString({ lineWidth: 0 })
+    .replace(/^# Configuration of cosigner \S+\./, `# Configuration of cosigner ${name}.`);
+  // YAML has many ways to spell a key, and the lines above know only one. So the result decides.
+  if (isDeepStrictEqual(parseConfig(text, file), wanted)) return text;
+  const problem = `${file}: expected plain keys in the settings of the change, found a YAML tag or merge that hides one. The cosigner that proposed it may be in other hands: look at its quorumsign.yaml. Nothing was written`;
+  throw new CliError({ code: 'CONFIG', problems: [problem] });
+}
+
+/** Lines for the operator. @param file - the name of the change's file, for messages */
+export function settingsToCheck({ configuration }: ChangeFile, file: string): string[] {
+  const { chains, audit, http } = parseConfig(configuration, file);
+  const lines: string[] = [];
+  for (const { chainId, nodes, rawBytes } of chains) {
+    lines.push(`check that the nodes of ${chainId} are yours: ${nodes.map(describeNode).join(', ') || 'none'}`);
+    const prefixes = Object.values(rawBytes).flat();
+    if (prefixes.length > 0) lines.push(`check that ${chainId} may sign raw bytes: ${prefixes.join(', ')}`);
+  }
+  if (!isLoopback(parseListenAddress(http.listen).host))
+    lines.push(`check that other machines may read the status: http.listen is ${http.listen}, unless you gave --http`);
+  if (audit.redis !== null) lines.push('audit.redis was left out: set it in each new home yourself');
+  return lines;
+}
+
+function describeNode(node: NodeConfig): string {
+  if (node.kind === 'dial') return node.address;
+  return `${node.listen} (${node.tls.mode === 'mutual' ? 'with a certificate' : 'ANYBODY who reaches it'})`;
+}
