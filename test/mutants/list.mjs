@@ -605,4 +605,11 @@ export const MUTANTS = [
     to: 'others.length - threshold',
     tests: ['packages/cli/test/recovered-shares.test.ts'],
   },
+  {
+    rule: 'a second recovery counts the change that was under way before the first',
+    file: 'packages/cli/src/commands/members/recovered-shares.ts',
+    from: 'epoch >= from.epoch.number',
+    to: 'false',
+    tests: ['packages/cli/test/recovered-shares.test.ts'],
+  },
 ];

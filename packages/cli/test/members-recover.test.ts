@@ -21,7 +21,7 @@ import { admissionRecord, epochRecord } from '@quorumsign/cosigner/core';
 import { encodeVoteSignBytes, parseSignBytes } from '@quorumsign/sign-state';
 import { openStore, readStore, replaceStore } from '@quorumsign/store';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { signedBefore } from '../src/commands/members/recovered-marks.js';
+import { readOldStores } from '../src/commands/members/old-stores.js';
 import { run } from '../src/program.js';
 import { type TestContext, testContext } from './context.js';
 import { NOBODY, unprivileged } from './unprivileged.js';
@@ -45,6 +45,7 @@ const quorumsign = (...args: string[]) => run(args, context);
 const home = () => join(directory, 'cluster', 'alpha');
 const store = () => join(home(), 'store');
 const recover = (...more: string[]) => quorumsign('members', 'recover', '--home', home(), '--yes', ...more);
+const ALPHA = { cluster: 'one', cosigner: 'alpha' };
 const isRoot = process.getuid?.() === 0;
 if (!isRoot) console.warn('!! SKIPPED root in the home of another user: only root can give files away');
 
@@ -73,7 +74,7 @@ describe('members recover', () => {
     expect(await recover('--floor', '7777')).toBe(0);
     expect(await recover('--floor', '77')).toBe(0);
     expect((await marks()).marks).toMatchObject([{ height: 77n }]);
-    await replaceStore(store(), { cluster: 'one', cosigner: 'alpha' }, async () => newStoreRecords([mark]));
+    await replaceStore(store(), ALPHA, async () => newStoreRecords([mark]));
     expect(await recover('--floor', '88')).toBe(1);
     expect(context.err).toContain('found 88, but this cosigner has signed at 90');
     expect(context.err).not.toContain('HAS SIGNED AT THE NEXT HEIGHT');
@@ -87,7 +88,7 @@ describe('members recover', () => {
 
   it('remembers what was signed before an earlier recovery, also a mark without its bytes', async () => {
     const mark = { chainId: 'one', height: 90n, round: 0, step: 'prevote', signBytes: undefined, timeMs: 0 } as const;
-    await replaceStore(store(), { cluster: 'one', cosigner: 'alpha' }, async () => newStoreRecords([mark]));
+    await replaceStore(store(), ALPHA, async () => newStoreRecords([mark]));
     expect(await recover('--floor', '95')).toBe(0);
     expect(context.err).not.toContain('LOWERS');
     expect(await recover('--floor', '90')).toBe(0);
@@ -102,19 +103,50 @@ describe('members recover', () => {
   it('does not take a store for empty if it only may not read it', async () => {
     expect(await recover('--floor', '77')).toBe(0);
     const retired = `${store()}.retired-1`;
+    await rm(store(), { recursive: true });
     await chmod(retired, 0);
-    const read = () => signedBefore(store(), undefined, () => {});
+    const read = () => readOldStores(store(), () => {});
     for (const folder of [directory, join(directory, 'cluster'), home()]) await chmod(folder, 0o755);
     await expect(unprivileged(read)).rejects.toThrow(/retired-1: no permission to read what this store has signed/);
     await chmod(retired, 0o700);
   });
 
+  it('does not take the store of a newer release for empty', async () => {
+    const records = [...newStoreRecords([]), { type: 200, payload: new Uint8Array(1) }];
+    await replaceStore(store(), ALPHA, async () => records);
+    expect(await recover('--floor', '60')).toBe(2);
+    expect(context.err).toMatch(/cannot read what this store has signed.*type 200.*newest release/);
+  });
+
+  it('refuses shares that are older than a store of the home, also a retired one', async () => {
+    await replaceStore(store(), ALPHA, async () => [epochRecord({ number: 5, name: '00112233445566ff' })]);
+    expect(await recover('--floor', '77')).toBe(1);
+    expect(context.err).toMatch(/expected shares of epoch 5, as .*store was in it, found epoch 1/);
+    await replaceStore(store(), ALPHA, async () => newStoreRecords([]));
+    expect(await recover('--floor', '77')).toBe(1);
+    expect(context.err).toContain('store.retired-2 was in it');
+  });
+
+  it('changes nothing if the cosigner has signed while the question waited', async () => {
+    const mark = { chainId: 'one', height: 90n, round: 0, step: 'prevote', signBytes: undefined, timeMs: 0 } as const;
+    const prompt = async () => {
+      const open = await openStore(store(), ALPHA);
+      await open.append(newStoreRecords([mark]));
+      await open.close();
+      return 'one';
+    };
+    const asked = testContext(directory, { prompt });
+    const shares = await readdir(join(home(), 'shares'));
+    expect(await run(['members', 'recover', '--home', home(), '--floor', '77'], asked)).toBe(1);
+    expect(asked.err).toContain('expected alpha to stay stopped');
+    expect((await marks()).marks).toMatchObject([{ height: 90n }]);
+    expect(await readdir(join(home(), 'shares'))).toEqual(shares);
+  });
+
   it('goes by the current store if that has signed since a reset', async () => {
     const mark = { chainId: 'one', round: 0, step: 'prevote', signBytes: undefined, timeMs: 0 } as const;
     for (const height of [900n, 7n])
-      await replaceStore(store(), { cluster: 'one', cosigner: 'alpha' }, async () =>
-        newStoreRecords([{ ...mark, height }]),
-      );
+      await replaceStore(store(), ALPHA, async () => newStoreRecords([{ ...mark, height }]));
     expect(await recover('--floor', '9')).toBe(0);
   });
 
@@ -136,9 +168,7 @@ describe('members recover', () => {
   });
 
   it('does not take a home with a refused store for it either', async () => {
-    await replaceStore(store(), { cluster: 'one', cosigner: 'alpha' }, async () => [
-      admissionRecord(Admission.REFUSED),
-    ]);
+    await replaceStore(store(), ALPHA, async () => [admissionRecord(Admission.REFUSED)]);
     expect(await recover('--floor', '77', '--lost', 'gamma')).toBe(2);
     expect(context.err).toContain('expected --restored alpha, on every machine');
   });
@@ -190,7 +220,7 @@ describe('members recover', () => {
   });
 
   it('is refused while the cosigner runs', async () => {
-    const open = await openStore(store(), { cluster: 'one', cosigner: 'alpha' });
+    const open = await openStore(store(), ALPHA);
     expect(await recover('--floor', '77')).toBe(5);
     expect(context.err).toContain('STORE_LOCKED');
     await open.close();
@@ -301,10 +331,14 @@ describe('members recover', () => {
     const { epoch } = await marks();
     expect(await recover('--floor', '77')).toBe(0);
     expect((await marks()).epoch).toEqual(epoch);
-    await replaceStore(store(), { cluster: 'one', cosigner: 'alpha' }, async () => [epochRecord(epoch)]);
+    await replaceStore(store(), ALPHA, async () => [epochRecord(epoch)]);
     expect(await recover('--floor', '77')).toBe(1);
     expect(context.err).toContain('was recovered with this command already, and has taken part since');
     expect(await recover('--floor', '99')).toBe(0);
+    expect((await marks()).epoch).not.toEqual(epoch);
+    expect(await recover('--floor', '77'), 'by way of another height').toBe(1);
+    expect(context.err).toContain('keep the height, and add --attempt 2 on every machine');
+    expect(await recover('--floor', '77', '--attempt', '2')).toBe(0);
     expect((await marks()).epoch).not.toEqual(epoch);
   });
 
@@ -360,6 +394,9 @@ it
     ['store init'],
     ['keys rotate-passphrase'],
     ['keys import --from horcrux nowhere'],
+    ['keys export --to tmkms --out nowhere'],
+    ['state export one --to tmkms'],
+    ['start'],
     ['certs renew'],
     ['certs renew --from nowhere'],
   ])('%s refuses root in the home of another user, also behind a link of root', async (command) => {

@@ -61,7 +61,18 @@ describe('an epoch is recovered only if no other one can sign beside it:', () =>
     gone: Partial<Gone>,
     before: RestoredStore | undefined = onTheWay(),
     all = [first, next],
-  ) => checkGone({ lost: [], destroyed: [], restored: [], ...gone }, from, { all, before, own });
+  ) => {
+    const stores = { current: before && { ...before, directory: 'store' }, retired: [] };
+    checkGone({ lost: [], destroyed: [], restored: [], ...gone }, from, { all, stores, own });
+  };
+
+  it('not by a second run, whose store has forgotten the change; one that is long over does not count', () => {
+    const stores = { current: undefined, retired: [{ ...onTheWay(), directory: 'store.retired-1' }] };
+    const said = { lost: ['b'], destroyed: [], restored: [] };
+    expect(() => checkGone(said, first, { all: [first], stores, own: 'a' })).toThrow(/b, f could sign beside/);
+    const third = setOf(3, '77aa'.repeat(4), THREE, 2);
+    expect(() => checkGone(said, third, { all: [third], stores, own: 'a' })).not.toThrow();
+  });
 
   it('not a smaller one, while enough members of the epoch before could come back', () => {
     expect(() => check(next, 'a', { lost: ['f'] })).toThrow(

@@ -14,6 +14,7 @@ import type { ExitCode } from '../exit-code.js';
 import { HealthWatch } from '../health/health-watch.js';
 import { createObserver } from '../history/observer.js';
 import { openHistory } from '../history/open-history.js';
+import { assertNotRootIn } from '../home/assert-not-root.js';
 import { homePaths } from '../home/home-paths.js';
 import { loadConfig } from '../home/load-config.js';
 import { copyFirstShares, copyMountedFiles } from '../home/mounted-home.js';
@@ -59,6 +60,7 @@ export async function start(flags: StartFlags, options: GlobalOptions, context: 
   });
   const { home } = options;
   const { from, passphraseFile } = flags;
+  await assertNotRootIn(home);
   if (from !== undefined) await copyMountedFiles(from, home);
   const config = await loadConfig(home);
   const { cluster, cosigner: name } = config;

@@ -1,5 +1,5 @@
 /**
- * Root must not replace files in the home of a cosigner that runs as another user. The cosigner
+ * Root must not write in the home of a cosigner that runs as another user. The cosigner
  * could not read the new files. And by a link in the home, that user could lead root to any file of
  * the machine.
  *
@@ -7,12 +7,13 @@
  * by its group.
  */
 
+import { existsSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { usageError } from '../errors.js';
 
 /** @throws CliError `USAGE` if this is root, and the home belongs to somebody else */
 export async function assertNotRootIn(home: string): Promise<void> {
-  if (process.getuid?.() !== 0) return;
+  if (process.getuid?.() !== 0 || !existsSync(home)) return;
   const { uid } = await stat(home);
   if (uid === 0) return;
   throw usageError(

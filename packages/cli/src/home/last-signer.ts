@@ -9,6 +9,7 @@ import { compareHrs, floorMark, type MarkRecord } from '@quorumsign/sign-state';
 import { openStore } from '@quorumsign/store';
 import type { Config } from '../config/schema.js';
 import { CliError } from '../errors.js';
+import { assertNotRootIn } from './assert-not-root.js';
 import { assertStopped } from './assert-stopped.js';
 import { type CurrentEpoch, readCurrentEpoch } from './current-epoch.js';
 import { homePaths } from './home-paths.js';
@@ -30,6 +31,7 @@ export async function withStoppedSigner<T>(
   use: (signer: StoppedSigner) => Promise<T>,
 ): Promise<T> {
   const config = await loadConfig(home);
+  await assertNotRootIn(home);
   const { cluster, cosigner, chains } = config;
   const store = await openStore(homePaths(home).store, { cluster, cosigner });
   try {

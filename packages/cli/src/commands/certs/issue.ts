@@ -16,9 +16,9 @@ import { dialProblem, isWildcardHost } from '../../config/wildcard-host.js';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { usageError } from '../../errors.js';
 import { readTextFile } from '../../text-file.js';
+import { wholeNumber } from '../whole-number.js';
 import { assertFree } from './assert-free.js';
 import { AUTHORITY_FILES } from './node-ca.js';
-import { wholeNumber } from './whole-number.js';
 
 export interface IssueFlags {
   /** signer or node */

@@ -8,8 +8,8 @@ import { join, resolve } from 'node:path';
 import { writePrivateFile } from '@quorumsign/keystore';
 import { createNodeAuthority } from '@quorumsign/pki';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
+import { wholeNumber } from '../whole-number.js';
 import { assertFree } from './assert-free.js';
-import { wholeNumber } from './whole-number.js';
 
 /** File names in an authority's folder. The `ca/` of a cluster has the same ones. */
 export const AUTHORITY_FILES = { certificate: 'ca.pem', key: 'ca-key.pem' } as const;

@@ -32,11 +32,11 @@ import { usageError } from '../../errors.js';
 import { assertNotRootIn } from '../../home/assert-not-root.js';
 import { homePaths } from '../../home/home-paths.js';
 import { loadConfig } from '../../home/load-config.js';
+import { wholeNumber } from '../whole-number.js';
 import { assertFree } from './assert-free.js';
 import { readClusterAuthority } from './cluster-authority.js';
 import { readChain, readPemText } from './node-files.js';
 import { replaceTlsFiles } from './replace-tls-files.js';
-import { wholeNumber } from './whole-number.js';
 
 export interface RenewFlags {
   readonly ca: string | undefined;

@@ -9,6 +9,7 @@
  * the same command. Old shares stay until the next change of the members is over.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import { Admission, hashes, recoveredEpoch, recoveredStoreRecords } from '@quorumsign/cosigner';
 import { copyShareSet, listEpochs } from '@quorumsign/keystore';
 import { floorMark, type MarkRecord } from '@quorumsign/sign-state';
@@ -21,8 +22,18 @@ import { assertStopped } from '../../home/assert-stopped.js';
 import { homePaths } from '../../home/home-paths.js';
 import { loadConfig } from '../../home/load-config.js';
 import { confirm } from '../confirm.js';
-import { readOldStore, signedBefore, withSigned } from './recovered-marks.js';
-import { absentOf, checkGone, checkRestored, chooseShares, findShareSets, type Gone } from './recovered-shares.js';
+import { wholeNumber } from '../whole-number.js';
+import { readOldStores } from './old-stores.js';
+import { signedBefore, withSigned } from './recovered-marks.js';
+import {
+  absentOf,
+  checkGone,
+  checkNotOlder,
+  checkRestored,
+  chooseShares,
+  findShareSets,
+  type Gone,
+} from './recovered-shares.js';
 
 const STANDS_STILL =
   ' THIS COSIGNER HAS SIGNED AT THE NEXT HEIGHT. If the chain goes on, read the height again. If it stands still, nobody can rule out a second signature there: ask the other validators first.';
@@ -32,6 +43,8 @@ export interface RecoverFlags extends Gone {
   readonly floor: readonly string[];
   /** Beginning of the name of the epoch whose shares are used; undefined: there is only one. */
   readonly epoch?: string | undefined;
+  /** Tells a second recovery from the first, on a chain that has stood still since. */
+  readonly attempt?: string | undefined;
 }
 
 /** @throws CliError `USAGE`, `REFUSED`; StoreError `STORE_LOCKED`, …; KeystoreError */
@@ -47,25 +60,30 @@ export async function membersRecover(
   const { store, shares } = homePaths(home);
   await assertStopped(home);
   const warn = (words: string) => void context.stderr.write(`!! ${words}\n`);
-  const before = await readOldStore(store, warn);
+  const stores = await readOldStores(store, warn);
+  const { current: before } = stores;
   const all = await findShareSets(shares, config);
   const from = chooseShares(all, flags.epoch);
+  checkNotOlder(from, all, stores);
   // Only this machine can see that its home is a copy. The name of the epoch tells the others.
   const isCopy = !(await hasStore(store)) || before?.admission === Admission.REFUSED;
   const earlier = (await listEpochs(shares)).flatMap(({ restored = [] }) => restored);
   checkRestored(flags, isCopy ? [cosigner] : [], earlier);
-  checkGone(flags, from, { all, before, own: cosigner });
+  checkGone(flags, from, { all, stores, own: cosigner });
   // A chain with `keyOf` gets its share at the next start, also if the backup is older than it.
   const further = config.chains.flatMap(({ chainId, keyOf }) => (keyOf === undefined ? [] : chainId));
   const floors = readFloors(flags.floor, [...new Set([...from.chainIds, ...further])], context.now());
-  const marks = withSigned(floors, await signedBefore(store, before, warn));
+  const marks = withSigned(floors, signedBefore(stores));
   const gone = absentOf(flags);
   const restored = [...new Set(flags.restored)].sort();
-  const epoch = recoveredEpoch(from.epoch, termsOf({ cluster, floors, gone, restored }), hashes.sha256);
-  if (before?.epoch.name === epoch.name && before.admission === Admission.ADMITTED)
+  const attempt = wholeNumber('--attempt', flags.attempt) ?? 1;
+  const epoch = recoveredEpoch(from.epoch, termsOf({ cluster, floors, gone, restored, attempt }), hashes.sha256);
+  if (
+    [before, ...stores.retired].some((each) => each?.epoch.name === epoch.name && each.admission === Admission.ADMITTED)
+  )
     throw new CliError({
       code: 'REFUSED',
-      problem: `${cosigner} was recovered with this command already, and has taken part since; nothing was changed. After another disaster, give the height of today`,
+      problem: `${cosigner} was recovered with this command already, and has taken part since; nothing was changed. After another disaster, give the height of today. If the chain has stood still since, keep the height, and add --attempt ${attempt + 1} on every machine`,
     });
   for (const { chainId, height } of marks) {
     const old = before?.marks.find((mark) => mark.chainId === chainId)?.height ?? 0n;
@@ -77,7 +95,8 @@ export async function membersRecover(
       chainId,
       `Nobody remembers for sure what was signed for ${chainId}. Height ${height} must be one that the chain has committed after the last ` +
         'cosigner had stopped, read from a node of somebody else. With a lower one, the validator can sign twice and lose its stake. Every cosigner must be ' +
-        'stopped. Name each one that runs from a copy with --restored: its old machine may come back.' +
+        'stopped. Name each one that runs from a copy with --restored: its old machine may come back. ' +
+        `These shares are of epoch ${from.label}. Machines of an epoch that this home does not know are not counted.` +
         (marks.some((mark) => mark.chainId === chainId && mark.height > height) ? STANDS_STILL : ''),
       options,
       context,
@@ -88,10 +107,21 @@ export async function membersRecover(
   const recoveredFrom = over.filter(
     ({ number, name }, at) => number > 0 && name !== epoch.name && over.findIndex((each) => each.name === name) === at,
   );
-  await copyShareSet(shares, [from.epoch, ...from.copies], { ...from, epoch, recoveredFrom, restored }, from.chainIds);
-  const retired = await replaceStore(store, { cluster, cosigner }, async () =>
-    recoveredStoreRecords(marks, epoch, gone),
-  );
+  const retired = await replaceStore(store, { cluster, cosigner }, async () => {
+    // The store is locked only now. A service manager may have started the cosigner during the question.
+    if (!isDeepStrictEqual(await readOldStores(store, () => {}), stores))
+      throw new CliError({
+        code: 'REFUSED',
+        problem: `expected ${cosigner} to stay stopped, found that its store has changed meanwhile; nothing was changed. Stop every cosigner, and read a new height`,
+      });
+    await copyShareSet(
+      shares,
+      [from.epoch, ...from.copies],
+      { ...from, epoch, recoveredFrom, restored },
+      from.chainIds,
+    );
+    return recoveredStoreRecords(marks, epoch, gone);
+  });
   const name = `${epoch.number}-${epoch.name}`;
   printAnswer(context, options, {
     json: {
@@ -121,14 +151,16 @@ function termsOf({
   floors,
   gone,
   restored,
+  attempt,
 }: {
   readonly cluster: string;
   readonly floors: readonly MarkRecord[];
   readonly gone: readonly string[];
   readonly restored: readonly string[];
+  readonly attempt: number;
 }): string {
   const heights = floors.map(({ chainId, height }) => `${chainId}=${height}`).sort();
-  return JSON.stringify([cluster, heights, gone, restored]);
+  return JSON.stringify([cluster, heights, gone, restored, ...(attempt === 1 ? [] : [attempt])]);
 }
 
 function readFloors(floors: readonly string[], chainIds: readonly string[], now: Date): MarkRecord[] {

@@ -6,12 +6,13 @@
  * a backup is one of those that can come back.
  */
 
-import type { EpochChange, RestoredStore } from '@quorumsign/cosigner';
+import type { EpochChange } from '@quorumsign/cosigner';
 import { type EpochDescription, type EpochName, listEpochs, listShares, shareSetFolder } from '@quorumsign/keystore';
 import { safetyMargin } from '../../config/check-config.js';
 import type { Config } from '../../config/schema.js';
 import { CliError, usageError } from '../../errors.js';
 import { FIRST_EPOCH, membersOf } from '../../home/load-shares.js';
+import type { OldStore, OldStores } from './old-stores.js';
 
 /** The shares that a home has of one epoch. */
 export interface ShareSet extends EpochDescription {
@@ -70,7 +71,9 @@ export function chooseShares(all: readonly ShareSet[], wanted: string | undefine
   const labels = all.map(({ label }) => label).join(', ');
   const [only] = all;
   if (only === undefined)
-    throw refused('expected shares in this home, found none; copy shares/ from a backup of this home, never store/');
+    throw refused(
+      'expected shares in this home, found none; copy shares/ from the newest backup of this home, never store/',
+    );
   if (wanted === undefined) {
     if (all.length === 1) return only;
     throw refused(
@@ -81,6 +84,24 @@ export function chooseShares(all: readonly ShareSet[], wanted: string | undefine
   const found = exact === undefined ? all.filter(({ label }) => label.startsWith(wanted)) : [exact];
   if (found[0] !== undefined && found.length === 1) return found[0];
   throw refused(`expected --epoch to name one of ${labels}, found ${wanted}`);
+}
+
+/**
+ * Checks that no store was in a later epoch than these shares are of, unless the home has that
+ * epoch's shares too. Otherwise its members are not known, and they may still sign.
+ *
+ * @throws CliError `REFUSED`
+ */
+export function checkNotOlder(from: ShareSet, all: readonly ShareSet[], { current, retired }: OldStores): void {
+  const known = all.flatMap(({ epoch, copies }) => [epoch, ...copies]);
+  const later = [...(current ? [current] : []), ...retired].find(
+    ({ epoch }) => epoch.number > from.epoch.number && known.every(({ name }) => name !== epoch.name),
+  );
+  if (later === undefined) return;
+  throw refused(
+    `expected shares of epoch ${later.epoch.number}, as ${later.directory} was in it, found epoch ${from.label}. The machines of later epochs can still sign, and cannot be counted here. ` +
+      'Use a newer backup. If there is none, follow "The backups are older than the cluster" in docs/operation/when-too-few-are-left.md. Nothing was changed',
+  );
 }
 
 /**
@@ -107,24 +128,16 @@ export function checkRestored(said: Gone, copies: readonly string[], earlier: re
 /**
  * Checks that enough members are left, and that no other epoch that this home knows of can sign.
  *
- * @param before - the old store, if it can be read
  * @throws CliError `USAGE`, `REFUSED`
  */
 export function checkGone(
   said: Gone,
   from: ShareSet,
-  {
-    all,
-    before,
-    own,
-  }: { readonly all: readonly ShareSet[]; readonly before: RestoredStore | undefined; readonly own: string },
+  { all, stores, own }: { readonly all: readonly ShareSet[]; readonly stores: OldStores; readonly own: string },
 ): void {
   const { lost, destroyed, restored } = said;
   const gone = absentOf(said);
-  const known: Members[] = [
-    ...all,
-    ...(before?.changes.changes ?? []).flatMap(({ change }) => (change ? epochsOf(change) : [])),
-  ];
+  const known: Members[] = [...all, ...changesUnderWay(stores, from).flatMap(epochsOf)];
   const names = [...new Set(known.flatMap(({ members }) => members.map(({ name }) => name)))];
   const stranger = [...gone, ...restored].find((name) => !names.includes(name));
   if (stranger !== undefined)
@@ -156,6 +169,12 @@ export function checkGone(
         `Destroy the disks of at least ${few} of them, and name those with --destroyed. A machine that you cannot reach is not destroyed`,
     );
   }
+}
+
+/** A recovered store knows of no change. So a second run finds it in the store that the first has retired. */
+function changesUnderWay({ current, retired }: OldStores, from: ShareSet): EpochChange[] {
+  const changesIn = (store: OldStore | undefined) => store?.changes.changes.flatMap(({ change }) => change ?? []) ?? [];
+  return [...changesIn(current), ...retired.flatMap(changesIn).filter(({ epoch }) => epoch >= from.epoch.number)];
 }
 
 /** While a change is under way, both epochs can sign. */

@@ -3,7 +3,7 @@
  * misread.
  */
 
-import { usageError } from '../../errors.js';
+import { usageError } from '../errors.js';
 
 /** @returns undefined if the flag was not given. @throws CliError `USAGE` */
 export function wholeNumber(flag: string, text: string | undefined): number | undefined {

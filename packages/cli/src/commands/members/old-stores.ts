@@ -1,0 +1,53 @@
+/** What a home remembers before `members recover`: its store, and those that earlier runs have retired. */
+
+import { foldRecords, type RestoredStore, StoreContentError } from '@quorumsign/cosigner';
+import { MarkRecordError, SignBytesError } from '@quorumsign/sign-state';
+import { readStore, retiredStores, StoreError } from '@quorumsign/store';
+import { CliError } from '../../errors.js';
+
+/** Errors of a store that this program cannot read. Any other error is a bug here. */
+const UNREADABLE = [StoreError, StoreContentError, MarkRecordError, SignBytesError];
+
+export interface OldStore extends RestoredStore {
+  readonly directory: string;
+}
+
+/** Missing and damaged stores are left out. */
+export interface OldStores {
+  readonly current: OldStore | undefined;
+  readonly retired: readonly OldStore[];
+}
+
+type Warn = (words: string) => void;
+
+/**
+ * @param directory - of the current store
+ * @param warn - is told of each damaged store
+ * @throws CliError `FILE` if a store may be whole, and cannot be read; StoreError `STORE_PLACE`
+ */
+export async function readOldStores(directory: string, warn: Warn): Promise<OldStores> {
+  const folders = await retiredStores(directory);
+  const current = await readOldStore(directory, warn);
+  const retired = await Promise.all(folders.sort().map((each) => readOldStore(each, warn)));
+  return { current, retired: retired.filter((each) => each !== undefined) };
+}
+
+async function readOldStore(directory: string, warn: Warn): Promise<OldStore | undefined> {
+  try {
+    return { ...foldRecords((await readStore(directory)).records), directory };
+  } catch (error) {
+    if (!(error instanceof Error && UNREADABLE.some((each) => error instanceof each))) throw error;
+    const code = error instanceof StoreError ? error.detail.code : undefined;
+    if (code === 'STORE_DAMAGED') warn(`${directory} cannot be read (${code}). What it has signed does not count.`);
+    if (code === 'STORE_DAMAGED' || code === 'STORE_MISSING') return undefined;
+    // Marks that exist must not get lost: not by a mode, a passing fault or an older program.
+    const problem = isDenied(error.cause)
+      ? 'no permission to read what this store has signed; give it to this user (chown -R)'
+      : `cannot read what this store has signed (${error.message}). Try again, with the newest release that ran here. Only if that fails too, move the store out of the home`;
+    throw new CliError({ code: 'FILE', path: directory, problem: `${problem}. Nothing was changed` }, { cause: error });
+  }
+}
+
+function isDenied(cause: unknown): boolean {
+  return cause instanceof Error && 'code' in cause && (cause.code === 'EACCES' || cause.code === 'EPERM');
+}
