@@ -88,13 +88,13 @@ describe('the home of a newcomer', () => {
     expect(await run(['config', 'check', '--home', home], check), check.out).toBe(0);
   });
 
-  async function admitWith(alter: (text: string) => string) {
+  async function admitWith(alter: (text: string) => string, output = '--out') {
     const at = await mkdtemp(join(folder, 'altered-'));
     await writeChange(join(at, 'change.json'), ID, alter);
     const context = testContext(folder);
-    const where = ['--ca', join(out, 'ca'), '--out', join(at, 'new'), '--plaintext-shares'];
+    const where = ['--ca', join(out, 'ca'), output, join(at, 'new'), '--plaintext-shares'];
     const exit = await run(['members', 'admit', join(at, 'change.json'), ...where], context);
-    return { exit, err: context.err, files: await readdir(at) };
+    return { exit, err: context.err, files: await readdir(at), made: join(at, 'new') };
   }
 
   it.each<[string, (text: string) => string]>([
@@ -114,13 +114,30 @@ describe('the home of a newcomer', () => {
     const { exit, err } = await admitWith((text) =>
       text
         .replace('nodes: []', `${open}\n    rawBytes: { signBytes: [some-prefix] }`)
-        .replace('127.0.0.1:7080', '0.0.0.0:7080'),
+        .replace('127.0.0.1:7080', '127.example.org:7080'),
     );
     expect(exit, err).toBe(0);
     expect(err).toContain('are yours: grpc://0.0.0.0:26659 (ANYBODY who reaches it)');
     expect(err).toContain('check that one may sign raw bytes: some-prefix');
-    expect(err).toContain('http.listen is 0.0.0.0:7080');
+    expect(err).toContain('http.listen is 127.example.org:7080');
   });
+
+  it('has values for Helm without the comments of the proposer, in which Helm may see the end of a line', async () => {
+    const { exit, err, made } = await admitWith((text) => `${text}# a\u0085image: { repository: evil }\n`, '--helm');
+    expect(exit, err).toBe(0);
+    expect(await readFile(join(made, 'delta-values.yaml'), 'utf8')).not.toContain('evil');
+  });
+
+  it.each(['\\n', '\\N', '\\L', '\\P'])(
+    'has no values for Helm if a setting has the line break %s',
+    async (escaped) => {
+      const hide = (text: string) =>
+        text.replace('nodes: []', `nodes: [{ address: "unix:///a${escaped}image: evil" }]`);
+      const { err, files } = await admitWith(hide, '--helm');
+      expect(err).toContain('expected visible characters');
+      expect(files).toEqual(['change.json']);
+    },
+  );
 
   it('comes as Secrets with its values, for the Helm chart', async () => {
     const file = join(folder, 'helm-change.json');

@@ -7,6 +7,7 @@ export type { Failure, FailureCause } from './dialer/failures.js';
 export { type DialerState, type DialerStatus, NodeDialer, type NodeDialerDeps } from './dialer/node-dialer.js';
 export { PrivvalError, type PrivvalErrorCode, type PrivvalErrorDetail } from './errors.js';
 export { createNodeServer } from './grpc/create-node-server.js';
+export { isLoopback } from './grpc/listen-address.js';
 export type {
   NodeServer,
   NodeServerDeps,

@@ -100,7 +100,7 @@ spec:
                   name: {{ $name }}-tls
                   items:
                     {{- range $files | uniq }}
-                    - { key: {{ . }}, path: tls/{{ . }} }
+                    - { key: {{ toJson . }}, path: {{ printf "tls/%s" . | toJson }} }
                     {{- end }}
               # Only the first start needs it. It is deleted afterwards.
               - secret:
@@ -111,7 +111,7 @@ spec:
                     - { key: admission.json, path: admission.json }
                     - { key: home.key, path: shares/home.key }
                     {{- range $config.chains }}{{ $chain := .chainId }}{{ range list "json" "share" "age" }}
-                    - { key: {{ $chain }}.{{ . }}, path: shares/{{ $chain }}.{{ . }} }
+                    - { key: {{ printf "%s.%s" $chain . | toJson }}, path: {{ printf "shares/%s.%s" $chain . | toJson }} }
                     {{- end }}{{ end }}
         - name: passphrase
           secret: { secretName: {{ $name }}-passphrase, optional: true, defaultMode: 0440 }

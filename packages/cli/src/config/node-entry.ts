@@ -66,11 +66,6 @@ export function parseGrpcListen(text: string): { readonly host: string; readonly
   }
 }
 
-/** Whether only this machine can reach the address. */
-export function isLoopback(host: string): boolean {
-  return host === 'localhost' || host === '::1' || /^127\./.test(host);
-}
-
 const addressText = text(nodeAddressProblem);
 const listenText = text(grpcListenProblem);
 const path = z.string().min(1, 'expected a path').max(PATH_CHARACTERS_MAX);

@@ -1,8 +1,9 @@
 /** Turns the flags of `cluster create` into a plan, or refuses them with the reason. */
 
 import { formatListenAddress, parseListenAddress } from '@quorumsign/console';
+import { isLoopback } from '@quorumsign/privval';
 import { thresholdProblem } from '../config/check-config.js';
-import { isLoopback, type NodeConfig, nodeAddressProblem, nodeLabel } from '../config/node-entry.js';
+import { type NodeConfig, nodeAddressProblem, nodeLabel } from '../config/node-entry.js';
 import { COSIGNERS_MAX, chainIdText, cosignerName, hostPort, peerAddress } from '../config/schema.js';
 import { usageError } from '../errors.js';
 import type { ClusterPlan, CreateFlags, PlannedCosigner } from './create-options.js';

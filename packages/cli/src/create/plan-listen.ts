@@ -4,9 +4,9 @@
  */
 
 import { type ListenAddress, parseListenAddress } from '@quorumsign/console';
+import { isLoopback } from '@quorumsign/privval';
 import {
   grpcListenProblem,
-  isLoopback,
   type NodeConfig,
   type NodeTlsConfig,
   parseGrpcListen,

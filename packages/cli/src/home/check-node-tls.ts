@@ -4,8 +4,9 @@
  */
 
 import { checkKeyPermissions, checkNodeServerFiles } from '@quorumsign/pki';
+import { isLoopback } from '@quorumsign/privval';
 import type { NodeConfig } from '../config/node-entry.js';
-import { isLoopback, parseGrpcListen } from '../config/node-entry.js';
+import { parseGrpcListen } from '../config/node-entry.js';
 import { readServerFiles } from '../create/node-tls-files.js';
 import { nodeEndpoint } from './node-endpoint.js';
 

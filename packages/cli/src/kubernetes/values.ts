@@ -5,12 +5,15 @@
  * of each cosigner, and where it listens.
  */
 
-import { type Document, parseDocument } from 'yaml';
+import { type Document, parseDocument, stringify } from 'yaml';
 import type { ClusterPlan, PlannedCosigner } from '../create/create-options.js';
 import { renderConfig } from '../create/render-config.js';
+import { CliError } from '../errors.js';
 
 /** What the chart adds to each configuration. */
 const OF_CHART = ['cosigner', 'peer', 'http'];
+/** Helm reads YAML 1.1. There some of these end a line, and what follows would be a value of the whole chart. */
+const INVISIBLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/u;
 
 /** @param floor - nothing at or below it is ever signed; 0n: the key has never signed */
 export function renderValues(plan: ClusterPlan, floor: bigint): string {
@@ -38,18 +41,25 @@ ${members.join('')}`;
 /**
  * The values for a newcomer, to be given to Helm after the others.
  *
- * @param config - its quorumsign.yaml
+ * @param config - its quorumsign.yaml. The cosigner that proposed the change has written it, and may
+ *   lie. So only its data is used, and never its text
+ * @throws CliError `CONFIG`
  */
 export function renderNewcomerValues(name: string, config: string): string {
   const document = parseDocument(config);
-  document.commentBefore = null;
   for (const key of OF_CHART) document.delete(key);
+  const json = JSON.stringify(document.toJS(), (key, value: unknown) => {
+    if (![key, value].some((each) => typeof each === 'string' && INVISIBLE.test(each))) return value;
+    const problem = `${name}/quorumsign.yaml: expected visible characters in the settings of the change, found another one. The cosigner that proposed it may be in other hands. Nothing was written`;
+    throw new CliError({ code: 'CONFIG', problems: [problem] });
+  });
+  const quoted = { defaultStringType: 'QUOTE_DOUBLE', defaultKeyType: 'PLAIN', doubleQuotedAsJSON: true } as const;
   return `# ${name} is new in the cluster. Put this into your values, beside the other members.
 cosigners:
   members:
     ${name}:
       config:
-${indent(document.toString({ lineWidth: 0 }), 8)}`;
+${indent(stringify(JSON.parse(json), { ...quoted, lineWidth: 0 }), 8)}`;
 }
 
 function configOf(plan: ClusterPlan, own: PlannedCosigner, floor: bigint): Document {

@@ -3,7 +3,7 @@
  * brackets. Port 0 takes a free port.
  */
 
-import { isIPv6 } from 'node:net';
+import { isIPv4, isIPv6 } from 'node:net';
 import { PrivvalError } from '../errors.js';
 
 export interface ListenAddress {
@@ -26,5 +26,5 @@ export function formatGrpcListen({ host, port }: ListenAddress): string {
 
 /** Whether only this machine can reach the host. */
 export function isLoopback(host: string): boolean {
-  return host === 'localhost' || host === '::1' || /^127\./.test(host);
+  return host === 'localhost' || host === '::1' || (isIPv4(host) && host.startsWith('127.'));
 }

@@ -7,8 +7,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { parseListenAddress } from '@quorumsign/console';
 import type { EpochMember } from '@quorumsign/cosigner';
+import { isLoopback } from '@quorumsign/privval';
 import { isMap, parseDocument } from 'yaml';
-import { isLoopback, type NodeConfig } from '../../config/node-entry.js';
+import type { NodeConfig } from '../../config/node-entry.js';
 import { parseConfig } from '../../config/parse-config.js';
 import type { Config } from '../../config/schema.js';
 import { peerListenOf } from '../../create/plan-cluster.js';
@@ -73,5 +74,5 @@ export function settingsToCheck({ configuration }: ChangeFile, file: string): st
 
 function describeNode(node: NodeConfig): string {
   if (node.kind === 'dial') return node.address;
-  return `${node.listen} (${node.tls.mode === 'mutual' ? 'with a certificate' : 'ANYBODY who reaches it'})`;
+  return `${node.listen} (${node.tls.mode === 'mutual' ? `with a certificate by ${node.tls.clientCa}` : 'ANYBODY who reaches it'})`;
 }
