@@ -105,7 +105,7 @@ describe('members recover', () => {
     const retired = `${store()}.retired-1`;
     await rm(store(), { recursive: true });
     await chmod(retired, 0);
-    const read = () => readOldStores(store(), () => {});
+    const read = () => readOldStores(store(), { unreadable: [], warn: () => {} });
     for (const folder of [directory, join(directory, 'cluster'), home()]) await chmod(folder, 0o755);
     await expect(unprivileged(read)).rejects.toThrow(/retired-1: no permission to read what this store has signed/);
     await chmod(retired, 0o700);
@@ -116,12 +116,20 @@ describe('members recover', () => {
     await replaceStore(store(), ALPHA, async () => records);
     expect(await recover('--floor', '60')).toBe(2);
     expect(context.err).toMatch(/cannot read what this store has signed.*type 200.*newest release/);
+    expect(await recover('--floor', '60', '--unreadable', `${store()}.retired-1`)).toBe(2);
+    expect(await recover('--floor', '60', '--unreadable', store())).toBe(0);
+    expect(context.err).toContain('What it has signed does not count.');
+  });
+
+  it('takes only numbered folders for retired stores', async () => {
+    await writeFile(`${store()}.retired-1.tar`, 'an archive');
+    expect(await recover('--floor', '77'), context.err).toBe(0);
   });
 
   it('refuses shares that are older than a store of the home, also a retired one', async () => {
     await replaceStore(store(), ALPHA, async () => [epochRecord({ number: 5, name: '00112233445566ff' })]);
     expect(await recover('--floor', '77')).toBe(1);
-    expect(context.err).toMatch(/expected shares of epoch 5, as .*store was in it, found epoch 1/);
+    expect(context.err).toMatch(/expected shares of epoch 5-00112233445566ff, as .*store was in it, found epoch 1/);
     await replaceStore(store(), ALPHA, async () => newStoreRecords([]));
     expect(await recover('--floor', '77')).toBe(1);
     expect(context.err).toContain('store.retired-2 was in it');
@@ -384,6 +392,12 @@ describe('store init', () => {
     expect(await init('--never-signed')).toBe(2);
     expect(context.err).toContain('STORE_EXISTS');
   });
+});
+
+it.skipIf(!isRoot)('certs renew refuses root if only tls/ belongs to another user', async () => {
+  await chown(join(home(), 'tls'), NOBODY, NOBODY);
+  expect(await quorumsign('certs', 'renew', '--home', home())).toBe(2);
+  expect(context.err).toMatch(/expected the owner of .*tls .*found root/);
 });
 
 it

@@ -2,7 +2,14 @@
 
 import { type EpochChange, foldRecords, type RestoredStore } from '@quorumsign/cosigner';
 import { describe, expect, it } from 'vitest';
-import { checkGone, chooseShares, type Gone, type ShareSet } from '../src/commands/members/recovered-shares.js';
+import type { OldStores } from '../src/commands/members/old-stores.js';
+import {
+  checkGone,
+  checkNotOlder,
+  chooseShares,
+  type Gone,
+  type ShareSet,
+} from '../src/commands/members/recovered-shares.js';
 
 const member = (name: string, identifier: number) => ({ name, identifier, address: `${name}:7070` });
 const FIVE = ['a', 'b', 'c', 'd', 'e'].map((name, at) => member(name, at + 1));
@@ -46,6 +53,13 @@ describe('the shares', () => {
     expect(() => chooseShares([first, next], undefined)).toThrow(/several epochs: 1, 2-3f2a.*Give --epoch/);
     expect(chooseShares([first, next], '1')).toBe(first);
     expect(chooseShares([first, next], '2-3f')).toBe(next);
+  });
+
+  it('are not those of a withdrawn change, if the store is in another epoch of the same number', () => {
+    const store = { ...foldRecords([]), epoch: { number: 2, name: '77aa'.repeat(4) }, directory: 'store' };
+    const check = (stores: OldStores) => () => checkNotOlder(next, [first, next], stores);
+    expect(check({ current: store, retired: [] })).toThrow(/expected shares of epoch 2-77aa.*found epoch 2-3f2a/);
+    expect(check({ current: undefined, retired: [store] })).not.toThrow();
   });
 
   it('are of one epoch, if two have the same number', () => {

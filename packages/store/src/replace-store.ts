@@ -55,8 +55,9 @@ export async function retiredStores(directory: string): Promise<string[]> {
   const names = await readdir(dirname(path)).catch((error: unknown) => {
     throw translateError(error, 'open', dirname(path));
   });
+  const prefix = `${basename(path)}${RETIRED}`;
   return names
-    .filter((name) => name.startsWith(`${basename(path)}${RETIRED}`))
+    .filter((name) => name.startsWith(prefix) && /^[0-9]+$/.test(name.slice(prefix.length)))
     .map((name) => join(dirname(path), name));
 }
 

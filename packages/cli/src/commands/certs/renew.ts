@@ -137,6 +137,8 @@ async function install(
   context: CommandContext,
 ): Promise<void> {
   const { tls } = homePaths(home);
+  // A home may belong to root, and its folders to the cosigner.
+  await assertNotRootIn(tls);
   const ca = join(tls, 'ca.pem');
   const checked = checkTlsIdentity(
     {

@@ -1,5 +1,6 @@
 /** What a home remembers before `members recover`: its store, and those that earlier runs have retired. */
 
+import { resolve } from 'node:path';
 import { foldRecords, type RestoredStore, StoreContentError } from '@quorumsign/cosigner';
 import { MarkRecordError, SignBytesError } from '@quorumsign/sign-state';
 import { readStore, retiredStores, StoreError } from '@quorumsign/store';
@@ -12,38 +13,45 @@ export interface OldStore extends RestoredStore {
   readonly directory: string;
 }
 
-/** Missing and damaged stores are left out. */
+/** Stores that are missing, damaged or given up are left out. */
 export interface OldStores {
   readonly current: OldStore | undefined;
   readonly retired: readonly OldStore[];
 }
 
-type Warn = (words: string) => void;
+interface Reading {
+  /** Folders of stores that the operator gives up if they cannot be read. */
+  readonly unreadable: readonly string[];
+  /** Is told of each store that is there, and does not count. */
+  readonly warn: (words: string) => void;
+}
 
 /**
  * @param directory - of the current store
- * @param warn - is told of each damaged store
  * @throws CliError `FILE` if a store may be whole, and cannot be read; StoreError `STORE_PLACE`
  */
-export async function readOldStores(directory: string, warn: Warn): Promise<OldStores> {
+export async function readOldStores(directory: string, reading: Reading): Promise<OldStores> {
   const folders = await retiredStores(directory);
-  const current = await readOldStore(directory, warn);
-  const retired = await Promise.all(folders.sort().map((each) => readOldStore(each, warn)));
+  const current = await readOldStore(directory, reading);
+  const retired = await Promise.all(folders.sort().map((each) => readOldStore(each, reading)));
   return { current, retired: retired.filter((each) => each !== undefined) };
 }
 
-async function readOldStore(directory: string, warn: Warn): Promise<OldStore | undefined> {
+async function readOldStore(directory: string, { unreadable, warn }: Reading): Promise<OldStore | undefined> {
   try {
     return { ...foldRecords((await readStore(directory)).records), directory };
   } catch (error) {
     if (!(error instanceof Error && UNREADABLE.some((each) => error instanceof each))) throw error;
-    const code = error instanceof StoreError ? error.detail.code : undefined;
-    if (code === 'STORE_DAMAGED') warn(`${directory} cannot be read (${code}). What it has signed does not count.`);
-    if (code === 'STORE_DAMAGED' || code === 'STORE_MISSING') return undefined;
+    const code = error instanceof StoreError ? error.detail.code : error.name;
+    if (code === 'STORE_MISSING') return undefined;
+    if (code === 'STORE_DAMAGED' || unreadable.some((each) => resolve(each) === resolve(directory))) {
+      warn(`${directory} cannot be read (${code}). What it has signed does not count.`);
+      return undefined;
+    }
     // Marks that exist must not get lost: not by a mode, a passing fault or an older program.
     const problem = isDenied(error.cause)
       ? 'no permission to read what this store has signed; give it to this user (chown -R)'
-      : `cannot read what this store has signed (${error.message}). Try again, with the newest release that ran here. Only if that fails too, move the store out of the home`;
+      : `cannot read what this store has signed (${error.message}). Try again, with the newest release that ran here. Only if that fails too, add --unreadable ${directory}. Then nothing checks the height against this store, and a change of the members that only it knows is not counted`;
     throw new CliError({ code: 'FILE', path: directory, problem: `${problem}. Nothing was changed` }, { cause: error });
   }
 }

@@ -45,6 +45,8 @@ export interface RecoverFlags extends Gone {
   readonly epoch?: string | undefined;
   /** Tells a second recovery from the first, on a chain that has stood still since. */
   readonly attempt?: string | undefined;
+  /** Folders of old stores. The command goes on without them if it cannot read them. */
+  readonly unreadable: readonly string[];
 }
 
 /** @throws CliError `USAGE`, `REFUSED`; StoreError `STORE_LOCKED`, …; KeystoreError */
@@ -60,7 +62,8 @@ export async function membersRecover(
   const { store, shares } = homePaths(home);
   await assertStopped(home);
   const warn = (words: string) => void context.stderr.write(`!! ${words}\n`);
-  const stores = await readOldStores(store, warn);
+  const { unreadable } = flags;
+  const stores = await readOldStores(store, { unreadable, warn });
   const { current: before } = stores;
   const all = await findShareSets(shares, config);
   const from = chooseShares(all, flags.epoch);
@@ -109,7 +112,7 @@ export async function membersRecover(
   );
   const retired = await replaceStore(store, { cluster, cosigner }, async () => {
     // The store is locked only now. A service manager may have started the cosigner during the question.
-    if (!isDeepStrictEqual(await readOldStores(store, () => {}), stores))
+    if (!isDeepStrictEqual(await readOldStores(store, { unreadable, warn: () => {} }), stores))
       throw new CliError({
         code: 'REFUSED',
         problem: `expected ${cosigner} to stay stopped, found that its store has changed meanwhile; nothing was changed. Stop every cosigner, and read a new height`,

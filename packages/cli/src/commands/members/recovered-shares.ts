@@ -58,11 +58,10 @@ export async function findShareSets(directory: string, config: Config): Promise<
   return all
     .filter((each) => !isCopy(each))
     .map((each) => {
-      const { number, name } = each.epoch;
+      const { name } = each.epoch;
       const copies = all.filter(({ recoveredFrom }) => recoveredFrom?.[0]?.name === name);
       const chainIds = [...new Set([each, ...copies].flatMap((one) => one.chainIds))];
-      const label = name === '' ? `${number}` : `${number}-${name}`;
-      return { ...each, label, copies: copies.map(({ epoch }) => epoch), chainIds };
+      return { ...each, label: labelOf(each.epoch), copies: copies.map(({ epoch }) => epoch), chainIds };
     });
 }
 
@@ -94,12 +93,15 @@ export function chooseShares(all: readonly ShareSet[], wanted: string | undefine
  */
 export function checkNotOlder(from: ShareSet, all: readonly ShareSet[], { current, retired }: OldStores): void {
   const known = all.flatMap(({ epoch, copies }) => [epoch, ...copies]);
-  const later = [...(current ? [current] : []), ...retired].find(
-    ({ epoch }) => epoch.number > from.epoch.number && known.every(({ name }) => name !== epoch.name),
-  );
+  // Shares of a withdrawn change have the number of the change that followed. So has a recovery that
+  // was given up, but its store is retired.
+  const later = [
+    ...(current && current.epoch.number >= from.epoch.number ? [current] : []),
+    ...retired.filter(({ epoch }) => epoch.number > from.epoch.number),
+  ].find(({ epoch }) => known.every(({ name }) => name !== epoch.name));
   if (later === undefined) return;
   throw refused(
-    `expected shares of epoch ${later.epoch.number}, as ${later.directory} was in it, found epoch ${from.label}. The machines of later epochs can still sign, and cannot be counted here. ` +
+    `expected shares of epoch ${labelOf(later.epoch)}, as ${later.directory} was in it, found epoch ${from.label}. The machines of later epochs can still sign, and cannot be counted here. ` +
       'Use a newer backup. If there is none, follow "The backups are older than the cluster" in docs/operation/when-too-few-are-left.md. Nothing was changed',
   );
 }
@@ -183,6 +185,10 @@ function epochsOf({ members, threshold, fromMembers, fromThreshold }: EpochChang
     { members, threshold },
     { members: fromMembers, threshold: fromThreshold },
   ];
+}
+
+function labelOf({ number, name }: EpochName): string {
+  return name === '' ? `${number}` : `${number}-${name}`;
 }
 
 function refused(problem: string): CliError {
