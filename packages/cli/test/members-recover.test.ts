@@ -135,6 +135,15 @@ describe('members recover', () => {
     expect(context.err).toContain('store.retired-2 was in it');
   });
 
+  it('takes older shares if it is told to, and then still goes by what the store has signed', async () => {
+    const mark = { chainId: 'one', height: 90n, round: 0, step: 'prevote', signBytes: undefined, timeMs: 0 } as const;
+    await replaceStore(store(), ALPHA, async () => newStoreRecords([mark], { number: 5, name: '00112233445566ff' }));
+    expect(await recover('--floor', '88', '--older-shares')).toBe(1);
+    expect(await recover('--floor', '89', '--older-shares')).toBe(0);
+    expect(context.err).toMatch(/^!! THIS COSIGNER HAS SIGNED AT THE NEXT HEIGHT: one 90, round 0, prevote/m);
+    expect((await marks()).marks).toMatchObject([{ height: 90n, step: 'prevote' }]);
+  });
+
   it('changes nothing if the cosigner has signed while the question waited', async () => {
     const mark = { chainId: 'one', height: 90n, round: 0, step: 'prevote', signBytes: undefined, timeMs: 0 } as const;
     const prompt = async () => {
@@ -347,7 +356,11 @@ describe('members recover', () => {
     expect(await recover('--floor', '77'), 'by way of another height').toBe(1);
     expect(context.err).toContain('keep the height, and add --attempt 2 on every machine');
     expect(await recover('--floor', '77', '--attempt', '2')).toBe(0);
-    expect((await marks()).epoch).not.toEqual(epoch);
+    const { epoch: second } = await marks();
+    expect(second).not.toEqual(epoch);
+    await replaceStore(store(), ALPHA, async () => [epochRecord(second)]);
+    expect(await recover('--floor', '77')).toBe(1);
+    expect(context.err).toContain('add --attempt 3');
   });
 
   it('leaves a home in which config check misses nothing but a store that is removed later', async () => {

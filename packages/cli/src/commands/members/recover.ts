@@ -5,12 +5,11 @@
  * Nobody can prove any more what was signed. So the operator gives a height that the chain
  * committed after the last cosigner had stopped. Whatever was signed is not above it.
  *
- * The new epoch is named by what the operator typed. So the machines meet only if all of them got
- * the same command. Old shares stay until the next change of the members is over.
+ * Old shares stay until the next change of the members is over.
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { Admission, hashes, recoveredEpoch, recoveredStoreRecords } from '@quorumsign/cosigner';
+import { Admission, recoveredStoreRecords } from '@quorumsign/cosigner';
 import { copyShareSet, listEpochs } from '@quorumsign/keystore';
 import { floorMark, type MarkRecord } from '@quorumsign/sign-state';
 import { hasStore, replaceStore } from '@quorumsign/store';
@@ -24,6 +23,7 @@ import { loadConfig } from '../../home/load-config.js';
 import { confirm } from '../confirm.js';
 import { wholeNumber } from '../whole-number.js';
 import { readOldStores } from './old-stores.js';
+import { unusedEpoch } from './recovered-epoch.js';
 import { signedBefore, withSigned } from './recovered-marks.js';
 import {
   absentOf,
@@ -35,18 +35,16 @@ import {
   type Gone,
 } from './recovered-shares.js';
 
-const STANDS_STILL =
-  ' THIS COSIGNER HAS SIGNED AT THE NEXT HEIGHT. If the chain goes on, read the height again. If it stands still, nobody can rule out a second signature there: ask the other validators first.';
-
 export interface RecoverFlags extends Gone {
   /** HEIGHT if there is only one chain, otherwise CHAIN=HEIGHT for each. */
   readonly floor: readonly string[];
   /** Beginning of the name of the epoch whose shares are used; undefined: there is only one. */
   readonly epoch?: string | undefined;
-  /** Tells a second recovery from the first, on a chain that has stood still since. */
   readonly attempt?: string | undefined;
   /** Folders of old stores. The command goes on without them if it cannot read them. */
   readonly unreadable: readonly string[];
+  /** The operator has made sure that no epoch after that of the shares can sign. */
+  readonly olderShares?: boolean | undefined;
 }
 
 /** @throws CliError `USAGE`, `REFUSED`; StoreError `STORE_LOCKED`, …; KeystoreError */
@@ -67,7 +65,7 @@ export async function membersRecover(
   const { current: before } = stores;
   const all = await findShareSets(shares, config);
   const from = chooseShares(all, flags.epoch);
-  checkNotOlder(from, all, stores);
+  if (flags.olderShares !== true) checkNotOlder(from, all, stores);
   // Only this machine can see that its home is a copy. The name of the epoch tells the others.
   const isCopy = !(await hasStore(store)) || before?.admission === Admission.REFUSED;
   const earlier = (await listEpochs(shares)).flatMap(({ restored = [] }) => restored);
@@ -80,15 +78,12 @@ export async function membersRecover(
   const gone = absentOf(flags);
   const restored = [...new Set(flags.restored)].sort();
   const attempt = wholeNumber('--attempt', flags.attempt) ?? 1;
-  const epoch = recoveredEpoch(from.epoch, termsOf({ cluster, floors, gone, restored, attempt }), hashes.sha256);
-  if (
-    [before, ...stores.retired].some((each) => each?.epoch.name === epoch.name && each.admission === Admission.ADMITTED)
-  )
-    throw new CliError({
-      code: 'REFUSED',
-      problem: `${cosigner} was recovered with this command already, and has taken part since; nothing was changed. After another disaster, give the height of today. If the chain has stood still since, keep the height, and add --attempt ${attempt + 1} on every machine`,
-    });
-  for (const { chainId, height } of marks) {
+  const epoch = unusedEpoch(from.epoch, { cluster, floors, gone, restored, attempt }, stores);
+  for (const { chainId, height, round, step } of marks) {
+    if (floors.some((floor) => floor.chainId === chainId && floor.height < height))
+      warn(
+        `THIS COSIGNER HAS SIGNED AT THE NEXT HEIGHT: ${chainId} ${height}, round ${round}, ${step}. If the chain goes on, read the height again. If it stands still, nobody can rule out a second signature there: ask the other validators first.`,
+      );
     const old = before?.marks.find((mark) => mark.chainId === chainId)?.height ?? 0n;
     if (old > height)
       warn(`This LOWERS the floor of ${chainId} from ${old} to ${height}. Go on only if ${old} was a typing mistake.`);
@@ -99,8 +94,7 @@ export async function membersRecover(
       `Nobody remembers for sure what was signed for ${chainId}. Height ${height} must be one that the chain has committed after the last ` +
         'cosigner had stopped, read from a node of somebody else. With a lower one, the validator can sign twice and lose its stake. Every cosigner must be ' +
         'stopped. Name each one that runs from a copy with --restored: its old machine may come back. ' +
-        `These shares are of epoch ${from.label}. Machines of an epoch that this home does not know are not counted.` +
-        (marks.some((mark) => mark.chainId === chainId && mark.height > height) ? STANDS_STILL : ''),
+        `These shares are of epoch ${from.label}. Machines of an epoch that this home does not know are not counted.`,
       options,
       context,
     );
@@ -138,32 +132,14 @@ export async function membersRecover(
     text: [
       retired === undefined
         ? `${cosigner} had no store`
-        : `the old store is kept in ${retired}. It must never be used again, but keep it: a further recovery reads what it has signed`,
+        : `the old store is kept in ${retired}. It must never be used again, but keep it until the shares are refreshed: a further recovery reads what it has signed`,
       ...floors.map(
         ({ chainId, height }) => `${chainId}: nothing at or below height ${height} is ever signed by ${cosigner}`,
       ),
       `${cosigner} is now in epoch ${name}. Compare this name: it must be the same on every machine. If the number before the dash differs, the shares are of different epochs. If only the rest differs, check the heights and flags`,
-      `Next: the same command, with the same flags, on every other cosigner${gone.length === 0 ? '' : ` but ${gone.join(' and ')}`}. Then start them all`,
+      `Next: the same command, with the same flags, on every other cosigner${gone.length === 0 ? '' : ` but ${gone.join(' and ')}`}. Then start them all, replace who was lost or refresh the shares, and make new backups`,
     ].join('\n'),
   });
-}
-
-/** The values that must be the same on all machines, as text. */
-function termsOf({
-  cluster,
-  floors,
-  gone,
-  restored,
-  attempt,
-}: {
-  readonly cluster: string;
-  readonly floors: readonly MarkRecord[];
-  readonly gone: readonly string[];
-  readonly restored: readonly string[];
-  readonly attempt: number;
-}): string {
-  const heights = floors.map(({ chainId, height }) => `${chainId}=${height}`).sort();
-  return JSON.stringify([cluster, heights, gone, restored, ...(attempt === 1 ? [] : [attempt])]);
 }
 
 function readFloors(floors: readonly string[], chainIds: readonly string[], now: Date): MarkRecord[] {

@@ -102,7 +102,7 @@ export function checkNotOlder(from: ShareSet, all: readonly ShareSet[], { curren
   if (later === undefined) return;
   throw refused(
     `expected shares of epoch ${labelOf(later.epoch)}, as ${later.directory} was in it, found epoch ${from.label}. The machines of later epochs can still sign, and cannot be counted here. ` +
-      'Use a newer backup. If there is none, follow "The backups are older than the cluster" in docs/operation/when-too-few-are-left.md. Nothing was changed',
+      'Use a newer backup. If there is none, follow "The backups are older than the cluster" in docs/operation/when-too-few-are-left.md. Keep this store: it knows what was signed. Nothing was changed',
   );
 }
 
