@@ -128,6 +128,14 @@ describe('the home of a newcomer', () => {
     expect(await readFile(join(made, 'delta-values.yaml'), 'utf8')).not.toContain('evil');
   });
 
+  it('has values for Helm without listen addresses and unchecked data, however the proposer spells them', async () => {
+    const alter = (text: string) =>
+      `${text.replace('heightJump:', 'heightsPerSecond: evil, heightJump:')}!!merge <<: { peer: { listen: "evil:1" } }\n`;
+    const { exit, err, made } = await admitWith(alter, '--helm');
+    expect(exit, err).toBe(0);
+    expect(await readFile(join(made, 'delta-values.yaml'), 'utf8')).not.toContain('evil');
+  });
+
   it.each(['\\n', '\\N', '\\L', '\\P'])(
     'has no values for Helm if a setting has the line break %s',
     async (escaped) => {

@@ -5,7 +5,7 @@
  * of each cosigner, and where it listens.
  */
 
-import { type Document, parseDocument, stringify } from 'yaml';
+import { type Document, parse, parseDocument, stringify } from 'yaml';
 import type { ClusterPlan, PlannedCosigner } from '../create/create-options.js';
 import { renderConfig } from '../create/render-config.js';
 import { CliError } from '../errors.js';
@@ -46,9 +46,10 @@ ${members.join('')}`;
  * @throws CliError `CONFIG`
  */
 export function renderNewcomerValues(name: string, config: string): string {
-  const document = parseDocument(config);
-  for (const key of OF_CHART) document.delete(key);
-  const json = JSON.stringify(document.toJS(), (key, value: unknown) => {
+  const settings = Object.entries(parse(config) as object).filter(([key]) => !OF_CHART.includes(key));
+  const json = JSON.stringify(Object.fromEntries(settings), (key, value: unknown) => {
+    // It is ignored, so nothing has checked what it holds.
+    if (key === 'heightsPerSecond') return undefined;
     if (![key, value].some((each) => typeof each === 'string' && INVISIBLE.test(each))) return value;
     const problem = `${name}/quorumsign.yaml: expected visible characters in the settings of the change, found another one. The cosigner that proposed it may be in other hands. Nothing was written`;
     throw new CliError({ code: 'CONFIG', problems: [problem] });
