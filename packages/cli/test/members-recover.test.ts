@@ -76,11 +76,11 @@ describe('members recover', () => {
     expect((await marks()).marks).toMatchObject([{ height: 77n }]);
     await replaceStore(store(), ALPHA, async () => newStoreRecords([mark]));
     expect(await recover('--floor', '88')).toBe(1);
-    expect(context.err).toContain('found 88, but this cosigner has signed at 90');
-    expect(context.err).not.toContain('HAS SIGNED AT THE NEXT HEIGHT');
+    expect(context.err).toContain('found 88, but the validator has signed at 90');
+    expect(context.err).not.toContain('HAVE SIGNED AT THE NEXT HEIGHT');
     // The chain may stand still at 89.
     expect(await recover('--floor', '89')).toBe(0);
-    expect(context.err).toContain('HAS SIGNED AT THE NEXT HEIGHT');
+    expect(context.err).toContain('HAVE SIGNED AT THE NEXT HEIGHT');
     expect((await marks()).marks).toMatchObject([{ height: 90n, step: 'prevote' }]);
     expect(await recover('--floor', '90')).toBe(0);
     expect((await marks()).marks).toMatchObject([{ height: 90n, signBytes: undefined }]);
@@ -96,7 +96,7 @@ describe('members recover', () => {
     expect(await recover('--floor', '88')).toBe(1);
     expect(context.err).toMatch(/has signed at 90\..* That is in .*store\.retired-2/);
     expect(await recover('--floor', '89')).toBe(0);
-    expect(context.err).toContain('HAS SIGNED AT THE NEXT HEIGHT');
+    expect(context.err).toContain('HAVE SIGNED AT THE NEXT HEIGHT');
     expect((await marks()).marks).toMatchObject([{ height: 90n, step: 'prevote' }]);
   });
 
@@ -121,6 +121,12 @@ describe('members recover', () => {
     expect(context.err).toContain('What it has signed does not count.');
   });
 
+  it('says so if the folder of a store is there, and has no store', async () => {
+    await mkdir(`${store()}.retired-1`);
+    expect(await recover('--floor', '77')).toBe(0);
+    expect(context.err).toContain('store.retired-1 cannot be read (STORE_MISSING)');
+  });
+
   it('takes only numbered folders for retired stores', async () => {
     await writeFile(`${store()}.retired-1.tar`, 'an archive');
     expect(await recover('--floor', '77'), context.err).toBe(0);
@@ -140,7 +146,7 @@ describe('members recover', () => {
     await replaceStore(store(), ALPHA, async () => newStoreRecords([mark], { number: 5, name: '00112233445566ff' }));
     expect(await recover('--floor', '88', '--older-shares')).toBe(1);
     expect(await recover('--floor', '89', '--older-shares')).toBe(0);
-    expect(context.err).toMatch(/^!! THIS COSIGNER HAS SIGNED AT THE NEXT HEIGHT: one 90, round 0, prevote/m);
+    expect(context.err).toMatch(/^!! THE VALIDATOR MAY HAVE SIGNED AT THE NEXT HEIGHT: one 90, round 0, prevote/m);
     expect((await marks()).marks).toMatchObject([{ height: 90n, step: 'prevote' }]);
   });
 

@@ -4,6 +4,7 @@ export type { EpochedStatus } from './core/epochs/epoched-types.js';
 export type { WantedChange } from './core/epochs/plan-change.js';
 export { StoreContentError } from './core/errors.js';
 export { type ChainLimits, DEFAULT_LIMITS } from './core/limits.js';
+export { loggedIn } from './core/replication/entry-data.js';
 export {
   changeRecord,
   foldRecords,

@@ -22,6 +22,23 @@ export async function* readHistory(directory: string, since: Date): AsyncGenerat
   for (const part of parts.reverse()) yield* part;
 }
 
+/** A signature that a node has got. */
+type SignedEntry = Extract<HistoryEntry, { kind: 'signed' }>;
+
+/** @returns the last signatures of a chain, newest first, and at most `count` */
+export async function lastSigned(directory: string, chain: string, count: number): Promise<SignedEntry[]> {
+  const found: SignedEntry[] = [];
+  for (const segment of (await listSegments(directory)).reverse()) {
+    const lines = (await linesOf(segment)).filter((line) => line.includes(`"chain":${JSON.stringify(chain)}`));
+    for (const line of lines.reverse()) {
+      const entry = parseEntry(line);
+      if (entry?.kind === 'signed' && entry.chain === chain) found.push(entry);
+      if (found.length === count) return found;
+    }
+  }
+  return found;
+}
+
 /** From one moment to another, both included. */
 export interface Span {
   readonly from: Date;

@@ -4,21 +4,16 @@
  */
 
 import { resolve } from 'node:path';
-import { createVerifier, type KeyShareSet } from '@quorumsign/cosigner';
+import type { KeyShareSet } from '@quorumsign/cosigner';
 import { readKeyFile } from '@quorumsign/keystore';
-import { type RedisSettings, RedisThread, type Signed } from '@quorumsign/redis';
+import { type RedisSettings, RedisThread } from '@quorumsign/redis';
 import { type Logger, systemClock } from '@quorumsign/runtime';
-import {
-  compareHrs,
-  type MarkRecord,
-  type ParsedSignBytes,
-  parseSignBytes,
-  SignBytesError,
-} from '@quorumsign/sign-state';
+import { compareHrs, type MarkRecord } from '@quorumsign/sign-state';
 import type { RedisConfig } from '../config/redis-entry.js';
 import type { Config } from '../config/schema.js';
 import { CliError } from '../errors.js';
 import { homePaths } from '../home/home-paths.js';
+import { claimedBy, signedMark } from './signed-mark.js';
 
 /**
  * A start waits at most this long for Redis. It is much quicker if Redis answers, or refuses the
@@ -99,10 +94,9 @@ export async function signedByRedis(
     logger.warn({ reason: entries }, 'Redis does not say what was signed; only the store of this cosigner counts');
     return found;
   }
-  const verify = createVerifier();
   for (const entry of entries) {
     const chain = chains.find(({ chainId }) => chainId === entry.chain);
-    const signed = chain && readSigned(entry, chain.key, verify);
+    const signed = chain && signedMark(claimedBy(entry), chain, now);
     if (chain === undefined || signed === undefined) {
       logger.warn(
         { chainId: entry.chain },
@@ -110,33 +104,15 @@ export async function signedByRedis(
       );
       continue;
     }
-    const { chainId, height, round, step } = signed;
+    const { chainId, height } = signed;
     if (compareHrs(signed, chain.stored) <= 0) continue;
-    found.set(chainId, { chainId, height, round, step, signBytes: signed, timeMs: now.getTime() });
+    found.set(chainId, signed);
     logger.info(
       { chainId, height: height.toString(), stored: chain.stored.height.toString() },
       'Redis remembers a later signature than the store of this cosigner; nothing below it is signed here',
     );
   }
   return found;
-}
-
-/** @returns the message; undefined if this key has not signed it for this chain */
-function readSigned(
-  { chain, bytes, signature }: Signed,
-  key: Uint8Array,
-  verify: ReturnType<typeof createVerifier>,
-): ParsedSignBytes | undefined {
-  const signBytes = Buffer.from(bytes, 'base64');
-  if (!verify(key, signBytes, Buffer.from(signature, 'base64'))) return undefined;
-  try {
-    const parsed = parseSignBytes(signBytes);
-    return parsed.chainId === chain ? parsed : undefined;
-  } catch (error) {
-    // The key signs other things too, such as vote extensions.
-    if (error instanceof SignBytesError) return undefined;
-    throw error;
-  }
 }
 
 /**

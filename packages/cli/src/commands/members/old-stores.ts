@@ -1,5 +1,6 @@
 /** What a home remembers before `members recover`: its store, and those that earlier runs have retired. */
 
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { foldRecords, type RestoredStore, StoreContentError } from '@quorumsign/cosigner';
 import { MarkRecordError, SignBytesError } from '@quorumsign/sign-state';
@@ -43,8 +44,12 @@ async function readOldStore(directory: string, { unreadable, warn }: Reading): P
   } catch (error) {
     if (!(error instanceof Error && UNREADABLE.some((each) => error instanceof each))) throw error;
     const code = error instanceof StoreError ? error.detail.code : error.name;
-    if (code === 'STORE_MISSING') return undefined;
-    if (code === 'STORE_DAMAGED' || unreadable.some((each) => resolve(each) === resolve(directory))) {
+    if (code === 'STORE_MISSING' && !existsSync(directory)) return undefined;
+    if (
+      code === 'STORE_MISSING' ||
+      code === 'STORE_DAMAGED' ||
+      unreadable.some((each) => resolve(each) === resolve(directory))
+    ) {
       warn(`${directory} cannot be read (${code}). What it has signed does not count.`);
       return undefined;
     }

@@ -24,7 +24,7 @@ import { confirm } from '../confirm.js';
 import { wholeNumber } from '../whole-number.js';
 import { readOldStores } from './old-stores.js';
 import { unusedEpoch } from './recovered-epoch.js';
-import { signedBefore, withSigned } from './recovered-marks.js';
+import { intendedAfter, signedBefore, withSigned } from './recovered-marks.js';
 import {
   absentOf,
   checkGone,
@@ -33,6 +33,7 @@ import {
   chooseShares,
   findShareSets,
   type Gone,
+  keysOf,
 } from './recovered-shares.js';
 
 export interface RecoverFlags extends Gone {
@@ -57,7 +58,7 @@ export async function membersRecover(
   const config = await loadConfig(home);
   await assertNotRootIn(home);
   const { cluster, cosigner } = config;
-  const { store, shares } = homePaths(home);
+  const { store, shares, history } = homePaths(home);
   await assertStopped(home);
   const warn = (words: string) => void context.stderr.write(`!! ${words}\n`);
   const { unreadable } = flags;
@@ -74,7 +75,8 @@ export async function membersRecover(
   // A chain with `keyOf` gets its share at the next start, also if the backup is older than it.
   const further = config.chains.flatMap(({ chainId, keyOf }) => (keyOf === undefined ? [] : chainId));
   const floors = readFloors(flags.floor, [...new Set([...from.chainIds, ...further])], context.now());
-  const marks = withSigned(floors, signedBefore(stores));
+  const signed = await signedBefore({ stores, history, keys: await keysOf(shares, from), now: context.now() });
+  const marks = withSigned(floors, [...intendedAfter(floors, stores), ...signed]);
   const gone = absentOf(flags);
   const restored = [...new Set(flags.restored)].sort();
   const attempt = wholeNumber('--attempt', flags.attempt) ?? 1;
@@ -82,7 +84,7 @@ export async function membersRecover(
   for (const { chainId, height, round, step } of marks) {
     if (floors.some((floor) => floor.chainId === chainId && floor.height < height))
       warn(
-        `THIS COSIGNER HAS SIGNED AT THE NEXT HEIGHT: ${chainId} ${height}, round ${round}, ${step}. If the chain goes on, read the height again. If it stands still, nobody can rule out a second signature there: ask the other validators first.`,
+        `THE VALIDATOR MAY HAVE SIGNED AT THE NEXT HEIGHT: ${chainId} ${height}, round ${round}, ${step}. If the chain goes on, read the height again. If it stands still, nobody can rule out a second signature there: ask the other validators first.`,
       );
     const old = before?.marks.find((mark) => mark.chainId === chainId)?.height ?? 0n;
     if (old > height)
@@ -119,6 +121,7 @@ export async function membersRecover(
     );
     return recoveredStoreRecords(marks, epoch, gone);
   });
+  const isOverridden = flags.olderShares === true || unreadable.length > 0;
   const name = `${epoch.number}-${epoch.name}`;
   printAnswer(context, options, {
     json: {
@@ -137,7 +140,7 @@ export async function membersRecover(
         ({ chainId, height }) => `${chainId}: nothing at or below height ${height} is ever signed by ${cosigner}`,
       ),
       `${cosigner} is now in epoch ${name}. Compare this name: it must be the same on every machine. If the number before the dash differs, the shares are of different epochs. If only the rest differs, check the heights and flags`,
-      `Next: the same command, with the same flags, on every other cosigner${gone.length === 0 ? '' : ` but ${gone.join(' and ')}`}. Then start them all, replace who was lost or refresh the shares, and make new backups`,
+      `Next: the same command, with the same heights and names, on every other cosigner${gone.length === 0 ? '' : ` but ${gone.join(' and ')}`}.${isOverridden ? ' --older-shares and --unreadable are for this machine only.' : ''} Then start them all, replace who was lost or refresh the shares, and make new backups`,
     ].join('\n'),
   });
 }

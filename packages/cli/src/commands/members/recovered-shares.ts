@@ -7,7 +7,14 @@
  */
 
 import type { EpochChange } from '@quorumsign/cosigner';
-import { type EpochDescription, type EpochName, listEpochs, listShares, shareSetFolder } from '@quorumsign/keystore';
+import {
+  type EpochDescription,
+  type EpochName,
+  listEpochs,
+  listShares,
+  readGroup,
+  shareSetFolder,
+} from '@quorumsign/keystore';
 import { safetyMargin } from '../../config/check-config.js';
 import type { Config } from '../../config/schema.js';
 import { CliError, usageError } from '../../errors.js';
@@ -63,6 +70,21 @@ export async function findShareSets(directory: string, config: Config): Promise<
       const chainIds = [...new Set([each, ...copies].flatMap((one) => one.chainIds))];
       return { ...each, label: labelOf(each.epoch), copies: copies.map(({ epoch }) => epoch), chainIds };
     });
+}
+
+/**
+ * The validator's public key for each chain.
+ *
+ * @param directory - the `shares` folder of a home
+ * @throws KeystoreError
+ */
+export async function keysOf(directory: string, from: ShareSet): Promise<{ chainId: string; key: Uint8Array }[]> {
+  const keys = new Map<string, Uint8Array>();
+  for (const epoch of [from.epoch, ...from.copies]) {
+    const folder = shareSetFolder(directory, epoch);
+    for (const { chainId } of await listShares(folder)) keys.set(chainId, (await readGroup(folder, chainId)).groupKey);
+  }
+  return [...keys].map(([chainId, key]) => ({ chainId, key }));
 }
 
 /** @param wanted - beginning of a label. @throws CliError `REFUSED` */
@@ -144,7 +166,7 @@ export function checkGone(
   const stranger = [...gone, ...restored].find((name) => !names.includes(name));
   if (stranger !== undefined)
     throw usageError(
-      `--lost, --destroyed, --restored: expected one of ${names.join(', ')}, found ${stranger}. If ${stranger} was ever a member, do not leave the name out: these shares are older than the cluster, and its later members can still sign. See docs/operation/when-too-few-are-left.md`,
+      `--lost, --destroyed, --restored: expected one of ${names.join(', ')}, found ${stranger}. If ${stranger} was ever a member, these shares are older than the cluster, and its later members can still sign. Leave the name out only after you have followed "The backups are older than the cluster" in docs/operation/when-too-few-are-left.md`,
     );
   const both = lost.find((name) => restored.includes(name));
   if (both !== undefined) throw usageError(`expected ${both} after --lost or after --restored, found it after both`);

@@ -4,6 +4,7 @@
  */
 
 import type { ParsedSignBytes } from '@quorumsign/sign-state';
+import type { RestoredState } from 'raft-ts';
 import { EntryData, type EpochEnd, type Intent, ReplicatedSnapshot, type Result } from '../../gen/cosigner/cosigner.js';
 import { PeerInputError } from '../errors.js';
 import { decodeFromPeer } from '../wire/peer-decoding.js';
@@ -69,4 +70,17 @@ export function decodeSnapshotData(data: Uint8Array, numbersMax?: number): Snaps
     throw new PeerInputError({ code: 'SNAPSHOT_REFUSED', problem });
   }
   return snapshot;
+}
+
+/** What a stored log has, committed or not. All of it is only what a leader has claimed. */
+export function loggedIn({ snapshot, entries }: RestoredState): { intents: Intent[]; results: Result[] } {
+  const first = decodeSnapshotData(snapshot?.data ?? new Uint8Array(), Number.POSITIVE_INFINITY);
+  const kinds = entries.map(({ data }) => decodeEntryData(data));
+  return {
+    intents: [
+      ...first.intents.flatMap(({ intent }) => intent ?? []),
+      ...kinds.flatMap((kind) => (kind?.$case === 'intent' ? kind.intent : [])),
+    ],
+    results: [...first.results, ...kinds.flatMap((kind) => (kind?.$case === 'result' ? kind.result : []))],
+  };
 }

@@ -1,0 +1,112 @@
+/** `members recover` in the home of a cosigner that was not needed for the last signature. */
+
+import { generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { foldRecords, newStoreRecords } from '@quorumsign/cosigner';
+import { EntryData, LogEntry, RECORD_ENTRY } from '@quorumsign/cosigner/core';
+import { addressOf } from '@quorumsign/keystore';
+import { encodeVoteSignBytes } from '@quorumsign/sign-state';
+import { readStore, replaceStore } from '@quorumsign/store';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { run } from '../src/program.js';
+import { testContext } from './context.js';
+
+const { privateKey } = generateKeyPairSync('ed25519');
+const stranger = generateKeyPairSync('ed25519').privateKey;
+const timestamp = { seconds: 1n, nanos: 0 };
+const signBytes = encodeVoteSignBytes({
+  type: 'prevote',
+  height: 90n,
+  round: 0,
+  blockId: undefined,
+  timestamp,
+  chainId: 'one',
+});
+
+let directory: string;
+const inHome = (...parts: string[]) => join(directory, 'cluster', 'alpha', ...parts);
+beforeEach(async () => {
+  directory = await mkdtemp(join(tmpdir(), 'quorumsign-marks-'));
+  const { d = '', x = '' } = privateKey.export({ format: 'jwk' });
+  const publicKey = Buffer.from(x, 'base64url');
+  const both = Buffer.concat([Buffer.from(d, 'base64url'), publicKey]);
+  const key = {
+    address: addressOf(publicKey),
+    pub_key: { type: 'tendermint/PubKeyEd25519', value: publicKey.toString('base64') },
+    priv_key: { type: 'tendermint/PrivKeyEd25519', value: both.toString('base64') },
+  };
+  await writeFile(join(directory, 'key.json'), JSON.stringify(key), { mode: 0o600 });
+  const context = testContext(directory);
+  const args = [
+    ...['cluster', 'create', '--chain-id', 'one', '--threshold', '2', '--plaintext-shares', '--floor', '50'],
+    ...['alpha', 'beta', 'gamma'].flatMap((name, at) => ['--cosigner', `${name}=127.0.0.1:${7070 + at}`]),
+    ...['--key', join(directory, 'key.json'), '--out', join(directory, 'cluster')],
+  ];
+  expect(await run(args, context), context.err).toBe(0);
+});
+afterEach(() => rm(directory, { recursive: true }));
+
+async function recover(floor: number) {
+  const context = testContext(directory);
+  const exit = await run(['members', 'recover', '--home', inHome(), '--yes', '--floor', `${floor}`], context);
+  const [mark] = foldRecords((await readStore(inHome('store'))).records).marks;
+  return { exit, err: context.err, mark };
+}
+
+async function writeLog(kind: EntryData['kind']): Promise<void> {
+  const entry: LogEntry = { index: 1n, term: 1n, kind: 0, data: EntryData.encode({ kind }).finish() };
+  const records = [...newStoreRecords([]), { type: RECORD_ENTRY, payload: LogEntry.encode(entry).finish() }];
+  await replaceStore(inHome('store'), { cluster: 'one', cosigner: 'alpha' }, async () => records);
+}
+
+async function inLog(key: KeyObject): Promise<void> {
+  const none = new Uint8Array();
+  const result = { signBytes, signature: sign(null, signBytes, key), extensionHash: none, extensionSignature: none };
+  await writeLog({ $case: 'result', result });
+}
+
+async function inHistory(key: KeyObject): Promise<void> {
+  const entry = {
+    ...{ n: 1, at: '2026-01-01T00:00:00.000Z', after: '', kind: 'signed', node: 'sentry', ms: 1 },
+    ...{ chain: 'one', height: '90', round: 0, step: 'prevote', bytes: Buffer.from(signBytes).toString('base64') },
+    signature: sign(null, signBytes, key).toString('base64'),
+  };
+  await mkdir(inHome('audit'));
+  await writeFile(inHome('audit', '000000000001.jsonl'), `${JSON.stringify(entry)}\n`);
+}
+
+describe.each([
+  ['log', inLog],
+  ['history', inHistory],
+])('a signature in the %s', (_place, write) => {
+  it('refutes a floor that is too low, and becomes the mark at the next height', async () => {
+    await write(privateKey);
+    expect(await recover(88)).toMatchObject({ exit: 1, err: expect.stringContaining('has signed at 90') });
+    const { err, mark } = await recover(89);
+    expect(err).toContain('SIGNED AT THE NEXT HEIGHT: one 90, round 0, prevote');
+    expect(mark).toMatchObject({ height: 90n, step: 'prevote' });
+    expect(Buffer.from(mark?.signBytes?.bytes ?? [])).toEqual(Buffer.from(signBytes));
+  });
+
+  it('is not forgotten by a second recovery', async () => {
+    await write(privateKey);
+    expect(await recover(95)).toMatchObject({ exit: 0 });
+    expect(await recover(88)).toMatchObject({ exit: 1 });
+  });
+
+  it('does not count if another key has made it', async () => {
+    await write(stranger);
+    expect(await recover(77)).toMatchObject({ exit: 0, mark: { height: 77n } });
+  });
+});
+
+it('an intent in the log refutes no floor, but nothing is signed at its step of the next height', async () => {
+  await writeLog({ $case: 'intent', intent: { signBytes } });
+  expect(await recover(77)).toMatchObject({ exit: 0, mark: { height: 77n } });
+  expect(await recover(89)).toMatchObject({
+    exit: 0,
+    mark: { height: 90n, round: 0, step: 'prevote', signBytes: undefined },
+  });
+});
