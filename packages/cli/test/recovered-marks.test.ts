@@ -48,9 +48,9 @@ beforeEach(async () => {
 });
 afterEach(() => rm(directory, { recursive: true }));
 
-async function recover(floor: number) {
+async function recover(floor: number, ...more: string[]) {
   const context = testContext(directory);
-  const exit = await run(['members', 'recover', '--home', inHome(), '--yes', '--floor', `${floor}`], context);
+  const exit = await run(['members', 'recover', '--home', inHome(), '--yes', '--floor', `${floor}`, ...more], context);
   const [mark] = foldRecords((await readStore(inHome('store'))).records).marks;
   return { exit, err: context.err, mark };
 }
@@ -100,6 +100,18 @@ describe.each([
     await write(stranger);
     expect(await recover(77)).toMatchObject({ exit: 0, mark: { height: 77n } });
   });
+});
+
+it('a refusal does not suggest to move the history if the store knows the signature too', async () => {
+  await inLog(privateKey);
+  await inHistory(privateKey);
+  expect((await recover(88)).err).toContain('Do not delete the store');
+});
+
+it('a history that cannot be read stops a recovery, until the operator gives it up', async () => {
+  await mkdir(inHome('audit', '000000000001.jsonl'), { recursive: true });
+  expect(await recover(77)).toMatchObject({ exit: 2, err: expect.stringMatching(/add --unreadable .*audit/) });
+  expect(await recover(77, '--unreadable', inHome('audit'))).toMatchObject({ exit: 0 });
 });
 
 it('an intent in the log refutes no floor, but nothing is signed at its step of the next height', async () => {

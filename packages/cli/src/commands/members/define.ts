@@ -81,7 +81,9 @@ export function addMembers(members: Command, { verb, option, globals }: CommandM
     .option('--epoch <name>', 'whose shares to use, if a home has those of several')
     .option('--attempt <number>', '2, 3, … for each further recovery at the same height')
     .option('--older-shares', 'the shares are older than the store, and no later epoch can sign any more')
-    .addOption(listOption('--unreadable <folder>', 'go on without this old store if it cannot be read; repeatable'))
+    .addOption(
+      listOption('--unreadable <folder>', 'go on without this old store or history, which cannot be read; repeatable'),
+    )
     .action(async (flags: RecoverFlags, command: Command) => membersRecover(flags, globals(command), context));
   verb(members, 'withdraw', 'have this cosigner give the change up').action(async (_flags: object, command: Command) =>
     membersWithdraw(globals(command), context),

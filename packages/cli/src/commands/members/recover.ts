@@ -8,6 +8,7 @@
  * Old shares stay until the next change of the members is over.
  */
 
+import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { Admission, recoveredStoreRecords } from '@quorumsign/cosigner';
 import { copyShareSet, listEpochs } from '@quorumsign/keystore';
@@ -42,7 +43,7 @@ export interface RecoverFlags extends Gone {
   /** Beginning of the name of the epoch whose shares are used; undefined: there is only one. */
   readonly epoch?: string | undefined;
   readonly attempt?: string | undefined;
-  /** Folders of old stores. The command goes on without them if it cannot read them. */
+  /** Folders of old stores, or of the history. The command goes on without them if it cannot read them. */
   readonly unreadable: readonly string[];
   /** The operator has made sure that no epoch after that of the shares can sign. */
   readonly olderShares?: boolean | undefined;
@@ -75,7 +76,10 @@ export async function membersRecover(
   // A chain with `keyOf` gets its share at the next start, also if the backup is older than it.
   const further = config.chains.flatMap(({ chainId, keyOf }) => (keyOf === undefined ? [] : chainId));
   const floors = readFloors(flags.floor, [...new Set([...from.chainIds, ...further])], context.now());
-  const signed = await signedBefore({ stores, history, keys: await keysOf(shares, from), now: context.now() });
+  const isGivenUp = unreadable.some((each) => resolve(each) === resolve(history));
+  if (isGivenUp) warn(`${history} is not read. What it knows does not count.`);
+  const keys = await keysOf(shares, from);
+  const signed = await signedBefore({ stores, history: isGivenUp ? undefined : history, keys, now: context.now() });
   const marks = withSigned(floors, [...intendedAfter(floors, stores), ...signed]);
   const gone = absentOf(flags);
   const restored = [...new Set(flags.restored)].sort();

@@ -10,6 +10,7 @@ import { lastSigned } from '@quorumsign/history';
 import { compareHrs, isFloor, type MarkRecord } from '@quorumsign/sign-state';
 import { CliError } from '../../errors.js';
 import { type Claimed, claimedBy, readMessage, signedMark } from '../../history/signed-mark.js';
+import { fileProblem } from '../../text-file.js';
 import type { OldStore, OldStores } from './old-stores.js';
 
 /** The very last one may be an old vote, for which a slow node has asked again. */
@@ -23,8 +24,8 @@ export interface Signed {
 
 export interface Witnesses {
   readonly stores: OldStores;
-  /** The folder of the signing history. */
-  readonly history: string;
+  /** The folder of the signing history; undefined: the operator has given it up. */
+  readonly history: string | undefined;
   /** The validator's public key for each chain. */
   readonly keys: readonly { readonly chainId: string; readonly key: Uint8Array }[];
   readonly now: Date;
@@ -48,11 +49,21 @@ export async function signedBefore({ stores, history, keys, now }: Witnesses): P
   const isUnknown = ({ chainId }: MarkRecord) => current.every((mark) => mark.chainId !== chainId);
   for (const store of stores.retired)
     for (const mark of signedIn(store).filter(isUnknown)) found.push({ mark, folder: store.directory });
-  for (const { chainId } of keys) {
-    const entries = await lastSigned(history, chainId, HISTORY_SIGNATURES);
-    for (const mark of proven(entries.map(claimedBy))) found.push({ mark, folder: history });
-  }
+  if (history === undefined) return found;
+  for (const { chainId } of keys)
+    for (const mark of proven(await claimsIn(history, chainId))) found.push({ mark, folder: history });
   return found;
+}
+
+/** @throws CliError `FILE` */
+async function claimsIn(history: string, chainId: string): Promise<Claimed[]> {
+  try {
+    return (await lastSigned(history, chainId, HISTORY_SIGNATURES)).map(claimedBy);
+  } catch (error) {
+    if (!(error instanceof Error && 'code' in error)) throw error;
+    const problem = `cannot read what this history knows (${fileProblem(error)}). Only if you cannot mend that, add --unreadable ${history}. Nothing was changed`;
+    throw new CliError({ code: 'FILE', path: history, problem }, { cause: error });
+  }
 }
 
 /**
@@ -79,8 +90,12 @@ export function withSigned(floors: readonly MarkRecord[], signed: readonly Signe
   const rising = signed.toSorted((a, b) => compareHrs(a.mark, b.mark));
   const marks = new Map(rising.map(({ mark }) => [mark.chainId, mark]));
   for (const floor of floors) {
-    const last = rising.findLast(({ mark }) => mark.chainId === floor.chainId);
-    if (last !== undefined && last.mark.height > floor.height + 1n) throw tooLow(floor, last);
+    const own = rising.filter(({ mark }) => mark.chainId === floor.chainId);
+    const above = own.filter(({ mark }) => mark.height > floor.height + 1n);
+    // No reset explains what the current store has, so the message names that first.
+    const proof = above.findLast(({ folder }) => folder === undefined) ?? above.at(-1);
+    if (proof !== undefined) throw tooLow(floor, proof);
+    const last = own.at(-1);
     // A chain that stands still waits for votes at the next height. There the mark stays.
     if (last === undefined || last.mark.height <= floor.height) marks.set(floor.chainId, floor);
   }
@@ -91,7 +106,7 @@ function tooLow({ chainId, height }: MarkRecord, { mark, folder }: Signed): CliE
   const keep =
     folder === undefined
       ? 'Do not delete the store'
-      : `That is in ${folder}. Remove it only if it is from before a state reset of ${chainId}`;
+      : `That is in ${folder}. Move it aside only if it is from before a state reset of ${chainId}`;
   return new CliError({
     code: 'REFUSED',
     problem: `--floor: expected the newest height of ${chainId}, found ${height}, but the validator has signed at ${mark.height}. Read the height again, from a node of somebody else that has caught up. ${keep}. Nothing was changed`,
