@@ -103,9 +103,10 @@ function checkTrace() {
   }
   const { lines, leaders, committed } = accepted.summary;
   const at = trace.findLastIndex((line) => line.includes('"type":"commit"'));
+  // The very next index can be right too, for a follower that is behind. So it gets one that no log has.
   const edited = trace.with(
     at,
-    trace[at].replace(/"index":"(\d+)"/, (_, index) => `"index":"${BigInt(index) + 1n}"`),
+    trace[at].replace(/"index":"(\d+)"/, (_, index) => `"index":"${BigInt(index) + BigInt(trace.length)}"`),
   );
   const { violation } = readTrace(edited);
   if (violation === undefined) problems.push('a trace with another commit index was accepted');
