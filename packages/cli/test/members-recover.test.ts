@@ -229,6 +229,19 @@ describe('members recover', () => {
     expect((await marks()).marks).toMatchObject([{ height: 77n }]);
   });
 
+  it('remembers what was signed after a crash that left the link without a store', async () => {
+    const mark = { chainId: 'one', height: 90n, round: 0, step: 'prevote', signBytes: undefined, timeMs: 0 } as const;
+    await replaceStore(store(), ALPHA, async () => newStoreRecords([mark]));
+    const volume = join(directory, 'volume');
+    await mkdir(volume);
+    await rename(store(), join(volume, 'alpha.retired-1'));
+    await symlink('../../volume/alpha', store());
+    expect(await recover('--floor', '77', '--restored', 'alpha')).toBe(1);
+    expect(context.err).toContain('has signed at 90');
+    expect(await recover('--floor', '95', '--restored', 'alpha')).toBe(0);
+    expect((await readdir(volume)).sort()).toEqual(['alpha', 'alpha.retired-1']);
+  });
+
   it.each([
     ['a volume that is not mounted', 'nowhere', 'a link that leads nowhere', true],
     ['a mount point', '/dev/shm', 'a mount point', existsSync('/dev/shm')],

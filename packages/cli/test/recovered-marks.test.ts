@@ -114,6 +114,11 @@ it('a history that cannot be read stops a recovery, until the operator gives it 
   expect(await recover(77, '--unreadable', inHome('audit'))).toMatchObject({ exit: 0 });
 });
 
+it('a history that can be read counts, also if the operator has given it up', async () => {
+  await inHistory(privateKey);
+  expect(await recover(77, '--unreadable', inHome('audit'))).toMatchObject({ exit: 1 });
+});
+
 it('an intent in the log refutes no floor, but nothing is signed at its step of the next height', async () => {
   await writeLog({ $case: 'intent', intent: { signBytes } });
   expect(await recover(77)).toMatchObject({ exit: 0, mark: { height: 77n } });

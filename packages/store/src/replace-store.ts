@@ -3,7 +3,7 @@
  */
 
 import nodeFs from 'node:fs';
-import { lstat, readdir, realpath, rename, rm, stat } from 'node:fs/promises';
+import { readdir, readlink, realpath, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { LogRecord, StoreIdentity } from './durable-log.js';
 import { StoreError } from './errors.js';
@@ -51,7 +51,10 @@ export async function replaceStore(
  * @throws StoreError `STORE_PLACE`, `STORE_IO`
  */
 export async function retiredStores(directory: string): Promise<string[]> {
-  const path = await findPlace(resolve(directory));
+  return await retiredBeside(await findPlace(resolve(directory)));
+}
+
+async function retiredBeside(path: string): Promise<string[]> {
   const names = await readdir(dirname(path)).catch((error: unknown) => {
     throw translateError(error, 'open', dirname(path));
   });
@@ -84,14 +87,15 @@ async function replace(
 /** The folder itself, after following links. @throws StoreError `STORE_PLACE` */
 async function findPlace(directory: string): Promise<string> {
   if (!(await isThere(directory))) {
-    const isLink = await lstat(directory).then(
-      () => true,
-      () => false,
-    );
+    const link = await readlink(directory).catch(() => undefined);
+    if (link === undefined) return directory;
+    // A crash between the two renames leaves no store behind the link. The retired one shows that
+    // the volume is there.
+    const target = resolve(await realpath(dirname(directory)), link);
+    if ((await isThere(dirname(target))) && (await retiredBeside(target)).length > 0) return target;
     // The link's volume is missing. A new store in place of the link would be on another volume,
     // and the old store could come back with its own volume.
-    if (isLink) throw new StoreError({ code: 'STORE_PLACE', directory, found: 'a link that leads nowhere' });
-    return directory;
+    throw new StoreError({ code: 'STORE_PLACE', directory, found: 'a link that leads nowhere' });
   }
   const path = await realpath(directory);
   const [own, parent] = await Promise.all([stat(path), stat(dirname(path))]);

@@ -20,10 +20,10 @@ export interface OldStores {
   readonly retired: readonly OldStore[];
 }
 
-interface Reading {
-  /** Folders of stores that the operator gives up if they cannot be read. */
+export interface Reading {
+  /** Folders that the operator gives up if they cannot be read. */
   readonly unreadable: readonly string[];
-  /** Is told of each store that is there, and does not count. */
+  /** Is told of each folder that is there, and does not count. */
   readonly warn: (words: string) => void;
 }
 
@@ -38,19 +38,15 @@ export async function readOldStores(directory: string, reading: Reading): Promis
   return { current, retired: retired.filter((each) => each !== undefined) };
 }
 
-async function readOldStore(directory: string, { unreadable, warn }: Reading): Promise<OldStore | undefined> {
+async function readOldStore(directory: string, reading: Reading): Promise<OldStore | undefined> {
   try {
     return { ...foldRecords((await readStore(directory)).records), directory };
   } catch (error) {
     if (!(error instanceof Error && UNREADABLE.some((each) => error instanceof each))) throw error;
     const code = error instanceof StoreError ? error.detail.code : error.name;
     if (code === 'STORE_MISSING' && !existsSync(directory)) return undefined;
-    if (
-      code === 'STORE_MISSING' ||
-      code === 'STORE_DAMAGED' ||
-      unreadable.some((each) => resolve(each) === resolve(directory))
-    ) {
-      warn(`${directory} cannot be read (${code}). What it has signed does not count.`);
+    if (code === 'STORE_MISSING' || code === 'STORE_DAMAGED' || isGivenUp(directory, reading)) {
+      reading.warn(`${directory} cannot be read (${code}). What it has signed does not count.`);
       return undefined;
     }
     // Marks that exist must not get lost: not by a mode, a passing fault or an older program.
@@ -59,6 +55,10 @@ async function readOldStore(directory: string, { unreadable, warn }: Reading): P
       : `cannot read what this store has signed (${error.message}). Try again, with the newest release that ran here. Only if that fails too, add --unreadable ${directory}. Then nothing checks the height against this store, and a change of the members that only it knows is not counted`;
     throw new CliError({ code: 'FILE', path: directory, problem: `${problem}. Nothing was changed` }, { cause: error });
   }
+}
+
+export function isGivenUp(folder: string, { unreadable }: Reading): boolean {
+  return unreadable.some((each) => resolve(each) === resolve(folder));
 }
 
 function isDenied(cause: unknown): boolean {

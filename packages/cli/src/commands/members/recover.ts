@@ -8,7 +8,6 @@
  * Old shares stay until the next change of the members is over.
  */
 
-import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { Admission, recoveredStoreRecords } from '@quorumsign/cosigner';
 import { copyShareSet, listEpochs } from '@quorumsign/keystore';
@@ -76,10 +75,8 @@ export async function membersRecover(
   // A chain with `keyOf` gets its share at the next start, also if the backup is older than it.
   const further = config.chains.flatMap(({ chainId, keyOf }) => (keyOf === undefined ? [] : chainId));
   const floors = readFloors(flags.floor, [...new Set([...from.chainIds, ...further])], context.now());
-  const isGivenUp = unreadable.some((each) => resolve(each) === resolve(history));
-  if (isGivenUp) warn(`${history} is not read. What it knows does not count.`);
   const keys = await keysOf(shares, from);
-  const signed = await signedBefore({ stores, history: isGivenUp ? undefined : history, keys, now: context.now() });
+  const signed = await signedBefore({ stores, history, keys, now: context.now() }, { unreadable, warn });
   const marks = withSigned(floors, [...intendedAfter(floors, stores), ...signed]);
   const gone = absentOf(flags);
   const restored = [...new Set(flags.restored)].sort();

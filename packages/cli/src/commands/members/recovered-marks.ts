@@ -11,7 +11,7 @@ import { compareHrs, isFloor, type MarkRecord } from '@quorumsign/sign-state';
 import { CliError } from '../../errors.js';
 import { type Claimed, claimedBy, readMessage, signedMark } from '../../history/signed-mark.js';
 import { fileProblem } from '../../text-file.js';
-import type { OldStore, OldStores } from './old-stores.js';
+import { isGivenUp, type OldStore, type OldStores, type Reading } from './old-stores.js';
 
 /** The very last one may be an old vote, for which a slow node has asked again. */
 const HISTORY_SIGNATURES = 64;
@@ -24,8 +24,8 @@ export interface Signed {
 
 export interface Witnesses {
   readonly stores: OldStores;
-  /** The folder of the signing history; undefined: the operator has given it up. */
-  readonly history: string | undefined;
+  /** The folder of the signing history. */
+  readonly history: string;
   /** The validator's public key for each chain. */
   readonly keys: readonly { readonly chainId: string; readonly key: Uint8Array }[];
   readonly now: Date;
@@ -36,7 +36,7 @@ export interface Witnesses {
  * may have taken the place of a mark, in an earlier recovery. The store that was retired then still
  * has that mark.
  */
-export async function signedBefore({ stores, history, keys, now }: Witnesses): Promise<Signed[]> {
+export async function signedBefore({ stores, history, keys, now }: Witnesses, reading: Reading): Promise<Signed[]> {
   const proven = (claims: readonly Claimed[]) =>
     claims.flatMap((claim) => keys.flatMap((key) => signedMark(claim, key, now) ?? []));
   const signedIn = ({ marks, raft }: OldStore) => [
@@ -49,18 +49,21 @@ export async function signedBefore({ stores, history, keys, now }: Witnesses): P
   const isUnknown = ({ chainId }: MarkRecord) => current.every((mark) => mark.chainId !== chainId);
   for (const store of stores.retired)
     for (const mark of signedIn(store).filter(isUnknown)) found.push({ mark, folder: store.directory });
-  if (history === undefined) return found;
   for (const { chainId } of keys)
-    for (const mark of proven(await claimsIn(history, chainId))) found.push({ mark, folder: history });
+    for (const mark of proven(await claimsIn(history, chainId, reading))) found.push({ mark, folder: history });
   return found;
 }
 
 /** @throws CliError `FILE` */
-async function claimsIn(history: string, chainId: string): Promise<Claimed[]> {
+async function claimsIn(history: string, chainId: string, reading: Reading): Promise<Claimed[]> {
   try {
     return (await lastSigned(history, chainId, HISTORY_SIGNATURES)).map(claimedBy);
   } catch (error) {
     if (!(error instanceof Error && 'code' in error)) throw error;
+    if (isGivenUp(history, reading)) {
+      reading.warn(`${history} cannot be read. What it knows of ${chainId} does not count.`);
+      return [];
+    }
     const problem = `cannot read what this history knows (${fileProblem(error)}). Only if you cannot mend that, add --unreadable ${history}. Nothing was changed`;
     throw new CliError({ code: 'FILE', path: history, problem }, { cause: error });
   }
