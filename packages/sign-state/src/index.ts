@@ -31,4 +31,5 @@ export {
   parseSignBytes,
   SIGN_BYTES_MAX,
   type Timestamp,
+  tryParseSignBytes,
 } from './sign-bytes.js';

@@ -180,6 +180,16 @@ export function parseSignBytes(bytes: Uint8Array): ParsedSignBytes {
   return parsed;
 }
 
+/** As {@link parseSignBytes}, for bytes that may be anything. @returns undefined if they are no vote or proposal */
+export function tryParseSignBytes(bytes: Uint8Array): ParsedSignBytes | undefined {
+  try {
+    return parseSignBytes(bytes);
+  } catch (error) {
+    if (error instanceof SignBytesError) return undefined;
+    throw error;
+  }
+}
+
 /**
  * Parses the sign bytes of a vote extension, strictly. Throws the same errors as
  * {@link parseSignBytes}.

@@ -1,7 +1,7 @@
 /** Turns a signature from a place that others can write to into a mark. They can hide one, but not make one. */
 
 import { createVerifier } from '@quorumsign/cosigner';
-import { type MarkRecord, type ParsedSignBytes, parseSignBytes, SignBytesError } from '@quorumsign/sign-state';
+import { type MarkRecord, tryParseSignBytes } from '@quorumsign/sign-state';
 
 export interface Claimed {
   readonly signBytes: Uint8Array;
@@ -19,7 +19,7 @@ export function signedMark(
   { chainId, key }: { readonly chainId: string; readonly key: Uint8Array },
   now: Date,
 ): MarkRecord | undefined {
-  const message = readMessage(signBytes);
+  const message = tryParseSignBytes(signBytes);
   if (message?.chainId !== chainId || !verify(key, signBytes, signature)) return undefined;
   const { height, round, step } = message;
   return { chainId, height, round, step, signBytes: message, timeMs: now.getTime() };
@@ -28,14 +28,4 @@ export function signedMark(
 /** @param entry - of a history, with base64 in both fields */
 export function claimedBy(entry: { readonly bytes: string; readonly signature: string }): Claimed {
   return { signBytes: Buffer.from(entry.bytes, 'base64'), signature: Buffer.from(entry.signature, 'base64') };
-}
-
-/** @returns undefined if it is no vote or proposal. The key signs other things too, such as vote extensions */
-export function readMessage(signBytes: Uint8Array): ParsedSignBytes | undefined {
-  try {
-    return parseSignBytes(signBytes);
-  } catch (error) {
-    if (error instanceof SignBytesError) return undefined;
-    throw error;
-  }
 }

@@ -1,7 +1,7 @@
 /** Explains the events at a height from the histories of the cosigners. The functions are pure. */
 
 import { type HistoryEntry, isRequest, type RequestEvent } from '@quorumsign/history';
-import { equalExceptTimestamp, parseSignBytes, SignBytesError } from '@quorumsign/sign-state';
+import { equalExceptTimestamp, tryParseSignBytes } from '@quorumsign/sign-state';
 import type { HeightReport } from './questions.js';
 
 /** A vote counts as late if signing it takes longer than this. */
@@ -147,14 +147,8 @@ function startOf({ at, ms }: Request): number {
 }
 
 function areDifferent(asked: readonly Request[]): boolean {
-  const [first, ...others] = asked.flatMap(({ bytes }) => {
-    try {
-      return parseSignBytes(Buffer.from(bytes, 'base64'));
-    } catch (error) {
-      if (error instanceof SignBytesError) return []; // Another cosigner may say anything.
-      throw error;
-    }
-  });
+  // Another cosigner may say anything.
+  const [first, ...others] = asked.flatMap(({ bytes }) => tryParseSignBytes(Buffer.from(bytes, 'base64')) ?? []);
   return first !== undefined && others.some((each) => !equalExceptTimestamp(first, each));
 }
 

@@ -7,9 +7,9 @@
 
 import { loggedIn } from '@quorumsign/cosigner';
 import { lastSigned } from '@quorumsign/history';
-import { compareHrs, isFloor, type MarkRecord } from '@quorumsign/sign-state';
+import { compareHrs, isFloor, type MarkRecord, tryParseSignBytes } from '@quorumsign/sign-state';
 import { CliError } from '../../errors.js';
-import { type Claimed, claimedBy, readMessage, signedMark } from '../../history/signed-mark.js';
+import { type Claimed, claimedBy, signedMark } from '../../history/signed-mark.js';
 import { fileProblem } from '../../text-file.js';
 import { isGivenUp, type OldStore, type OldStores, type Reading } from './old-stores.js';
 
@@ -75,7 +75,7 @@ async function claimsIn(history: string, chainId: string, reading: Reading): Pro
  */
 export function intendedAfter(floors: readonly MarkRecord[], { current, retired }: OldStores): Signed[] {
   const messages = [...(current ? [current] : []), ...retired].flatMap(({ raft }) =>
-    loggedIn(raft).intents.flatMap(({ signBytes }) => readMessage(signBytes) ?? []),
+    loggedIn(raft).intents.flatMap(({ signBytes }) => tryParseSignBytes(signBytes) ?? []),
   );
   return floors.flatMap((floor) =>
     messages

@@ -1,11 +1,10 @@
 /** A new member begins the next epoch, with the closings of t old members. */
 
-import { equalBytes, type MarkRecord } from '@quorumsign/sign-state';
+import { equalBytes, type MarkRecord, tryParseSignBytes } from '@quorumsign/sign-state';
 import { type Carrying, markOfOther, markToBegin, tooHigh } from './carried-marks.js';
 import type { CeremonyDeps, NextEpoch } from './ceremony-deps.js';
 import { liarsOf } from './ceremony-rules.js';
 import type { CeremonyContext } from './ceremony-state.js';
-import { parseOf } from './closings.js';
 import type { Receiver } from './receiver.js';
 
 /** How long a new member waits for more closings if a mark is suspiciously high. */
@@ -91,7 +90,7 @@ export class Beginning {
   #highestSigned(chainId: string, groupKey: Uint8Array): bigint {
     const signed = this.#context.closings.verified
       .flatMap(({ results }) => results)
-      .map((result) => ({ ...result, message: parseOf(result.signBytes) }))
+      .map((result) => ({ ...result, message: tryParseSignBytes(result.signBytes) }))
       .filter(({ message }) => message?.chainId === chainId)
       .sort((a, b) => Number((b.message?.height ?? 0n) - (a.message?.height ?? 0n)));
     const highest = signed.find(({ signBytes, signature }) => this.#deps.verify(groupKey, signBytes, signature));

@@ -5,7 +5,7 @@
  */
 
 import type { Frost, SigningShare } from '@quorumsign/frost';
-import { type MarkRecord, type ParsedSignBytes, parseSignBytes, SignBytesError } from '@quorumsign/sign-state';
+import { type MarkRecord, tryParseSignBytes } from '@quorumsign/sign-state';
 import {
   type Closing,
   ClosingContent,
@@ -64,7 +64,7 @@ export function makeClosing({ change, idBytes }: NamedChange, member: ClosingMem
     remembered: [...peerStores].map(([peer, known]) => ({ peer, position: known })),
     chains: change.chains.map(({ chainId }) => {
       const mark = marks.find((each) => each.chainId === chainId);
-      const ofChain = results.filter(({ signBytes }) => parseOf(signBytes)?.chainId === chainId);
+      const ofChain = results.filter(({ signBytes }) => tryParseSignBytes(signBytes)?.chainId === chainId);
       return { chainId, mark: mark && reportedMark(mark, true), results: ofChain.slice(-RESULTS_MAX) };
     }),
     others: others.map((mark) => reportedMark({ ...mark, signBytes: undefined }, true)),
@@ -158,15 +158,6 @@ export class Closings {
 
 function isPassedOn({ chains }: EpochChange, chainId: string): boolean {
   return chains.some((chain) => chain.chainId === chainId);
-}
-
-export function parseOf(signBytes: Uint8Array): ParsedSignBytes | undefined {
-  try {
-    return parseSignBytes(signBytes);
-  } catch (error) {
-    if (error instanceof SignBytesError) return undefined;
-    throw error;
-  }
 }
 
 function refused(problem: string): PeerInputError {
