@@ -56,12 +56,13 @@ async function watchOf(lab: Lab) {
   const deps = { home, frost: await loadFrost(), logger, context, homeIdentity: () => undefined };
   const watch = new BackupWatch(await loadConfig(home), deps);
   const own = { epoch: 1, chains: [{ chainId: 'main-1', publicKey: new Uint8Array(32) }] };
-  const tick = () => watch.tick({ status: () => own, epoch: () => ({ number: 1, name: '' }) });
+  const status = vi.fn(() => own);
+  const tick = () => watch.tick({ status, epoch: () => ({ number: 1, name: '' }) });
   const pass = async (seconds: number) => {
     for (let left = seconds; left > 0; left--) await tick();
     return { ...watch.status(own), warnings: watch.warnings(own).map(({ text }) => text) };
   };
-  return { own, tick, pass };
+  return { own, status, tick, pass };
 }
 
 it('a cosigner backs up a key that is added, and again after the disk was away or emptied', async () => {
@@ -80,6 +81,12 @@ it('a cosigner backs up a key that is added, and again after the disk was away o
   await lab.setUp('alpha');
   expect(await pass(5)).toEqual(fine);
   expect(await lab.backups('alpha')).toHaveLength(1);
+});
+
+it('builds no status of its own while the cosigner builds them anyway', async () => {
+  const { status, pass } = await watchOf(await makeLab());
+  for (const seconds of [0, 3, 3]) await pass(seconds);
+  expect(status).not.toHaveBeenCalled();
 });
 
 it('a look that hangs is a warning, and no second one begins beside it', async () => {

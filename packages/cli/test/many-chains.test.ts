@@ -1,15 +1,18 @@
+import { generateKeyPairSync } from 'node:crypto';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { adminRequest } from '@quorumsign/console';
 import { parseConfig } from '@quorumsign/home';
 import { TestNode } from '@quorumsign/privval';
 import { systemClock } from '@quorumsign/runtime';
-import { afterAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { MockChain, MockEndpoint } from '../../../test/support/mock-rpc.mjs';
 import { testContext } from './context.js';
 import { freePort, takePort } from './ports.js';
 import { ALL, PATIENCE, RunningCluster } from './running-cluster.js';
 
 // The tests go on with one cosigner, in this order. Only the last one starts the others.
+const begunMs = Date.now();
 const cluster = await RunningCluster.create();
 afterAll(() => cluster.end());
 await cluster.addSide(['alpha']);
@@ -93,6 +96,76 @@ describe('one bad entry of chains', () => {
     for (const _ of ['first', 'again']) expect((await reload()).err).toContain('side-1 is not removed yet');
     expect(served()).toContain('side-1');
   });
+});
+
+it('removes no running chain when a new entry without a key takes its node', async () => {
+  const rest = `key: generate, nodes: [{ address: "tcp://127.0.0.1:${await freePort()}" }]`;
+  await list(`chainId: side-1, ${rest}`);
+  await cluster.must('alpha', 'config', 'reload');
+  await list(`chainId: side1, ${rest}`);
+  for (const _ of ['first', 'again']) expect((await reload()).err).toContain('side-1 is not removed yet');
+  expect([served(), await badChains()]).toMatchObject([['main-1', 'side-1'], [{ chainId: 'side1' }]]);
+});
+
+it('looks at the chain before a chain that a reload brings in signs', async () => {
+  const { privateKey } = generateKeyPairSync('ed25519');
+  const chain = new MockChain({ chainId: 'seen-1', privateKey, nowMs: () => begunMs });
+  chain.addPast(5, 1000);
+  const endpoint = await new MockEndpoint(chain).listen();
+  onTestFinished(() => endpoint.close());
+  const [key, out] = [join(cluster.folder, 'seen.key'), join(cluster.folder, 'seen')];
+  await writeFile(key, Buffer.from(privateKey.export({ format: 'jwk' }).d ?? '', 'base64url').toString('base64'), {
+    mode: 0o600,
+  });
+  await cluster.must(
+    'alpha',
+    ...'keys split --chain-id seen-1 --floor 1'.split(' '),
+    '--key',
+    key,
+    '--out',
+    out,
+    ...cluster.lock,
+  );
+  await cluster.copyShares(out, ['alpha']);
+  const cosigner = cluster.cosigner('alpha') ?? expect.fail();
+  const apply = cosigner.reload.bind(cosigner);
+  const seen = vi.spyOn(cosigner.sight ?? expect.fail(), 'precommitSeen');
+  let seenFirst = 0;
+  vi.spyOn(cosigner, 'reload').mockImplementationOnce((...args) => {
+    // No socket is read before this runs.
+    queueMicrotask(() => {
+      seenFirst = seen.mock.calls.length;
+    });
+    return apply(...args);
+  });
+  await list('chainId: side-1', `chainId: seen-1, floor: 1, rpc: ["${endpoint.url}"]`);
+  await cluster.must('alpha', 'config', 'reload');
+  expect(seenFirst).toBe(5);
+  const mark = () => cosigner.status().chains.find(({ chainId }) => chainId === 'seen-1')?.mark;
+  await vi.waitFor(() => expect(mark()?.height).toBe(5n), PATIENCE);
+  await list('chainId: side-1');
+  await reload();
+});
+
+it('refuses a 257th key from keyOf or key: generate, counting removed chains that still have shares', async () => {
+  const length = 255 - (await cluster.onDisk('alpha')).length;
+  const removed = Array.from({ length }, (_, at) => join(home, 'shares', `removed-${at}.share`));
+  for (const file of removed) await writeFile(file, share, { mode: 0o600 });
+  await list(
+    'chainId: side-1',
+    'chainId: last, key: generate',
+    'chainId: a, keyOf: main-1',
+    'chainId: b, key: generate',
+  );
+  for (const apply of [reload, start]) {
+    await apply();
+    expect(served()).toEqual(['last', 'main-1', 'side-1']);
+    expect(await badChains()).toMatchObject(
+      ['a', 'b'].map((chainId) => ({ chainId, problem: expect.stringContaining('256 chains') })),
+    );
+  }
+  for (const file of removed) await rm(file);
+  expect(await cluster.onDisk('alpha')).not.toContain('1 a');
 });
 
 it('a reload removes a chain, and forgets its key only when its files are gone', async () => {

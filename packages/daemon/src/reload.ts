@@ -20,6 +20,7 @@ import {
 } from '@quorumsign/home';
 import type { Logger } from '@quorumsign/runtime';
 import { chainOfKeyId, isNextKeyId } from '@quorumsign/sign-state';
+import type { LookAhead } from './chain/testimony.js';
 import type { ChainProblems } from './chain-problems.js';
 import type { DaemonContext } from './context.js';
 import { DaemonError } from './errors.js';
@@ -66,6 +67,8 @@ export interface ReloaderOptions {
   readonly prepareWatch?: (config: Config) => Promise<(unchanged: readonly string[]) => readonly string[]>;
   /** Called before these chains are served. Fetches what others remember of them. */
   readonly recall?: (chains: readonly SharedChain[]) => Promise<void>;
+  /** Called before these chains are served. Reads what their RPC endpoints show. */
+  readonly lookAhead?: (config: Config, chains: readonly SharedChain[]) => Promise<LookAhead>;
   /** Gets each configuration that the cosigner has taken over. Returns further changes, in words. */
   readonly applied?: (config: Config) => readonly string[];
 }
@@ -113,7 +116,16 @@ export function createReloader(options: ReloaderOptions, context: DaemonContext)
     const applyWatch = await options.prepareWatch?.(bad.without(listed));
     const opened = await shares.open(listed, serving, bad);
     await options.recall?.(opened.chains);
-    const { changes, kept, taken } = await takeOver(next.cosigner, opened.chains, { running: serving, bad, knownBad });
+    const waiting =
+      opened.keyless.length === 0 ? [] : cosigner.status().chains.filter(({ publicKey }) => publicKey === undefined);
+    const keyless = [...waiting, ...opened.keyless].map(({ chainId }) => chainId);
+    const look = await options.lookAhead?.(bad.without(listed), opened.chains);
+    const { changes, kept, taken } = await takeOver(
+      next.cosigner,
+      opened.chains,
+      { running: serving, keyless, bad, knownBad },
+      look,
+    ).finally(() => look?.end());
     const keptIds = kept.kept.map(({ chainId }) => chainId);
     const chains = [
       ...bad.without(listed).chains,
@@ -150,6 +162,7 @@ export function createReloader(options: ReloaderOptions, context: DaemonContext)
     next: CosignerConfig,
     added: readonly SharedChain[],
     options: Omit<KeptChainsOptions, 'wanted'>,
+    look: LookAhead | undefined,
   ): Promise<{ changes: string[]; kept: KeptChains; taken: CosignerConfig }> => {
     const { bad } = options;
     const kept = keptChains({ ...options, wanted: next.chains });
@@ -157,12 +170,15 @@ export function createReloader(options: ReloaderOptions, context: DaemonContext)
     const blamed: string[] = [];
     try {
       const good = added.filter(({ chainId }) => !bad.has(chainId));
-      return { changes: await cosigner.reload(taken, good, (chainId) => blamed.push(chainId)), kept, taken };
+      const reloading = cosigner.reload(taken, good, (chainId) => blamed.push(chainId));
+      // The core has the new chains at once. No `await` may come between, or a request could be first.
+      look?.show();
+      return { changes: await reloading, kept, taken };
     } catch (error) {
       const [chainId] = blamed;
       if (chainId === undefined || kept.kept.some((each) => each.chainId === chainId)) throw error;
       bad.add(chainId, error);
-      return await takeOver(next, added, options);
+      return await takeOver(next, added, options, look);
     }
   };
   // One reload after the other. Two at once would start the same node twice.

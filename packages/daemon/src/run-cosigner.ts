@@ -29,7 +29,7 @@ import { refreshWaitsFor } from './backup/refresh-waits.js';
 import { type BlockReport, readBlock } from './chain/block-question.js';
 import { BlockTally } from './chain/block-tally.js';
 import { endpointWarnings } from './chain/endpoint-warnings.js';
-import { openChainWatch } from './chain/open-watch.js';
+import { openChainWatch, readAddedChains } from './chain/open-watch.js';
 import { Evidence } from './chain/testimony.js';
 import { ChainProblems } from './chain-problems.js';
 import { answerOther, askOthers, type Other, sharedFor } from './cluster/others.js';
@@ -175,8 +175,10 @@ export async function runCosigner(
   );
   const evidence: Evidence = new Evidence(cosigner.sight, watch);
   listeners.push(evidence);
+  let served: readonly { readonly chainId: string }[] = loaded.cosigner.chains;
+  const chainIds = () => served.map(({ chainId }) => chainId).filter((chainId) => !problems.isUnserved(chainId));
   const rotation: OpenRotation = openRotation(
-    { home, stored: switches, cosigner, shares: shares.files, watch, logger, history },
+    { home, stored: switches, cosigner, shares: shares.files, watch, logger, history, chainIds },
     context,
   );
   const tally = new BlockTally(watch);
@@ -196,11 +198,13 @@ export async function runCosigner(
       logger,
       problems,
       prepareWatch: watch.prepare,
+      lookAhead: async (next, added) => evidence.lookAhead(await readAddedChains(home, next, added), watch.watchAhead),
       recall: async (chains) => {
         if (chains.length > 0)
           for (const [chainId, mark] of await history.signedAbove(store, { chains })) signed.set(chainId, mark);
       },
       applied: (next) => {
+        served = next.chains;
         history.configure(next);
         return [...silence.configure(next.chains), ...backups.configure(next)];
       },
@@ -213,7 +217,7 @@ export async function runCosigner(
     const chains = tally.addTo(silence.chainsOf(own));
     const warnings = [
       ...problems.warnings,
-      ...health.warnings,
+      ...health.warningsBeside(own.chains),
       ...backups.warnings(own),
       ...rotation.heights.warnings,
       ...endpointWarnings(chains),

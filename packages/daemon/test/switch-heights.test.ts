@@ -47,6 +47,7 @@ function clusterOf(keys: Record<string, Uint8Array[]>) {
       history,
       write: async () => {},
       hasEndpoints: () => true,
+      chainIds: () => [CHAIN],
     });
     return {
       name,

@@ -25,6 +25,7 @@ export { groupProblem } from './checks/check-group.js';
 export { checkImported } from './checks/check-imported.js';
 export { checkNodeTls } from './checks/check-node-tls.js';
 export { openFilesWarnings } from './checks/check-open-files.js';
+export { checkRoom } from './checks/check-room.js';
 export { checkSocketPath } from './checks/check-socket-path.js';
 export { writableWarnings } from './checks/check-writable.js';
 export { messagesOf } from './checks/merge-permissions.js';
@@ -41,7 +42,7 @@ export {
   parseGrpcListen,
   TLS_MODES,
 } from './config/node-entry.js';
-export { parseConfig, parseUsableConfig } from './config/parse-config.js';
+export { parseConfig, parseUsableConfig, type UsableConfig } from './config/parse-config.js';
 export type { RedisConfig } from './config/redis-entry.js';
 export { ENDPOINTS_MAX, isPlainEndpoint, type RpcConfig, rpcUrlProblem } from './config/rpc-entry.js';
 export { isSameSocket } from './config/same-socket.js';

@@ -26,7 +26,7 @@ import {
   HomeError,
   homePaths,
   leftBehindText,
-  loadConfig,
+  loadUsableConfig,
   readCurrentEpoch,
 } from '@quorumsign/home';
 import { type NodeAddress, parseNodeAddress } from '@quorumsign/privval/signer';
@@ -55,7 +55,7 @@ interface Finding {
 /** @throws CliError `CHECK_FAILED` if something is bad; `FILE`, `CONFIG` if there is no home */
 export async function doctor(options: GlobalOptions, context: CommandContext): Promise<void> {
   const { home } = options;
-  const config = await loadConfig(home);
+  const { config, bad: invalid } = await loadUsableConfig(home);
   const findings = [
     await gradeSync(home),
     ...(await gradeMachine(home)),
@@ -64,6 +64,7 @@ export async function doctor(options: GlobalOptions, context: CommandContext): P
       ({ text }): Finding => ({ grade: 'slow', what: 'history', text }),
     ),
     ...gradeWarnings('certificates', await certificateWarnings(home, config, context.now()), 'valid for a while'),
+    ...invalid.all.map(({ chainId, error }): Finding => ({ grade: 'bad', what: chainId, text: error.message })),
     ...(await gradeChains(home, config, context.now())),
     ...(await gradeLeftBehind(home, config)),
     ...(await gradeRedisFiles(home, config, context.now())),

@@ -3,7 +3,7 @@
 import { ConsoleError } from '@quorumsign/console';
 import { blockReportSchema, findOwn, type Height, heightReportSchema, heightSchema, spanOf } from '@quorumsign/daemon';
 import { readHistory, type Span, verifyHistory } from '@quorumsign/history';
-import { homePaths, loadConfig, parseDurationMs } from '@quorumsign/home';
+import { homePaths, parseDurationMs } from '@quorumsign/home';
 import { z } from 'zod';
 import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../context.js';
 import { CliError, usageError } from '../errors.js';
@@ -11,6 +11,7 @@ import { ask } from './admin.js';
 import { concludeHeight } from './conclusion.js';
 import { repeatUntilStopped } from './repeat.js';
 import { storyOf, wordsOf } from './story.js';
+import { loadCommandConfig } from './usable-config.js';
 
 const FOLLOW_MS = 1000;
 /** The endpoints, and then the other cosigners, have some seconds to answer. */
@@ -29,7 +30,7 @@ export async function history(
   const sinceMs = parseDurationMs(flags.since);
   if (sinceMs === undefined)
     throw usageError(`--since: expected a duration such as 1h, found ${JSON.stringify(flags.since)}`);
-  await loadConfig(options.home);
+  await loadCommandConfig(options.home, context);
   const { history: directory } = homePaths(options.home);
   let since = new Date(context.now().getTime() - sinceMs);
   let last = 0;
@@ -60,11 +61,13 @@ export async function explain(
   options: GlobalOptions,
   context: CommandContext,
 ): Promise<void> {
-  const { chains, cosigner } = await loadConfig(options.home);
-  const chain = flags.chain ?? (chains.length === 1 ? chains[0]?.chainId : undefined);
-  if (!chains.some(({ chainId }) => chainId === chain))
+  const { config, bad } = await loadCommandConfig(options.home, context);
+  const { chains, cosigner } = config;
+  const ids = [...chains, ...bad.all].map(({ chainId }) => chainId);
+  const chain = flags.chain ?? (ids.length === 1 ? ids[0] : undefined);
+  if (chain === undefined || !ids.includes(chain))
     throw usageError(
-      `--chain: ${chain === undefined ? 'name a chain' : `there is no chain ${chain}`}; this home has ${chains.map(({ chainId }) => chainId).join(', ')}`,
+      `--chain: ${chain === undefined ? 'name a chain' : `there is no chain ${chain}`}; this home has ${ids.join(', ')}`,
     );
   const question = heightSchema.safeParse({ chain, height }).data;
   if (question === undefined) throw usageError(`expected a height, found ${JSON.stringify(height)}`);
@@ -87,7 +90,7 @@ export async function explain(
 
 /** `audit verify`. @throws CliError `CHECK_FAILED` */
 export async function auditVerify(options: GlobalOptions, context: CommandContext): Promise<void> {
-  await loadConfig(options.home);
+  await loadCommandConfig(options.home, context);
   const { entries, since, problems } = await verifyHistory(homePaths(options.home).history);
   const sound =
     since === undefined ? 'the history is empty' : `${entries} entries since ${since}, and none was changed or removed`;

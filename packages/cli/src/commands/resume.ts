@@ -14,7 +14,7 @@ import { confirm } from './confirm.js';
 const LOOKS_MAX = 20;
 const LOOK_MS = 250;
 const IF_HALTED =
-  "None come if the chain needs this validator's vote. Then end this, and give the old signer's --state FILE, or --floor HEIGHT. Restart the node afterwards: it never repeats a refused vote";
+  "None come if the chain needs this validator's vote. Then end this, and give the node's own --state FILE. A floor at the halted height keeps the chain halted, and --floor or the state of tmkms or Horcrux can give one: see docs/operation/moving-a-validator.md. Restart the node afterwards: it never repeats a refused vote";
 
 export interface ResumeFlags {
   readonly state?: string | undefined;

@@ -12,6 +12,7 @@ import {
   checkBackupKeys,
   checkHomeKey,
   checkNodeTls,
+  checkRoom,
   checkSocketPath,
   checkStore,
   fileSystemWarnings,
@@ -102,6 +103,7 @@ export async function configCheck(options: GlobalOptions, context: CommandContex
   await attempt(async () => {
     if (current === undefined) return;
     warn((await findLeftBehind(paths.shares, current.epoch)).map(leftBehindText));
+    await checkRoom(current.directory, config);
     further = await findFurtherChains(current.directory, config);
     const { keyed, keyless } = await splitByKey(current.directory, config);
     warn(keyless.map(({ chainId }) => noKeyYet(chainId)));

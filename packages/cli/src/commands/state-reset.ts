@@ -8,7 +8,6 @@ import {
   assertNotRootIn,
   type Config,
   editHomeStore,
-  loadConfig,
   readCurrentEpoch,
   readNextKey,
   resetNotes,
@@ -20,6 +19,7 @@ import { type CommandContext, type GlobalOptions, printAnswer } from '../context
 import { parseHeight } from '../create/floor.js';
 import { CliError, usageError } from '../errors.js';
 import { confirm } from './confirm.js';
+import { loadCommandConfig } from './usable-config.js';
 
 /** Programs read `retired` as the folder of the old store, or null if there is none. */
 const NOT_RETIRED = null as string | null;
@@ -36,7 +36,7 @@ export async function stateReset(
   options: GlobalOptions,
   context: CommandContext,
 ): Promise<void> {
-  const config = await loadConfig(options.home);
+  const { config } = await loadCommandConfig(options.home, context, [chainId]);
   await assertNotRootIn(options.home);
   const { cosigner, chains } = config;
   const chain = chains.find((each) => each.chainId === chainId);

@@ -8,6 +8,7 @@ import type { ClusterPlan, PlannedCosigner } from '@quorumsign/home';
 import { isWildcardHost, shellWord } from '@quorumsign/home';
 import type { MarkRecord } from '@quorumsign/sign-state';
 import { floorText } from './floor.js';
+import { IF_CHAIN_HALTS } from './halted-text.js';
 import type { KeySource } from './key-source.js';
 
 export interface ReadmeOptions {
@@ -98,8 +99,8 @@ function beginningText({ plan: { cosigners, threshold, standBy }, neverSigned, h
 function switchText(plans: readonly ClusterPlan[], nodes: string): string {
   return `Stop the old signer EVERYWHERE, and make sure that it never starts again. Then at once, on one cosigner:
 ${plans.map(({ chainId }) => `   quorumsign resume ${shellWord(chainId)} --yes`).join('\n')}
-   If the chain halts without this validator, add --state with the old signer's state file, before the node starts.
-   Otherwise it waits for two blocks without the old signer's votes. Meanwhile, if the node does not wait for a signer yet:
+   ${IF_CHAIN_HALTS}
+   Without --state, resume waits for two blocks without the old signer's votes. Meanwhile, if the node does not wait for a signer yet:
    ${nodes}`;
 }
 

@@ -34,6 +34,8 @@ const RETRY_TICKS = 5;
  */
 const MIXED_TICKS = 15;
 const HANG_TICKS = 30;
+/** A status visits every chain. The cosigner builds one at least every 3 s anyway, and ticks use that. */
+const STATUS_TICKS = 4;
 
 type Own = Pick<CosignerStatus, 'epoch'> & {
   readonly chains: readonly Pick<CosignerStatus['chains'][number], 'chainId' | 'publicKey' | 'rotation'>[];
@@ -53,6 +55,13 @@ export interface BackedUp {
   epoch(): EpochName;
 }
 
+interface Written {
+  /** Nothing is written until a change is over. */
+  readonly waits?: boolean;
+  /** Why the backup lacks a key. */
+  readonly incomplete?: string | undefined;
+}
+
 export class BackupWatch {
   readonly #deps: BackupWatchDeps;
   #config: Config;
@@ -63,6 +72,7 @@ export class BackupWatch {
   #mixedSince: number | undefined;
   /** What the last look has found, and for which epoch and keys. */
   #found: { readonly of: string; readonly isDone: boolean } | undefined;
+  #seen: { readonly keys: string | undefined; readonly tick: number } | undefined;
   #record: string | undefined;
   #problem: string | undefined;
 
@@ -84,6 +94,7 @@ export class BackupWatch {
     const isSame = JSON.stringify(config.backup) === JSON.stringify(this.#config.backup);
     this.#config = config;
     this.#nextLook = 0;
+    this.#seen = undefined;
     if (isSame) return [];
     const directory = config.backup?.directory;
     const required = isBackupRequired(config) ? 'a scheduled refresh waits for them' : 'they are not required';
@@ -94,8 +105,9 @@ export class BackupWatch {
 
   /** @returns undefined while there is no key */
   status(own: Own): ConsoleBackup | undefined {
-    if (own.chains.every(({ publicKey }) => publicKey === undefined)) return undefined;
-    return { required: isBackupRequired(this.#config), current: this.#found?.of === keysOf(own) && this.#found.isDone };
+    const keys = this.#see(own);
+    if (keys === undefined) return undefined;
+    return { required: isBackupRequired(this.#config), current: this.#found?.of === keys && this.#found.isDone };
   }
 
   warnings(own: Own): ConsoleWarning[] {
@@ -119,18 +131,27 @@ export class BackupWatch {
     }
     this.#lookingSince = this.#ticks;
     try {
-      const own = cosigner.status();
-      if (this.status(own) === undefined) return;
+      const seen = this.#seen;
+      const keys =
+        seen !== undefined && this.#ticks - seen.tick <= STATUS_TICKS ? seen.keys : this.#see(cosigner.status());
+      if (keys === undefined) return;
       // A look reads a file of each chain. A backup by hand is noticed by its record alone.
       const record = await stampOfBackupRecord(this.#deps.home);
-      const isNew = this.#found?.of !== keysOf(own) || record !== this.#record;
+      const isNew = this.#found?.of !== keys || record !== this.#record;
       this.#record = record;
-      if (isNew || this.#ticks >= this.#nextLook) await this.#look(keysOf(own), cosigner);
+      if (isNew || this.#ticks >= this.#nextLook) await this.#look(keys, cosigner);
     } catch (error) {
       this.#setProblem(reasonOf(error));
     } finally {
       this.#lookingSince = undefined;
     }
+  }
+
+  /** @returns undefined while there is no key */
+  #see(own: Own): string | undefined {
+    const keys = own.chains.some(({ publicKey }) => publicKey !== undefined) ? keysOf(own) : undefined;
+    this.#seen = { keys, tick: this.#ticks };
+    return keys;
   }
 
   async #look(of: string, cosigner: BackedUp): Promise<void> {
@@ -143,34 +164,35 @@ export class BackupWatch {
       problem ??= reasonOf(error);
       return false;
     };
-    const waits = directory !== undefined && (await this.#write(config, directory, cosigner).catch(failed));
+    const { waits, incomplete }: Written =
+      (directory !== undefined && (await this.#write(config, directory, cosigner).catch(failed))) || {};
     const isDone = (await hasBackupOf(this.#deps.home, config, epoch).catch(failed)) === true;
     this.#found = { of, isDone };
     // Where nobody has set backups up, they are never a warning.
-    this.#setProblem(config.backup === undefined ? undefined : problem);
-    const pause = problem !== undefined ? RETRY_TICKS : waits || (directory !== undefined && !isDone) ? 1 : CALM_TICKS;
+    this.#setProblem(config.backup === undefined ? undefined : (problem ?? incomplete));
+    const isOnItsWay = waits || (directory !== undefined && !isDone && incomplete === undefined);
+    const pause = problem !== undefined ? RETRY_TICKS : isOnItsWay ? 1 : CALM_TICKS;
     // A reload during this look wants another one.
     this.#nextLook = config === this.#config ? this.#ticks + pause : 0;
   }
 
-  /** @returns whether it waits for the end of a change */
-  async #write(config: Config, directory: string, cosigner: BackedUp): Promise<boolean> {
+  async #write(config: Config, directory: string, cosigner: BackedUp): Promise<Written> {
     const { home, frost, logger, context } = this.#deps;
     const recipients = config.keys.backup;
     if (recipients.length === 0) throw new Error(NO_BACKUP_KEY);
     const snapshot = await takeSnapshot(home, async () => cosigner.epoch());
     this.#mixedSince = snapshot.otherEpochs.length === 0 ? undefined : (this.#mixedSince ?? this.#ticks);
-    if (this.#mixedSince !== undefined && this.#ticks - this.#mixedSince < MIXED_TICKS) return true;
-    if (!isOpenedBy(snapshot, recipients))
+    if (this.#mixedSince !== undefined && this.#ticks - this.#mixedSince < MIXED_TICKS) return { waits: true };
+    if (!(await isOpenedBy(snapshot, recipients, frost)))
       throw new Error('A key share is not encrypted to keys.backup yet. Run quorumsign config reload');
     const homeIdentity = this.#deps.homeIdentity();
     const options = { home, config, snapshot, seal: { recipients }, homeIdentity, frost, now: context.now() };
-    const { file, isNew, damaged, unrecorded } = await writeBackup(options, directory);
+    const { file, isNew, damaged, unrecorded, incomplete } = await writeBackup(options, directory);
     if (isNew) logger.info({ file, epoch: snapshot.epoch.number, leftOut: snapshot.leftOut }, 'backup written');
     for (const { path, problem } of damaged)
       logger.warn({ path, reason: problem }, 'a key share in the backup is damaged');
     if (unrecorded !== undefined) throw new Error(unrecorded);
-    return false;
+    return { incomplete };
   }
 
   #setProblem(problem: string | undefined): void {

@@ -4,11 +4,18 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { type ChainWatch, type ChainWatchEvents, type Endpoint, RpcWatch } from '@quorumsign/chain-watch';
-import type { Cosigner } from '@quorumsign/cosigner';
+import {
+  type ChainWatch,
+  type ChainWatchEvents,
+  type Endpoint,
+  RpcWatch,
+  type WatchedChain,
+} from '@quorumsign/chain-watch';
+import type { Cosigner, SharedChain } from '@quorumsign/cosigner';
 import type { AddressBook } from '@quorumsign/dial';
 import { type Config, readEndpoints } from '@quorumsign/home';
 import { type Logger, systemClock } from '@quorumsign/runtime';
+import { chainOfKeyId } from '@quorumsign/sign-state';
 import type { DaemonContext } from '../context.js';
 
 const KEYS_POLL_MS = 500;
@@ -31,6 +38,8 @@ export interface OpenWatch extends ChainWatch {
   answer(question: Uint8Array): Promise<Uint8Array> | undefined;
   /** Takes the cosigner's keys at once, and not at the next look. */
   refreshKeys(): void;
+  /** Also watches chains that the cosigner does not have yet. @returns ends that, from the next look on */
+  watchAhead(chains: readonly WatchedChain[]): () => void;
   /**
    * Reads the files of another configuration.
    *
@@ -48,6 +57,7 @@ export async function openChainWatch(
   context: Pick<DaemonContext, 'every'>,
 ): Promise<OpenWatch> {
   let endpoints = await readAll(home, config);
+  let ahead: readonly WatchedChain[] = [];
   let cancelLooks: (() => void) | undefined;
   const askPeer = async (peer: string, question: Uint8Array): Promise<Uint8Array | undefined> =>
     (await cosigner.askOthers(question, ANSWER_MS_MAX, peer))[0]?.answer;
@@ -57,13 +67,16 @@ export async function openChainWatch(
     if (cancelLooks === undefined) return;
     const { chains, peers } = endpoints.size === 0 ? { chains: [], peers: [] } : cosigner.status();
     watch.setPeers(peers.flatMap(({ name, connected }) => (connected ? name : [])));
-    watch.set(
-      chains.map((chain) => ({
-        chainId: chain.chainId,
-        endpoints: endpoints.get(chain.chainId) ?? [],
-        publicKeys: keysOf(chain),
-      })),
-    );
+    watch.set([
+      ...ahead,
+      ...chains
+        .filter(({ chainId }) => !ahead.some((each) => each.chainId === chainId))
+        .map((chain) => ({
+          chainId: chain.chainId,
+          endpoints: endpoints.get(chain.chainId) ?? [],
+          publicKeys: keysOf(chain),
+        })),
+    ]);
   };
   return {
     set: (chains) => watch.set(chains),
@@ -74,6 +87,13 @@ export async function openChainWatch(
     readTip: (chainId) => watch.readTip(chainId),
     answer: (question) => watch.answer(question),
     refreshKeys,
+    watchAhead: (chains) => {
+      ahead = chains;
+      refreshKeys();
+      return () => {
+        ahead = [];
+      };
+    },
     start: () => {
       cancelLooks ??= context.every(KEYS_POLL_MS, refreshKeys);
       refreshKeys();
@@ -97,6 +117,20 @@ export async function openChainWatch(
       return watch.stop();
     },
   };
+}
+
+/** The chains of these new shares that have endpoints. @throws KeystoreError, HomeError `FILE` */
+export async function readAddedChains(
+  home: string,
+  config: Config,
+  added: readonly SharedChain[],
+): Promise<WatchedChain[]> {
+  const chains = config.chains.filter(({ chainId }) => added.some((each) => each.chainId === chainId));
+  return [...(await readAll(home, { ...config, chains }))].map(([chainId, endpoints]) => ({
+    chainId,
+    endpoints,
+    publicKeys: added.filter((each) => chainOfKeyId(each.chainId) === chainId).map(({ group }) => group.groupKey),
+  }));
 }
 
 /** The keys whose precommits are looked for. */

@@ -1,6 +1,6 @@
 /** Passes what the endpoints show on to the cosigner, which judges it. */
 
-import type { ChainView, ChainWatch, ChainWatchEvents, SeenPrecommit } from '@quorumsign/chain-watch';
+import type { ChainView, ChainWatch, ChainWatchEvents, SeenPrecommit, WatchedChain } from '@quorumsign/chain-watch';
 import type { CosignerSight, CosignerStatus, Testimony } from '@quorumsign/cosigner';
 import { isFloor } from '@quorumsign/sign-state';
 
@@ -16,6 +16,13 @@ export function testimonyOf(view: ChainView | undefined): Testimony {
   return { readings, blockMs: view?.blockMs };
 }
 
+/** What the endpoints show of chains that the cosigner does not have yet, and would ignore. */
+export interface LookAhead {
+  /** Passes it on. Call it each time that the cosigner is given the chains. */
+  show(): void;
+  end(): void;
+}
+
 export class Evidence implements Pick<ChainWatchEvents, 'precommit' | 'changed'> {
   readonly #sight: CosignerSight | undefined;
   readonly #watch: Pick<ChainWatch, 'view' | 'firstLook'>;
@@ -24,6 +31,8 @@ export class Evidence implements Pick<ChainWatchEvents, 'precommit' | 'changed'>
    * again, and that these precommits are of the old one.
    */
   readonly #early = new Map<string, SeenPrecommit[]>();
+  /** The chains of a look ahead. Their precommits wait too. */
+  #held: readonly string[] = [];
 
   constructor(sight: CosignerSight | undefined, watch: Pick<ChainWatch, 'view' | 'firstLook'>) {
     this.#sight = sight;
@@ -49,11 +58,43 @@ export class Evidence implements Pick<ChainWatchEvents, 'precommit' | 'changed'>
     for (const { chainId } of unsigned) this.#passOn(chainId);
   }
 
+  /** The same for a reload. @param watch - begins to watch these chains; its result ends that */
+  async lookAhead(
+    chains: readonly WatchedChain[],
+    watch: (chains: readonly WatchedChain[]) => () => void,
+  ): Promise<LookAhead> {
+    const chainIds = chains.map(({ chainId }) => chainId);
+    const shown = new Set<SeenPrecommit>();
+    this.#held = chainIds;
+    const endWatch = watch(chains);
+    if (chains.length > 0) await this.#watch.firstLook(FIRST_LOOK_MS_MAX);
+    return {
+      show: () => {
+        for (const chainId of chainIds) {
+          this.changed(chainId);
+          for (const seen of this.#early.get(chainId) ?? []) {
+            shown.add(seen);
+            this.#sight?.precommitSeen(seen.signBytes, seen.signature);
+          }
+        }
+      },
+      end: () => {
+        this.#held = [];
+        endWatch();
+        for (const chainId of chainIds) {
+          this.#early.set(chainId, this.#early.get(chainId)?.filter((seen) => !shown.has(seen)) ?? []);
+          this.changed(chainId);
+        }
+      },
+    };
+  }
+
   #haveAnswered(chainId: string): boolean {
     return (this.#watch.view(chainId)?.endpoints ?? []).every(({ state }) => state !== 'unknown');
   }
 
   #passOn(chainId: string): void {
+    if (this.#held.includes(chainId)) return;
     const waiting = this.#early.get(chainId) ?? [];
     this.#early.delete(chainId);
     for (const { signBytes, signature } of waiting) this.#sight?.precommitSeen(signBytes, signature);

@@ -52,20 +52,18 @@ export class HealthWatch {
   #cancel: (() => void) | undefined;
   #isChecking = false;
   #read: { readonly text: string; readonly config: Config } | undefined;
-  #watched: Watched | undefined;
 
   constructor(deps: HealthWatchDeps) {
     this.#deps = deps;
   }
 
-  get warnings(): readonly Warning[] {
+  warningsBeside(chains: CosignerStatus['chains']): readonly Warning[] {
     // An operator looks for these right after a start, long before the next check.
-    const resets = resetWarnings(this.#watched?.chains() ?? []);
+    const resets = resetWarnings(chains);
     return [...this.#warnings.filter(({ kind }) => kind !== 'reset'), ...resets];
   }
 
   start(watched: Watched): void {
-    this.#watched = watched;
     this.#cancel = this.#deps.context.every(CHECK_INTERVAL_MS, () => void this.#check(watched));
     void this.#check(watched);
   }

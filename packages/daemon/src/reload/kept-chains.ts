@@ -17,6 +17,8 @@ export interface KeptChainsOptions {
   readonly running: readonly Chain[];
   /** The valid entries of the file. */
   readonly wanted: readonly Chain[];
+  /** The ids of the chains, running or new, that wait for a key. */
+  readonly keyless: readonly string[];
   /** Gets the entries that want a node of a chain that is kept. */
   readonly bad: BadChains;
   /** Bad entries that were there beside all running chains, so that none is one of those, mistyped. */
@@ -24,18 +26,28 @@ export interface KeptChainsOptions {
 }
 
 export function keptChains(options: KeptChainsOptions): KeptChains {
-  const { running, wanted, bad, knownBad } = options;
+  const { running, wanted, keyless, bad, knownBad } = options;
   const isIn = (chains: readonly Chain[], id: string): boolean => chains.some(({ chainId }) => chainId === id);
   const mayBeMistyped = bad.all.some(({ chainId }) => !isIn(running, chainId) && !knownBad.includes(chainId));
-  const missing = running.flatMap(({ chainId }) =>
-    mayBeMistyped && !bad.has(chainId) && !isIn(wanted, chainId) ? chainId : [],
+  // With `key: generate`, an entry with a mistyped id is valid. Only its nodes give it away.
+  const claimed = wanted.flatMap(({ chainId, nodes }) =>
+    keyless.includes(chainId) && !isIn(running, chainId) ? nodes.map(addressOf) : [],
   );
+  const isClaimed = ({ chainId, nodes }: Chain): boolean =>
+    !keyless.includes(chainId) && nodes.some((node) => claimed.includes(addressOf(node)));
+  const missing = running
+    .filter((chain) => mayBeMistyped || isClaimed(chain))
+    .flatMap(({ chainId }) => (!bad.has(chainId) && !isIn(wanted, chainId) ? chainId : []));
   const kept = running.filter(({ chainId }) => bad.has(chainId) || missing.includes(chainId));
   const owners = new Map(kept.flatMap(({ chainId, nodes }) => nodes.map((node) => [addressOf(node), chainId])));
   for (const { chainId, nodes } of wanted) {
     const taken = nodes.map(addressOf).find((address) => owners.has(address));
     if (taken === undefined || bad.has(chainId)) continue;
-    const problem = `${taken} is a node of ${owners.get(taken)}. Give each node to one chain`;
+    const owner = owners.get(taken) ?? '';
+    const remedy = missing.includes(owner)
+      ? `. Check the id ${chainId}. If it is right, remove ${owner} in a reload of its own first`
+      : '';
+    const problem = `${taken} is a node of ${owner}. Give each node to one chain${remedy}`;
     bad.add(chainId, new DaemonError({ code: 'REFUSED', problem }));
     return keptChains(options);
   }

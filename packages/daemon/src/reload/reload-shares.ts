@@ -7,6 +7,7 @@ import {
   type Config,
   checkBackupKeys,
   checkChainName,
+  checkRoom,
   findFurtherChains,
   findPassphrase,
   forChain,
@@ -67,6 +68,11 @@ export class ReloadShares {
   /** @param serving - the chains whose shares are open already */
   async open(listed: Config, serving: Named, bad: BadChains): Promise<OpenedShares> {
     const { home, shares } = this.#options;
+    if (
+      listed.chains.some(({ chainId }) => !isAmong(serving, chainId)) &&
+      this.#options.cosigner.epochStatus().epoch.number > 0
+    )
+      await checkRoom(this.#folder(), bad.without(listed), bad, serving);
     const further = await this.#findFurther(bad.without(listed), bad);
     const config = bad.without(listed);
     const fresh = config.chains.filter(({ chainId }) => !isAmong(serving, chainId) || isAmong(further, chainId));

@@ -9,7 +9,7 @@ import { rotationCommands } from './commands.js';
 import { SwitchFinder } from './switch-finder.js';
 import { SWITCH_TICK_MS, SwitchHeights, type SwitchHeightsDeps } from './switch-heights.js';
 
-export interface OpenRotationOptions extends Pick<SwitchHeightsDeps, 'logger' | 'history'> {
+export interface OpenRotationOptions extends Pick<SwitchHeightsDeps, 'logger' | 'history' | 'chainIds'> {
   readonly home: string;
   readonly stored: readonly SwitchRecord[];
   /** Not started yet: no node may be told a key before the stored heights count. */

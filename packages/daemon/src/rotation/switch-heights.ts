@@ -34,6 +34,8 @@ export interface SwitchHeightsDeps {
   readonly history: { add(event: HistoryEvent): void };
   write(records: readonly SwitchRecord[]): Promise<void>;
   hasEndpoints(chainId: string): boolean;
+  /** The chains that are served. It is called every second, so it must not build a status. */
+  chainIds(): readonly string[];
 }
 
 export class SwitchHeights {
@@ -186,8 +188,7 @@ export class SwitchHeights {
 
   #all(): SwitchRecord[] {
     if (this.#deps.cosigner.rotations === undefined) return [];
-    const rotating = this.#deps.cosigner.status().chains.filter(({ rotation }) => rotation !== undefined);
-    return rotating.flatMap(({ chainId }) => this.recordOf(chainId) ?? []);
+    return this.#deps.chainIds().flatMap((chainId) => this.recordOf(chainId) ?? []);
   }
 
   #hear(records: readonly SwitchRecord[], source: string): void {

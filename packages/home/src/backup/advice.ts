@@ -1,7 +1,7 @@
 /** What an operator should know of the backups of a home, for `doctor`, `config check` and a restore. */
 
 import { stat } from 'node:fs/promises';
-import { loadConfig } from '../config/load-config.js';
+import { loadUsableConfig } from '../config/load-config.js';
 import type { Config } from '../config/schema.js';
 import { checkCertificates } from '../load-home.js';
 import { listBackups } from './directory.js';
@@ -30,7 +30,7 @@ export async function backupDirectoryWarnings(home: string, { backup, keys }: Co
 /** Certificates may have expired since a backup was made. @returns undefined if a start would take them */
 export async function certificateProblem(home: string, now: Date): Promise<string | undefined> {
   try {
-    await checkCertificates({ home, config: await loadConfig(home), now });
+    await checkCertificates({ home, config: (await loadUsableConfig(home)).config, now });
     return undefined;
   } catch (error) {
     return messageOf(error);

@@ -11,7 +11,9 @@ import type { EpochName } from '@quorumsign/keystore';
 import { assertKnownVersion, asUtf8, FORMATS, versionKey } from '@quorumsign/runtime';
 import { packTar, unpackTar } from 'modern-tar';
 import { z } from 'zod';
-import { parseConfig } from '../config/parse-config.js';
+import type { BadChain } from '../bad-chains.js';
+import { hasShareAmong } from '../config/load-config.js';
+import { parseUsableConfig } from '../config/parse-config.js';
 import type { Config } from '../config/schema.js';
 import { type HomeFiles, IN_HOME, isBackupPath, MANIFEST_FILE, namedFiles } from './contents.js';
 import { BackupError } from './errors.js';
@@ -35,6 +37,8 @@ export interface Archive {
   readonly home: string;
   readonly epoch: EpochName;
   readonly config: Config;
+  /** The entries of `chains` that `config` lacks. Their key shares are among the files. */
+  readonly invalid: readonly BadChain[];
   readonly files: HomeFiles;
 }
 
@@ -94,14 +98,16 @@ export async function unpackArchive(source: string, content: Uint8Array): Promis
   }
   const missing = [IN_HOME.config, ...manifest.files].find((path) => !files.has(path));
   if (missing !== undefined) throw damaged(`${missing} is missing in it`);
-  const config = parseConfig(
+  // As the snapshot has read it, so that both agree on the files that it names.
+  const { config, bad } = parseUsableConfig(
     String(asUtf8(Buffer.from(files.get(IN_HOME.config) ?? []))),
     `${IN_HOME.config} in ${source}`,
+    hasShareAmong([...files.keys()].filter((path) => path.startsWith(`${IN_HOME.shares}/`))),
   );
   const { inside } = namedFiles(manifest.home, config);
   const stray = [...files.keys()].find((path) => !isBackupPath(path, inside));
   if (stray !== undefined) throw damaged(foreign(stray));
-  return { madeAt: manifest.madeAt, home: manifest.home, epoch: manifest.epoch, config, files };
+  return { madeAt: manifest.madeAt, home: manifest.home, epoch: manifest.epoch, config, invalid: bad.all, files };
 }
 
 function foreign(name: string): string {

@@ -1,20 +1,27 @@
 /**
  * Makes a backup from a snapshot. The shares are checked first, as far as the caller can open them:
- * a copy of a damaged share must not count as a backup.
+ * a copy of a damaged share must not count as a backup of its key. The other keys are backed up.
  */
 
 import { createHash } from 'node:crypto';
 import { realpath } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Frost } from '@quorumsign/frost';
-import { armorSealed, type CheckedShare, type Seal, sealFile, unsealFile } from '@quorumsign/keystore';
+import {
+  armorSealed,
+  type CheckedShare,
+  type CopiedShare,
+  type Seal,
+  sealFile,
+  unsealFile,
+} from '@quorumsign/keystore';
 import type { Config } from '../config/schema.js';
 import { HomeError, usageError } from '../errors.js';
 import { packArchive } from './archive.js';
-import { isInside, isOfEpoch } from './contents.js';
+import { IN_HOME, isInside, isOfEpoch } from './contents.js';
 import { type BackupName, backupName, listBackups, readIfWhole, storeBackup } from './directory.js';
 import { checkShares } from './open.js';
-import { recordBackup } from './record.js';
+import { recordBackup, unrecordedShares } from './record.js';
 import type { Snapshot } from './snapshot.js';
 
 export interface BackupOptions {
@@ -35,17 +42,27 @@ export interface MadeBackup {
   readonly file: string;
   /** False: the directory had a backup of the same content. */
   readonly isNew: boolean;
-  /** Shares that the cosigner does not sign with, and that are damaged in the home. */
+  /** Set if a current share is damaged: says so, and what to do. The epoch has no backup then. */
+  readonly incomplete: string | undefined;
+  /** Shares of other epochs that are damaged in the home. */
   readonly damaged: readonly CheckedShare[];
   /** Why the home could not note the backup, as on a failing disk. The backup is good all the same. */
   readonly unrecorded: string | undefined;
 }
 
-/** Whether these backup keys alone would open a backup of the snapshot, and the current shares in it. */
-export function isOpenedBy({ shares, epoch }: Snapshot, keys: readonly string[]): boolean {
-  return (
-    keys.length > 0 && shares.every((share) => !isOfEpoch(share, epoch) || !share.encrypted || share.hasKeys(keys))
-  );
+/** Whether these backup keys alone would open a backup, and each current share in it that is not damaged. */
+export async function isOpenedBy(
+  { shares, epoch, files, config }: Snapshot,
+  keys: readonly string[],
+  frost: Frost,
+): Promise<boolean> {
+  if (keys.length === 0) return false;
+  const fine = shares.filter((share) => !isOfEpoch(share, epoch) || !share.encrypted || share.hasKeys(keys));
+  if (fine.length === shares.length) return true;
+  const rest = new Map(files);
+  for (const { path } of fine) rest.delete(`${IN_HOME.shares}/${path}`);
+  const checked = await checkShares({ files: rest, config }, { passphrase: async () => undefined }, frost);
+  return checked.every(({ verdict }) => verdict === 'damaged');
 }
 
 /** @throws HomeError `FILE`, `USAGE`, `HOME`; KeystoreError; NewerFormatError */
@@ -57,11 +74,15 @@ export async function writeBackup(options: BackupOptions, given: string): Promis
   const name = nameOf(options);
   for (const each of stored.filter(({ content }) => content === name.content)) {
     if (!(await isUsable(each.file, await readIfWhole(each), options.seal))) continue;
-    return { file: each.file, isNew: false, damaged: [], unrecorded: await record(options, each.file) };
+    // A cosigner comes here every minute. The record saves it from opening every share again.
+    const lacking =
+      (await unrecordedShares(options.home, each.file, options.snapshot.shares)) ?? (await check(options)).lacking;
+    return { file: each.file, isNew: false, damaged: [], ...(await record(options, each.file, lacking)) };
   }
-  const { sealed, damaged } = await seal(options);
+  const { lacking, damaged } = await check(options);
+  const sealed = await seal(options);
   const file = await storeBackup(directory, name, sealed);
-  return { file, isNew: true, damaged, unrecorded: await record(options, file) };
+  return { file, isNew: true, damaged, ...(await record(options, file, lacking)) };
 }
 
 /**
@@ -70,11 +91,12 @@ export async function writeBackup(options: BackupOptions, given: string): Promis
  * @throws HomeError `USAGE`, `HOME`; KeystoreError; NewerFormatError; what `send` throws
  */
 export async function sendBackup(options: BackupOptions, send: (text: string) => Promise<void>): Promise<MadeBackup> {
-  const { sealed, damaged } = await seal(options);
+  const { lacking, damaged } = await check(options);
+  const sealed = await seal(options);
   const text = armorSealed(sealed);
   await send(text);
-  const unrecorded = await record(options, null);
-  return { file: backupName(nameOf(options), Buffer.from(text)), isNew: true, damaged, unrecorded };
+  const recorded = await record(options, null, lacking);
+  return { file: backupName(nameOf(options), Buffer.from(text)), isNew: true, damaged, ...recorded };
 }
 
 function nameOf({ snapshot, seal: lock, now }: BackupOptions): BackupName {
@@ -92,26 +114,37 @@ async function isUsable(file: string, bytes: Uint8Array | undefined, lock: Seal)
   return (await unsealFile(file, bytes, { passphrase: async () => lock.passphrase })).kind === 'opened';
 }
 
-async function seal(options: BackupOptions): Promise<{ sealed: Uint8Array; damaged: CheckedShare[] }> {
-  const { home, snapshot, seal: lock, homeIdentity: identity, frost, now } = options;
+/** @returns the damaged shares: `lacking` of the current epoch, `damaged` of others */
+async function check(options: BackupOptions): Promise<{ lacking: CheckedShare[]; damaged: CheckedShare[] }> {
+  const { snapshot, seal: lock, homeIdentity: identity, frost } = options;
   const passphrase = 'passphrase' in lock ? lock.passphrase : undefined;
   const checked = await checkShares(snapshot, { identity, passphrase: async () => passphrase }, frost);
-  const isInUse = (share: CheckedShare) =>
-    isOfEpoch(share, snapshot.epoch) && snapshot.config.chains.some(({ chainId }) => chainId === share.chainId);
-  for (const { verdict, chainId, problem } of checked.filter(isInUse)) {
-    if (verdict === 'locked' && passphrase !== undefined)
-      throw usageError(
-        `This passphrase does not open the key share of ${chainId}, so no backup was made. Give the passphrase of this home`,
-      );
-    if (verdict === 'good' || (verdict === 'locked' && identity === undefined)) continue;
-    throw new HomeError({
-      code: 'HOME',
-      problem: `The key share of ${chainId} is damaged in the home, so no backup was made (${problem ?? 'the key of the home does not open it'}). Keep the older backups. If the cosigner still runs, quorumsign keys refresh gives it a new share`,
-    });
+  const current = checked.filter((share) => isOfEpoch(share, snapshot.epoch));
+  const locked = current.find(
+    ({ verdict, chainId }) => verdict === 'locked' && snapshot.config.chains.some((each) => each.chainId === chainId),
+  );
+  if (locked !== undefined && passphrase !== undefined)
+    throw usageError(
+      `This passphrase does not open the key share of ${locked.chainId}, so no backup was made. Give the passphrase of this home`,
+    );
+  const shouldOpen = (identity ?? passphrase) !== undefined;
+  const lacking = current.filter(({ verdict }) => verdict === 'damaged' || (verdict === 'locked' && shouldOpen));
+  if (lacking.length === current.length) {
+    const why = lacking[0]?.problem ?? 'the key of the home does not open it';
+    throw new HomeError({ code: 'HOME', problem: damagedText(lacking, `no backup was made (${why})`) });
   }
+  return { lacking, damaged: checked.filter((share) => share.verdict === 'damaged' && !current.includes(share)) };
+}
+
+function damagedText(shares: readonly CopiedShare[], result: string): string {
+  const more = shares.length > 1 ? ` (and ${shares.length - 1} more)` : '';
+  return `The key share of ${shares[0]?.chainId}${more} is damaged in the home, or cannot be opened, so ${result}. Keep the older backups. Copy its files from one of this epoch, and run quorumsign config reload. Without one, run quorumsign members change --renew NAME --out FILE on another cosigner`;
+}
+
+async function seal({ home, snapshot, seal: lock, now }: BackupOptions): Promise<Uint8Array> {
   const archive = await packArchive(snapshot, resolve(home), now);
   try {
-    return { sealed: await sealFile(archive, lock), damaged: checked.filter(({ verdict }) => verdict === 'damaged') };
+    return await sealFile(archive, lock);
   } finally {
     archive.fill(0);
   }
@@ -120,12 +153,16 @@ async function seal(options: BackupOptions): Promise<{ sealed: Uint8Array; damag
 async function record(
   { home, config, snapshot, seal: lock }: BackupOptions,
   file: string | null,
-): Promise<string | undefined> {
-  return await recordBackup(home, config, { file, recipients: recipientsOf(lock), shares: snapshot.shares }).then(
+  lacking: readonly CopiedShare[],
+): Promise<Pick<MadeBackup, 'unrecorded' | 'incomplete'>> {
+  const shares = snapshot.shares.filter(({ path }) => !lacking.some((each) => each.path === path));
+  const unrecorded = await recordBackup(home, config, { file, recipients: recipientsOf(lock), shares }).then(
     () => undefined,
     (error: Error) =>
       `The backup is good, but the home cannot note it, and will say that it has none. ${error.message}`,
   );
+  const incomplete = lacking.length === 0 ? undefined : damagedText(lacking, 'the backup has only the other keys');
+  return { unrecorded, incomplete };
 }
 
 function recipientsOf(lock: Seal): string[] {

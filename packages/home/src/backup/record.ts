@@ -53,6 +53,17 @@ export async function recordBackup(
   await replacePrivateFile(homePaths(home).lastBackup, `${JSON.stringify(record, undefined, 2)}\n`);
 }
 
+/** Those of a backup's shares that did not count. @returns undefined if the record is not of this file */
+export async function unrecordedShares(
+  home: string,
+  file: string,
+  shares: readonly CopiedShare[],
+): Promise<CopiedShare[] | undefined> {
+  // `recordBackup` reports a record that cannot be used.
+  const record = await readRecord(home).catch(() => undefined);
+  return record?.file === file ? shares.filter((share) => !record.shares.includes(shareName(share))) : undefined;
+}
+
 /** Changes with each new record. Empty if there is none, or it cannot be looked at. */
 export function stampOfBackupRecord(home: string): Promise<string> {
   return stat(homePaths(home).lastBackup).then(

@@ -19,6 +19,7 @@ import {
   readInput,
 } from '@quorumsign/keystore';
 import { asUtf8 } from '@quorumsign/runtime';
+import { hasShareAmong } from '../config/load-config.js';
 import { parseUsableConfig } from '../config/parse-config.js';
 import type { Config } from '../config/schema.js';
 import { HomeError } from '../errors.js';
@@ -73,10 +74,11 @@ export async function takeSnapshot(
 async function readOnce(home: string, epoch: EpochName): Promise<Snapshot> {
   const configFile = join(home, IN_HOME.config);
   const text = (await readIfThere(configFile)) ?? Buffer.alloc(0);
+  const sharePaths = (await pathsBelow(home, IN_HOME.shares)).filter((path) => isBackupPath(path, []));
   // A cosigner runs beside a bad entry, and must go on with its backups. They have every share.
-  const { config } = parseUsableConfig(String(asUtf8(Buffer.from(text))), configFile);
+  const { config } = parseUsableConfig(String(asUtf8(Buffer.from(text))), configFile, hasShareAmong(sharePaths));
   const { inside, outside } = namedFiles(home, config);
-  const found = [...(await pathsBelow(home, IN_HOME.shares)), ...(await pathsBelow(home, IN_HOME.tls)), ...inside];
+  const found = [...sharePaths, ...(await pathsBelow(home, IN_HOME.tls)), ...inside];
   const paths = [...new Set(found)].filter((path) => isBackupPath(path, inside)).sort();
   const files = new Map<string, Uint8Array>([[IN_HOME.config, text]]);
   let bytes = 0;

@@ -34,8 +34,11 @@ export function safetyMarginWarning(threshold: number, cosigners: number): strin
   );
 }
 
+/** Whether the home has a key share of a chain. */
+export type HasShare = (chainId: string) => boolean;
+
 /** Checks everything that the schema cannot express. */
-export function checkConfig(config: Config): ConfigProblem[] {
+export function checkConfig(config: Config, hasShare: HasShare = () => false): ConfigProblem[] {
   const { cosigners, chains, threshold, raft } = config;
   const problems: ConfigProblem[] = [];
   const threshold_ = thresholdProblem(threshold, cosigners.length);
@@ -85,27 +88,38 @@ export function checkConfig(config: Config): ConfigProblem[] {
         path: ['chains', at, 'standBy'],
         message: 'a floor would end the standby at once. Keep only one of them; quorumsign resume sets the floor',
       });
-  // This covers all chains together, because a node serves only one chain, and a port can be bound
-  // only once.
-  const nodes = chains.flatMap((chain, at) =>
-    chain.nodes.map((node, nodeAt) => ({
-      label: nodeLabel(node),
-      path: ['chains', at, 'nodes', nodeAt, node.kind === 'dial' ? 'address' : 'listen'],
-    })),
-  );
-  problems.push(
-    ...duplicates(
-      nodes,
-      ({ label }) => label,
-      (at) => nodes[at]?.path ?? [],
-      'an address of its own',
-    ),
-  );
-  problems.push(...listenClashes(config));
+  problems.push(...nodeClashes(config, hasShare), ...listenClashes(config));
   if (raft.election < 3 * raft.heartbeat) {
     const message = `${raft.election}ms is too short; it must be at least three heartbeats (${3 * raft.heartbeat}ms)`;
     problems.push({ path: ['raft', 'election'], message });
   }
+  return problems;
+}
+
+/**
+ * A node serves only one chain, and a port can be bound only once. The first chain with a key share
+ * keeps the node, so that an entry that is pasted above it does not cost it its votes.
+ */
+function nodeClashes({ chains }: Config, hasShare: HasShare): ConfigProblem[] {
+  const ranked = [...chains.entries()].sort(
+    ([, a], [, b]) => Number(hasShare(b.chainId)) - Number(hasShare(a.chainId)),
+  );
+  const owners = new Map<string, string>();
+  const problems: ConfigProblem[] = [];
+  for (const [at, { chainId, nodes }] of ranked)
+    for (const [nodeAt, node] of nodes.entries()) {
+      const label = nodeLabel(node);
+      const owner = owners.get(label);
+      if (owner === undefined) {
+        owners.set(label, chainId);
+        continue;
+      }
+      const other = owner === chainId ? '' : `, and ${owner} has this one`;
+      problems.push({
+        path: ['chains', at, 'nodes', nodeAt, node.kind === 'dial' ? 'address' : 'listen'],
+        message: `"${label}" is used a second time; each needs an address of its own${other}`,
+      });
+    }
   return problems;
 }
 

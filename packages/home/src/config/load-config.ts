@@ -1,10 +1,12 @@
 /** Reads the configuration of a home. */
 
 import { readdir, stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
+import { chainFileName } from '@quorumsign/keystore';
 import { HomeError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import { readTextFile } from '../text-file.js';
+import type { HasShare } from './check-config.js';
 import {
   CONFIG_BYTES_MAX,
   COPY_THE_CONFIG,
@@ -19,12 +21,23 @@ const ENTRIES_MAX = 64;
 
 /** @throws HomeError `FILE`, `CONFIG` */
 export async function loadConfig(home: string): Promise<Config> {
-  return parseConfig(await readConfigText(home), homePaths(home).config);
+  return parseConfig(await readConfigText(home), homePaths(home).config, await hasShareIn(home));
 }
 
 /** For a cosigner, which serves the valid chains beside one that is not. @throws HomeError `FILE`, `CONFIG` */
 export async function loadUsableConfig(home: string): Promise<UsableConfig> {
-  return parseUsableConfig(await readConfigText(home), homePaths(home).config);
+  return parseUsableConfig(await readConfigText(home), homePaths(home).config, await hasShareIn(home));
+}
+
+/** By the names of these files alone, in any epoch. */
+export function hasShareAmong(paths: readonly string[]): HasShare {
+  const stems = new Set(paths.map((path) => /^(.+)\.(?:age|share)$/.exec(basename(path))?.[1]));
+  return (chainId) => stems.has(chainFileName(chainId));
+}
+
+async function hasShareIn(home: string): Promise<HasShare> {
+  // The code that opens the shares reports a directory that cannot be read.
+  return hasShareAmong(await readdir(homePaths(home).shares, { recursive: true }).catch(() => []));
 }
 
 function readConfigText(home: string): Promise<string> {

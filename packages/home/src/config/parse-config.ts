@@ -12,7 +12,7 @@ import { z } from 'zod';
 import { BadChains } from '../bad-chains.js';
 import { HomeError } from '../errors.js';
 import { readYaml } from '../read-yaml.js';
-import { checkConfig } from './check-config.js';
+import { checkConfig, type HasShare } from './check-config.js';
 import { knownKeysAt } from './known-keys.js';
 import { nearestWord } from './nearest-word.js';
 import { CHAINS_MAX, type Config, chainIdText, configSchema } from './schema.js';
@@ -35,11 +35,12 @@ const withId = z.object({ chainId: chainIdText });
  * Parses and checks the text.
  *
  * @param file - the file's name in messages
+ * @param hasShare - decides which of two entries with one node is blamed; default: the later one
  * @throws HomeError `CONFIG` with every problem; NewerFormatError
  */
-export function parseConfig(text: string, file: string): Config {
+export function parseConfig(text: string, file: string, hasShare?: HasShare): Config {
   const source = readSource(text, file);
-  const found = check(source, source.plain);
+  const found = check(source, source.plain, hasShare);
   if ('config' in found) return found.config;
   throw configError(found.problems.slice(0, PROBLEMS_MAX).map(({ text }) => text));
 }
@@ -56,7 +57,7 @@ export interface UsableConfig {
  * @throws as {@link parseConfig} for a problem outside these entries, for a chain id that is there
  *   twice, and if no entry is valid
  */
-export function parseUsableConfig(text: string, file: string): UsableConfig {
+export function parseUsableConfig(text: string, file: string, hasShare?: HasShare): UsableConfig {
   const source = readSource(text, file);
   const { plain, entries, ids } = source;
   const problems: Problem[] = [];
@@ -67,7 +68,7 @@ export function parseUsableConfig(text: string, file: string): UsableConfig {
   // leaves out one more entry, or is the last.
   for (let left = [...entries.keys()]; ; ) {
     const value = problems.length === 0 ? plain : { ...Object(plain), chains: left.map((at) => entries[at]) };
-    const found = check(source, value, left);
+    const found = check(source, value, hasShare, left);
     if ('config' in found) {
       const bad = [...entries.keys()].filter(isBad).map((at) => ({
         chainId: ids[at] ?? `chains.${at}`,
@@ -127,6 +128,7 @@ function readSource(text: string, file: string): Source {
 function check(
   source: Source,
   value: unknown,
+  hasShare: HasShare | undefined,
   positions: readonly number[] = [...source.entries.keys()],
 ): { readonly config: Config } | { readonly problems: Problem[] } {
   const { document, place, ids } = source;
@@ -150,7 +152,7 @@ function check(
     });
     return { problems };
   }
-  const problems = checkConfig(result.data).map(({ path: found, message }) => {
+  const problems = checkConfig(result.data, hasShare).map(({ path: found, message }) => {
     const path = inFile(found);
     return problemAt(path, `${place(offsetOf(document, path))}: ${path.join('.')}: ${message}`);
   });

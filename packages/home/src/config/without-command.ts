@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isMap, parseDocument, stringify } from 'yaml';
 import { HomeError } from '../errors.js';
-import { parseConfig } from './parse-config.js';
+import { parseUsableConfig } from './parse-config.js';
 
 /**
  * @param file - the file's name in messages
@@ -11,7 +11,7 @@ import { parseConfig } from './parse-config.js';
  * @throws HomeError `CONFIG`
  */
 export function withoutPassphraseCommand(text: string, file: string): string {
-  const config = parseConfig(text, file);
+  const { config } = parseUsableConfig(text, file);
   const { passphraseCommand, ...keys } = config.keys;
   if (passphraseCommand === undefined) return text;
   const document = parseDocument(text);
@@ -20,7 +20,7 @@ export function withoutPassphraseCommand(text: string, file: string): string {
   if (isMap(document.get('keys'))) document.deleteIn(['keys', 'passphraseCommand']);
   // The first keeps the comments. But a tag or a merge can hide the key from it, so the result decides.
   const found = [document.toString({ lineWidth: 0 }), stringify(plain, { lineWidth: 0 })].find((each) =>
-    isDeepStrictEqual(parseConfig(each, file), { ...config, keys }),
+    isDeepStrictEqual(parseUsableConfig(each, file).config, { ...config, keys }),
   );
   if (found !== undefined) return found;
   throw new HomeError({ code: 'CONFIG', problems: [`${file}: keys.passphraseCommand cannot be taken out of it`] });

@@ -36,6 +36,7 @@ import { type BadChain, type BadChains, forChain } from '../bad-chains.js';
 import { checkChainName } from '../checks/check-chain-name.js';
 import { groupProblem } from '../checks/check-group.js';
 import { checkImported } from '../checks/check-imported.js';
+import { checkRoom } from '../checks/check-room.js';
 import type { Config } from '../config/schema.js';
 import { HomeError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
@@ -121,7 +122,8 @@ export async function loadShares(given: LoadSharesOptions): Promise<LoadedShares
   const held = epoch.number === 0 ? [] : await listHeldShares(directory, epoch);
   const current = epoch.name === '' ? { epoch, members } : epochs.find((each) => each.epoch.name === epoch.name);
   if (epoch.number > 0 && current !== undefined) {
-    const further = await findFurtherChains(shareSetFolder(directory, epoch), config, bad);
+    await checkRoom(shareSetFolder(directory, epoch), config, bad);
+    const further = await findFurtherChains(shareSetFolder(directory, epoch), bad?.without(config) ?? config, bad);
     for (const each of further)
       await forChain(bad, each.chainId, () =>
         files.writeFurther([each], { epoch, identifier: identifierIn(current, config), passphrase, frost }),

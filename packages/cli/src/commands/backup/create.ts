@@ -6,8 +6,8 @@ import {
   assertNotRetired,
   assertNotRootIn,
   findPassphrase,
+  isOfEpoch,
   isOpenedBy,
-  loadConfig,
   passphraseCommandOf,
   readCurrentEpoch,
   type Snapshot,
@@ -18,16 +18,17 @@ import {
 import type { Seal } from '@quorumsign/keystore';
 import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../../context.js';
 import { CliError, usageError } from '../../errors.js';
+import { loadCommandConfig } from '../usable-config.js';
 
 export interface BackupFlags {
   readonly out?: string;
   readonly passphraseFile?: string;
 }
 
-/** @throws CliError `USAGE`, `FILE`; HomeError, KeystoreError */
+/** @throws CliError `USAGE`, `FILE`, `HOME`; HomeError, KeystoreError */
 export async function backupCreate(flags: BackupFlags, options: GlobalOptions, context: CommandContext): Promise<void> {
   const { home } = options;
-  const config = await loadConfig(home);
+  const { config } = await loadCommandConfig(home, context);
   await assertNotRootIn(home);
   await assertNotRetired(home);
   const out = flags.out ?? config.backup?.directory;
@@ -40,7 +41,11 @@ export async function backupCreate(flags: BackupFlags, options: GlobalOptions, c
   if (flags.out !== undefined && out !== '-') await mkdir(out, { mode: 0o700 }).catch(() => undefined);
   const made = out === '-' ? await sendBackup(making, (text) => print(text, context)) : await writeBackup(making, out);
   const { epoch, otherEpochs, leftOut } = snapshot;
+  const held = snapshot.shares.filter((share) => isOfEpoch(share, epoch)).map(({ chainId }) => chainId);
   const warnings = [
+    ...config.chains
+      .filter(({ chainId }) => !held.includes(chainId))
+      .map(({ chainId }) => `The home has no key share of ${chainId}, so the backup has none`),
     ...leftOut.map(
       (path) => `quorumsign.yaml names ${path}, which is not in the home, or hidden. The backup does not have it`,
     ),
@@ -55,14 +60,16 @@ export async function backupCreate(flags: BackupFlags, options: GlobalOptions, c
   const what = `epoch ${epoch.number} of ${config.cosigner}`;
   if (out === '-') {
     context.stderr.write(`Printed a backup of ${what}. The ${opens} opens it. Name it ${made.file}\n`);
-    return;
+  } else {
+    printAnswer(context, options, {
+      json: { file: made.file, written: made.isNew, cosigner: config.cosigner, epoch: epoch.number, opens },
+      text: made.isNew
+        ? `Wrote a backup of ${what}: ${made.file}\nThe ${opens} opens it. Try that with quorumsign backup verify`
+        : `Nothing is new. This is a backup of ${what}: ${made.file}`,
+    });
   }
-  printAnswer(context, options, {
-    json: { file: made.file, written: made.isNew, cosigner: config.cosigner, epoch: epoch.number, opens },
-    text: made.isNew
-      ? `Wrote a backup of ${what}: ${made.file}\nThe ${opens} opens it. Try that with quorumsign backup verify`
-      : `Nothing is new. This is a backup of ${what}: ${made.file}`,
-  });
+  // A script must not go on to delete the older backups.
+  if (made.incomplete !== undefined) throw new CliError({ code: 'HOME', problem: made.incomplete });
 }
 
 /** The backup keys, if they open the shares too. Otherwise a passphrase. */
@@ -73,7 +80,7 @@ async function chooseSeal(
   context: CommandContext,
 ): Promise<Seal> {
   const recipients = snapshot.config.keys.backup;
-  if (isOpenedBy(snapshot, recipients)) return { recipients };
+  if (await isOpenedBy(snapshot, recipients, await loadFrost())) return { recipients };
   if (recipients.length > 0)
     context.stderr.write(
       '!! The key shares are not encrypted to keys.backup yet, so this backup needs the passphrase. To change that, start the cosigner or run quorumsign config reload\n',

@@ -1,9 +1,10 @@
 /** `backup list`: what a directory has, without any key. */
 
 import { basename } from 'node:path';
-import { listBackups, loadConfig, readIfWhole } from '@quorumsign/home';
+import { listBackups, readIfWhole } from '@quorumsign/home';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { usageError } from '../../errors.js';
+import { loadCommandConfig } from '../usable-config.js';
 
 /** @throws CliError `USAGE`; HomeError */
 export async function backupList(
@@ -11,7 +12,7 @@ export async function backupList(
   options: GlobalOptions,
   context: CommandContext,
 ): Promise<void> {
-  const directory = given ?? (await loadConfig(options.home)).backup?.directory;
+  const directory = given ?? (await loadCommandConfig(options.home, context)).config.backup?.directory;
   if (directory === undefined)
     throw usageError('quorumsign.yaml has no backup.directory. Name the directory: quorumsign backup list DIR');
   const backups = [];

@@ -5,7 +5,7 @@ import {
   findPassphrase,
   HomeError,
   isOfEpoch,
-  loadConfig,
+  loadUsableConfig,
   type OpenedBackup,
   openBackup,
   type PassphraseCommand,
@@ -66,7 +66,7 @@ export async function openWith(
 /** Never the command in the backup. These commands also run where there is no home, or a broken one. */
 async function commandOfHome(options: GlobalOptions, context: CommandContext): Promise<PassphraseCommand | undefined> {
   try {
-    const command = passphraseCommandOf(options.home, await loadConfig(options.home));
+    const command = passphraseCommandOf(options.home, (await loadUsableConfig(options.home)).config);
     if (command !== undefined)
       context.stderr.write(
         "Trying this home's keys.passphraseCommand. For another passphrase, give --passphrase-file\n",
@@ -94,6 +94,10 @@ export function describeBackup(backup: OpenedBackup): { json: object; lines: str
     lines: [
       `${cosigner} of the cluster ${cluster}, epoch ${epoch.number}, made ${madeAt}`,
       ...shares.map(shareLine),
+      ...backup.invalid.map(
+        ({ chainId }) =>
+          `  The entry of ${chainId} is invalid. After a restore, fix it and check the files that it names`,
+      ),
       ...missing.map((path) => `  ${path} is MISSING. The cosigner cannot start without it`),
     ],
     errors: bad.length + missing.length,

@@ -8,7 +8,6 @@
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { resolve } from 'node:path';
 import type { NodeConfig } from '@quorumsign/home';
-import { loadConfig } from '@quorumsign/home';
 import {
   checkNodeCertificate,
   checkNodeHandshake,
@@ -21,6 +20,7 @@ import {
 } from '@quorumsign/pki';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { CliError, usageError } from '../../errors.js';
+import { loadCommandConfig } from '../usable-config.js';
 import { openKey, readChain, readPemText } from './node-files.js';
 
 export interface CheckFlags {
@@ -65,7 +65,7 @@ export async function certsCheck(
   if (file === undefined && flags.host === undefined)
     throw usageError("give FILE, a node's certificate, or --host HOST to check this cosigner's own");
   if (flags.key !== undefined && file === undefined) throw usageError('--key needs FILE, its certificate');
-  const entries = await listeningEntries(options.home, flags.listen);
+  const entries = await listeningEntries(options.home, flags.listen, context);
   const verdicts: Verdict[] = [];
   if (file !== undefined) {
     const chain = await readChain(file);
@@ -82,8 +82,12 @@ export async function certsCheck(
   if (refused > 0) throw new CliError({ code: 'CHECK_FAILED', errors: refused });
 }
 
-async function listeningEntries(home: string, listen: string | undefined): Promise<Listening[]> {
-  const { chains } = await loadConfig(home);
+async function listeningEntries(
+  home: string,
+  listen: string | undefined,
+  context: CommandContext,
+): Promise<Listening[]> {
+  const { chains } = (await loadCommandConfig(home, context)).config;
   const entries = chains.flatMap(({ nodes }) => nodes.filter((node) => node.kind === 'listen'));
   if (entries.length === 0)
     throw usageError('quorumsign.yaml has no address where nodes dial (chains[].nodes[].listen)');

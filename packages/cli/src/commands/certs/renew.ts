@@ -15,7 +15,7 @@
 
 import { X509Certificate } from 'node:crypto';
 import { dirname, join, resolve } from 'node:path';
-import { assertNotRootIn, homePaths, loadConfig } from '@quorumsign/home';
+import { assertNotRootIn, homePaths } from '@quorumsign/home';
 import { readSavedFile, writePrivateFile } from '@quorumsign/keystore';
 import {
   type CertificateWithKey,
@@ -30,6 +30,7 @@ import {
 } from '@quorumsign/pki';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { usageError } from '../../errors.js';
+import { loadCommandConfig } from '../usable-config.js';
 import { wholeNumber } from '../whole-number.js';
 import { assertFree } from './assert-free.js';
 import { readClusterAuthority } from './cluster-authority.js';
@@ -70,7 +71,7 @@ async function renewInHome(
   context: CommandContext,
 ): Promise<void> {
   const home = resolve(options.home);
-  const { cluster, cosigner } = await loadConfig(home);
+  const { cluster, cosigner } = (await loadCommandConfig(home, context)).config;
   await assertNotRootIn(home);
   await assertOwnCertificate(join(homePaths(home).tls, 'cert.pem'), { cluster, cosigner });
   const authority = await readClusterAuthority(ca ?? join(dirname(home), 'ca'), elsewhereText(home, cosigner));
@@ -112,7 +113,7 @@ Copy ${resolve(out)} to the machine of ${identity.cosigner}, to no other, keepin
 
 async function installFrom(from: string, options: GlobalOptions, context: CommandContext): Promise<void> {
   const home = resolve(options.home);
-  const { cluster, cosigner } = await loadConfig(home);
+  const { cluster, cosigner } = (await loadCommandConfig(home, context)).config;
   await assertNotRootIn(home);
   const remedy = 'check --from: the directory that `quorumsign certs renew --out` made, copied whole';
   const keyPem = (await readSavedFile(join(from, 'key.pem'), true, remedy)).toString('latin1');

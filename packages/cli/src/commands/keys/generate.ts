@@ -3,12 +3,13 @@
  * nobody ever has it whole.
  */
 
-import { assertNotLeftBehind, loadConfig, readCurrentEpoch } from '@quorumsign/home';
+import { assertNotLeftBehind, readCurrentEpoch } from '@quorumsign/home';
 import { addressIn, addressOf } from '@quorumsign/keystore';
 import { z } from 'zod';
 import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../../context.js';
 import { usageError } from '../../errors.js';
 import { ask } from '../admin.js';
+import { loadCommandConfig } from '../usable-config.js';
 
 /** A run that does not come to its end gives up before. */
 const GENERATE_MS_MAX = 60_000;
@@ -28,7 +29,7 @@ export async function isMadeTogether(
   options: GlobalOptions,
   context: CommandContext,
 ): Promise<boolean> {
-  const config = await loadConfig(options.home);
+  const { config } = await loadCommandConfig(options.home, context, [chainId]);
   // The chain only seems to have no key. A second one would be another validator.
   const current = await readCurrentEpoch(options.home, config);
   if (current !== undefined && (await addressIn(current.directory, chainId)) === undefined)
@@ -60,6 +61,6 @@ export async function keysGenerate(chainId: string, options: GlobalOptions, cont
   const address = addressOf(Buffer.from(publicKey, 'base64'));
   printAnswer(context, options, {
     json: { chainId, address, publicKey },
-    text: `the cosigners have made the key of ${chainId}, and sign with it\naddress    ${address}\npublic key ${publicKey}\nBack up shares/ of every home now: the key exists nowhere else`,
+    text: `the cosigners have made the key of ${chainId}, and sign with it\naddress    ${address}\npublic key ${publicKey}\nBack up every home now with quorumsign backup: the key exists nowhere else`,
   });
 }

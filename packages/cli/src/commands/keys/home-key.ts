@@ -2,12 +2,13 @@
 
 import { resolve } from 'node:path';
 import { ConsoleError } from '@quorumsign/console';
-import { assertNothingThere, findPassphrase, homePaths, loadConfig, passphraseCommandOf } from '@quorumsign/home';
+import { assertNothingThere, findPassphrase, homePaths, passphraseCommandOf } from '@quorumsign/home';
 import { hasHomeKey, prepareHomeKey, readHomeKey } from '@quorumsign/keystore';
 import { z } from 'zod';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { CliError, usageError } from '../../errors.js';
 import { ask } from '../admin.js';
+import { loadCommandConfig } from '../usable-config.js';
 
 export interface InitFlags {
   readonly out: string;
@@ -46,7 +47,7 @@ export async function showHomeKey(
   context: CommandContext,
 ): Promise<void> {
   const { home } = options;
-  const config = await loadConfig(home);
+  const { config } = await loadCommandConfig(home, context);
   const directory = homePaths(home).shares;
   let homeKey = await askCosigner(options);
   if (homeKey === undefined && (await hasHomeKey(directory))) {

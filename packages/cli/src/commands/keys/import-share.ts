@@ -37,6 +37,7 @@ import { floorMark } from '@quorumsign/sign-state';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { passphraseForShares } from '../../create/share-locks.js';
 import { CliError, usageError } from '../../errors.js';
+import { loadCommandConfig } from '../usable-config.js';
 import { type FloorFlags, horcruxFloor } from './horcrux-floor.js';
 
 export interface ImportShareFlags extends FloorFlags {
@@ -55,7 +56,10 @@ export async function importShare(
   context: CommandContext,
 ): Promise<void> {
   const { home } = options;
-  const config = await loadConfig(home);
+  const config =
+    flags.chainId === undefined
+      ? await loadConfig(home)
+      : (await loadCommandConfig(home, context, [flags.chainId])).config;
   await assertNotRootIn(home);
   const { shares: directory } = homePaths(home);
   const chainIds = await chainsIn(config, directory, flags);

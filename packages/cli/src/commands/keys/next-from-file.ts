@@ -2,12 +2,13 @@
 
 import { join } from 'node:path';
 import { loadFrost } from '@quorumsign/frost';
-import { type Config, dealKey, loadConfig, readNextKey } from '@quorumsign/home';
+import { type Config, dealKey, readNextKey } from '@quorumsign/home';
 import { addressIn, addressOf } from '@quorumsign/keystore';
 import { nextKeyId } from '@quorumsign/sign-state';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { locksForHomes } from '../../create/share-locks.js';
 import { usageError } from '../../errors.js';
+import { loadCommandConfig } from '../usable-config.js';
 import { describeNextKey } from './rotation.js';
 import { epochForKey, freshOut, type SplitFlags, writeDealt } from './split.js';
 
@@ -18,7 +19,7 @@ export async function keysNextFromFile(
   context: CommandContext,
 ): Promise<void> {
   const { chainId } = flags;
-  const config = await loadConfig(options.home);
+  const { config } = await loadCommandConfig(options.home, context, [chainId]);
   const current = await epochForKey(options.home, config);
   const { members, threshold, epoch, directory } = current;
   await assertMayBeNext(flags, config, directory);

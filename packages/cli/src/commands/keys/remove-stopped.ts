@@ -1,10 +1,11 @@
 /** `keys remove --stopped`: finishes the removal of an old key in a home whose cosigner cannot run. */
 
-import { assertNotRootIn, assertStopped, homePaths, loadConfig, readCurrentEpoch, readNextKey } from '@quorumsign/home';
+import { assertNotRootIn, assertStopped, homePaths, readCurrentEpoch, readNextKey } from '@quorumsign/home';
 import { addressOf, readGroup, removeKeyOfChain } from '@quorumsign/keystore';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { CliError } from '../../errors.js';
 import { confirm } from '../confirm.js';
+import { loadCommandConfig } from '../usable-config.js';
 
 /** @throws CliError `REFUSED`; HomeError, KeystoreError; StoreError `STORE_LOCKED` while the cosigner runs */
 export async function removeStopped(
@@ -14,7 +15,7 @@ export async function removeStopped(
   context: CommandContext,
 ): Promise<void> {
   const { home } = options;
-  const current = await readCurrentEpoch(home, await loadConfig(home));
+  const current = await readCurrentEpoch(home, (await loadCommandConfig(home, context, [chainId])).config);
   await assertNotRootIn(home);
   await assertStopped(home);
   const next = current && (await readNextKey(current.directory, chainId));

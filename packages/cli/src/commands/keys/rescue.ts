@@ -17,7 +17,7 @@ import {
   groupProblem,
   homePaths,
   keyName,
-  loadConfig,
+  loadUsableConfig,
   passphraseCommandOf,
   readCurrentEpoch,
   shellWord,
@@ -26,6 +26,7 @@ import { copyDiskShare, type DiskShare, listDiskShares, readGroup } from '@quoru
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { CliError, usageError } from '../../errors.js';
 import { confirm } from '../confirm.js';
+import { loadCommandConfig } from '../usable-config.js';
 import { dealAgain, findOldShares } from './old-shares.js';
 import { keysSplit, type SplitFlags } from './split.js';
 
@@ -40,7 +41,7 @@ export interface RescueFlags extends Omit<SplitFlags, 'chainId' | 'key' | 'state
 
 /** @throws CliError `USAGE`, `REFUSED`, `RETIRED`; KeystoreError; and as `keysSplit` */
 export async function keysRescue(flags: RescueFlags, options: GlobalOptions, context: CommandContext): Promise<void> {
-  const config = await loadConfig(options.home);
+  const { config } = await loadCommandConfig(options.home, context, [flags.chainId]);
   await assertNotRetired(options.home);
   const current = await readCurrentEpoch(options.home, config);
   if (current === undefined) throw refused('This cosigner is in no epoch yet. Run the command on a member');
@@ -126,7 +127,7 @@ async function rescueFromOthers(
       plan,
       frost,
       context,
-      passphraseCommandOf(options.home, await loadConfig(options.home)),
+      passphraseCommandOf(options.home, (await loadUsableConfig(options.home)).config),
     );
   });
 }

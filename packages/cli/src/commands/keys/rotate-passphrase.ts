@@ -5,13 +5,13 @@ import {
   assertStopped,
   findPassphrase,
   homePaths,
-  loadConfig,
   type PassphraseCommand,
   passphraseCommandOf,
 } from '@quorumsign/home';
 import { readBackupKey, replaceHomeKey, rotatePassphrase } from '@quorumsign/keystore';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { usageError } from '../../errors.js';
+import { loadCommandConfig } from '../usable-config.js';
 
 export interface RotateFlags {
   readonly passphraseFile: string | undefined;
@@ -31,7 +31,7 @@ export async function keysRotatePassphrase(
   options: GlobalOptions,
   context: CommandContext,
 ): Promise<void> {
-  const config = await loadConfig(options.home);
+  const { config } = await loadCommandConfig(options.home, context);
   const command = passphraseCommandOf(options.home, config);
   await assertNotRootIn(options.home);
   const files = {

@@ -13,7 +13,6 @@ import {
   identifierIn,
   keyName,
   leftBehindText,
-  loadConfig,
   readCurrentEpoch,
   readNextKey,
   readNodeIdentity,
@@ -28,6 +27,7 @@ import { chainOfKeyId } from '@quorumsign/sign-state';
 import { bech32 } from '@scure/base';
 import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../../context.js';
 import { CliError, usageError } from '../../errors.js';
+import { loadCommandConfig } from '../usable-config.js';
 
 export interface KeysShowFlags {
   /** Human-readable part of bech32, such as `cosmosvalcons`. */
@@ -53,7 +53,7 @@ export async function keysShow(flags: KeysShowFlags, options: GlobalOptions, con
     return;
   }
   assertPrefix(flags.prefix, context);
-  const config = await loadConfig(options.home);
+  const { config, bad } = await loadCommandConfig(options.home, context);
   const current = await readCurrentEpoch(options.home, config);
   if (current === undefined)
     throw new CliError({
@@ -88,7 +88,9 @@ export async function keysShow(flags: KeysShowFlags, options: GlobalOptions, con
   const { shares } = homePaths(options.home);
   const unlisted = (await listDiskShares(shares)).filter(
     ({ folder, chainId }) =>
-      folder === directory && config.chains.every((each) => each.chainId !== chainOfKeyId(chainId)),
+      folder === directory &&
+      !bad.has(chainId) &&
+      config.chains.every((each) => each.chainId !== chainOfKeyId(chainId)),
   );
   for (const note of [
     ...unlisted.map((share) => `This home also has a key share of ${keyName(share)}, which is not in quorumsign.yaml`),
@@ -157,7 +159,7 @@ function assertPrefix(prefix: string | undefined, context: CommandContext): void
 }
 
 async function showNodeIdentity(options: GlobalOptions, context: CommandContext): Promise<void> {
-  const { cosigner } = await loadConfig(options.home);
+  const { cosigner } = (await loadCommandConfig(options.home, context)).config;
   const seed = await readNodeIdentity(homePaths(options.home).nodeIdentity);
   const peerId = peerIdOf(seed);
   const secretConnectionId = secretConnectionIdOf(seed);

@@ -2,6 +2,7 @@
 
 import { shellWord } from '@quorumsign/home';
 import type { Floor } from '../../create/floor.js';
+import { IF_CHAIN_HALTS } from '../../create/halted-text.js';
 
 /**
  * The entry has only a height. If the state is in the middle of a height, the floor covers the
@@ -49,11 +50,11 @@ export function splitReadme(
         ]),
     ...(standing.length > 0
       ? [
-          `Until now the chain only stands by. Stop the old signer for good, then on one cosigner: ${standing.map(({ keyId }) => `quorumsign resume ${shellWord(keyId)}`).join('\n   ')}\n   If the chain halts without this validator, add --state with the old signer's state file, before the node starts.`,
+          `Until now the chain only stands by. Stop the old signer for good, then on one cosigner: ${standing.map(({ keyId }) => `quorumsign resume ${shellWord(keyId)}`).join('\n   ')}\n   ${IF_CHAIN_HALTS}`,
         ]
       : []),
     ...(keyWasImported ? [destroyOldKey] : []),
-    'Back up shares/ of every home, encrypted, each in a place of its own: t of the backups are the key. Never back up store/.',
+    'Back up every home with quorumsign backup, each in a place of its own: t of the backups are the key. Never back up store/.',
     'Delete this directory.',
   ];
   return `Shares of chain ${keys.map(({ keyId }) => keyId).join(', ')}, one directory for each cosigner.

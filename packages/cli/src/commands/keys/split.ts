@@ -15,7 +15,6 @@ import {
   dealKey,
   homePaths,
   type KeyPlan,
-  loadConfig,
   readCurrentEpoch,
   turnSharesIntoSecret,
   writeFreshFolder,
@@ -28,6 +27,7 @@ import { readFloor } from '../../create/floor.js';
 import { planRpc } from '../../create/plan-rpc.js';
 import { locksForHomes, type ShareLocks } from '../../create/share-locks.js';
 import { CliError, usageError } from '../../errors.js';
+import { loadCommandConfig } from '../usable-config.js';
 import { assertNewChain, assertRoom } from './new-chains.js';
 import { renderEntry, splitReadme } from './split-words.js';
 
@@ -62,11 +62,15 @@ export async function keysSplit(
   context: CommandContext,
   rescue?: (plan: KeyPlan, frost: Frost) => Promise<DealtKey>,
 ): Promise<void> {
-  const config = await loadConfig(options.home);
-  const current = await epochForKey(options.home, config);
-  const { members, threshold, epoch } = current;
   const listed = flags.chains === undefined ? undefined : await readChainList(flags.chains, flags);
   const wanted = listed ?? [{ ...flags, chainId: flags.chainId ?? '', node: [], rpc: flags.rpc ?? [] }];
+  const { config } = await loadCommandConfig(
+    options.home,
+    context,
+    wanted.map(({ chainId }) => chainId),
+  );
+  const current = await epochForKey(options.home, config);
+  const { members, threshold, epoch } = current;
   const each = <T>(work: (chain: ListedChain) => Promise<T>): Promise<T[]> =>
     listed === undefined ? Promise.all(wanted.map(work)) : forEachListed(listed, context, work);
   const onDisk = (await listShares(current.directory)).map(({ chainId }) => chainId);

@@ -13,6 +13,7 @@ import {
   decodeChange,
   encodeChange,
   homePaths,
+  loadConfig,
   loadUsableConfig,
   peerAddress,
   readChangeFile,
@@ -77,6 +78,17 @@ export async function keysRefresh(options: GlobalOptions, context: CommandContex
   await propose({}, undefined, [], options, context);
 }
 
+/** Every entry must be valid: a newcomer needs its floor, and must not get the secrets in its `rpc`. */
+async function readNewcomerSettings(home: string): Promise<{ configuration: string; authorities: string }> {
+  await loadConfig(home);
+  const paths = homePaths(home);
+  const shared = withPlainEndpoints(String(asUtf8(await readFile(paths.config))), paths.config);
+  return {
+    configuration: withoutPassphraseCommand(shared, paths.config),
+    authorities: await readPemText(join(paths.tls, 'ca.pem')),
+  };
+}
+
 async function propose(
   wanted: object,
   out: string | undefined,
@@ -86,17 +98,15 @@ async function propose(
 ): Promise<void> {
   const isPrinted = out === '-';
   if (out !== undefined && !isPrinted && existsSync(out)) throw new CliError({ code: 'WOULD_OVERWRITE', path: out });
+  // First, so that a failure leaves no proposal without its file.
+  const settings = out === undefined ? undefined : await readNewcomerSettings(options.home);
   const body = await ask(options, { method: 'POST', path: '/members/change', body: wanted, timeoutMs: COMMAND_MS_MAX });
   const { id, change: encoded } = proposalSchema.parse(body);
   const change = decodeChange(encoded);
   const summary = describeChange(id, change);
   let checksum: string | undefined;
-  if (out !== undefined) {
-    const paths = homePaths(options.home);
-    const shared = withPlainEndpoints(String(asUtf8(await readFile(paths.config))), paths.config);
-    const configuration = withoutPassphraseCommand(shared, paths.config);
-    const authorities = await readPemText(join(paths.tls, 'ca.pem'));
-    const file = renderChangeFile({ id, change, configuration, authorities }, summary);
+  if (out !== undefined && settings !== undefined) {
+    const file = renderChangeFile({ id, change, ...settings }, summary);
     checksum = checksumOf(file);
     if (isPrinted) context.stdout.write(file);
     else await writePrivateFile(out, file);
