@@ -11,6 +11,7 @@ import { sentLife } from '../core/lives/chain-lives.js';
 import type { Outcome, RawOutcome } from '../core/types.js';
 import type { EpochedCore } from '../epochs/epoched-core.js';
 import type { CosignerObserver, ObservedRequest } from './config.js';
+import { FairShare } from './fair-share.js';
 import { NodeKeys, type NodeKeysDeps } from './node-keys.js';
 
 export interface NodeRequestsDeps {
@@ -36,6 +37,7 @@ export class NodeRequests {
   readonly #log: RepeatLog;
   /** For each waiting request: the function that runs when its node has gone. */
   readonly #waiting = new Set<() => void>();
+  readonly #share = new FairShare();
   #refused = false;
 
   constructor(deps: NodeRequestsDeps) {
@@ -74,16 +76,18 @@ export class NodeRequests {
   }
 
   #sign({ chainId, signBytes, extensionSignBytes }: SignRequest, signal: AbortSignal, node: string, key?: Uint8Array) {
+    const bytes = extensionSignBytes?.length ?? 0;
     return this.#ask<Outcome>(
-      { chainId, node, key, signBytes, stepOf: () => parseSignBytes(signBytes).step },
+      { chainId, node, key, bytes, signBytes, stepOf: () => parseSignBytes(signBytes).step },
       (core, answer) => core.sign(signBytes, extensionSignBytes, answer, node, key),
       signal,
     );
   }
 
   #signRaw(request: RawSignRequest, signal: AbortSignal, node: string, key?: Uint8Array) {
+    const bytes = request.bytes.length;
     return this.#ask<RawOutcome>(
-      { chainId: request.chainId, node, key, signBytes: undefined, stepOf: () => request.kind },
+      { chainId: request.chainId, node, key, bytes, signBytes: undefined, stepOf: () => request.kind },
       (core, answer) => core.signRaw({ ...request, key }, answer),
       signal,
     );
@@ -101,23 +105,35 @@ export class NodeRequests {
         return;
       }
       const sinceMs = performance.now();
-      this.#deps.input((core) => {
+      let begun: { readonly id: number; readonly atMs: number } | undefined;
+      const end = (): boolean => {
+        if (!this.#waiting.delete(gone)) return false;
+        if (begun !== undefined) this.#share.ended(asked, begun.atMs, performance.now());
+        return true;
+      };
+      const gone = (): void => {
+        if (!end()) return;
+        clearTimeout(timer);
+        this.#deps.input((core) => begun && core.withdraw(begun.id));
+        this.#deps.observer.abandoned(observed(asked, sinceMs));
+      };
+      const run = (core: EpochedCore): void => {
         if (signal.aborted) return;
-        const gone = () => {
-          if (!this.#waiting.delete(gone)) return;
-          this.#deps.input((core) => core.withdraw(id));
-          this.#deps.observer.abandoned(observed(asked, sinceMs));
-        };
-        this.#waiting.add(gone);
-        signal.addEventListener('abort', gone, { once: true });
+        const atMs = performance.now();
         const id = begin(core, (outcome) => {
-          if (!this.#waiting.delete(gone)) return;
+          if (!end()) return;
           signal.removeEventListener('abort', gone);
           resolve(outcome);
           // The node's answer leaves first.
           setImmediate(() => this.#observe(asked, outcome, sinceMs));
         });
-      });
+        begun = { id, atMs };
+      };
+      this.#waiting.add(gone);
+      signal.addEventListener('abort', gone, { once: true });
+      const waitMs = this.#share.asked(asked, sinceMs);
+      const timer = waitMs > 0 ? setTimeout(() => this.#deps.input(run), waitMs) : undefined;
+      if (timer === undefined) this.#deps.input(run);
     });
   }
 
@@ -151,6 +167,8 @@ export class NodeRequests {
 interface Asked extends Omit<ObservedRequest, 'latencyMs'> {
   /** Undefined if the chain has only one. */
   readonly key: Uint8Array | undefined;
+  /** Length of the extension, or of the raw bytes. */
+  readonly bytes: number;
   /** The step, or the kind of raw bytes. */
   stepOf(): string;
 }
