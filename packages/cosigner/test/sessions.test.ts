@@ -64,3 +64,39 @@ it('a task that two sessions could finish at one moment is finished once', () =>
   sessions.tryFinishAll();
   expect(finished).toBe(1);
 });
+
+it.each(['abandoned', 'overtaken'])('the next commitments go to a live task, not to an older %s one', (stale) => {
+  const members = ['c1', 'c2'].map((name, at) => ({ name, identifier: at + 1 }));
+  const pool = new CommitmentPool();
+  let nowMs = 0;
+  const sessions = new Sessions({
+    options: { name: 'c1', members, threshold: 2 } as unknown as CoreOptions,
+    deps: { monotonicMs: () => nowMs, emit: () => {} } as unknown as CoreDeps,
+    pool,
+    isConnected: () => true,
+    scopeOf: () => '',
+    refill: () => {},
+  });
+  const opened: string[] = [];
+  let isLate = false;
+  for (const key of [stale, 'live']) {
+    const willing = () => (isLate && key === 'overtaken' ? [] : ['c1', 'c2']);
+    const rules = { willing, mayFinish: () => true, request() {}, finished() {}, opened: () => void opened.push(key) };
+    const chain = { chainId: key } as CoreChain;
+    sessions.start(newTask({ key, chain, label: key, messages: [new Uint8Array(1)], rules, startedMs: 0 }));
+  }
+  const publish = (number: bigint) => {
+    for (const member of [1, 2])
+      pool.add('', [1, 2], member, [{ number, bytes: new Uint8Array(64), points: undefined as never }]);
+    sessions.nonces('');
+  };
+  isLate = true;
+  sessions.tick(({ key }) => key !== 'abandoned');
+  publish(1n);
+  expect(opened).toEqual(['live']);
+  // A node asks for it again.
+  [isLate, nowMs] = [false, 100];
+  publish(2n);
+  sessions.tick(() => true);
+  expect(opened).toEqual(['live', stale]);
+});

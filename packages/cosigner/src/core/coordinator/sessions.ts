@@ -127,7 +127,8 @@ export class Sessions {
   tick(hasWaiters: (task: SigningTask) => boolean, lateMs = 0): void {
     const now = this.#deps.deps.monotonicMs();
     for (const task of [...this.#tasks.values()]) {
-      if (!this.#patience.isOver(task, now - lateMs) || !hasWaiters(task)) continue;
+      task.isAbandoned = !hasWaiters(task);
+      if (task.isAbandoned || !this.#patience.isOver(task, now - lateMs)) continue;
       if (task.sessions.size === 0) {
         task.excluded.clear();
         this.#blameForNonces(task, now);
@@ -182,6 +183,9 @@ export class Sessions {
 
   #startSession(task: SigningTask): void {
     const { pool, options, deps } = this.#deps;
+    // A task that lacks something else must not keep the commitments from the tasks behind it.
+    task.waitsForNonces = false;
+    if (task.isAbandoned) return;
     if (task.sessionsStarted >= SESSIONS_PER_TASK_MAX && deps.monotonicMs() - task.lastSessionMs < HEDGE_MS_MAX) return;
     const willing = task.rules.willing().filter((name) => !task.excluded.has(name));
     // If the first session has failed, the asker may be why.

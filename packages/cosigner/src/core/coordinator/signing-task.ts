@@ -46,6 +46,8 @@ export interface SigningTask {
   readonly sessions: Map<bigint, SigningSession>;
   sessionsStarted: number;
   lastSessionMs: number;
+  /** At the last tick no node waited for it. It gets no session until one does. */
+  isAbandoned: boolean;
   /** No signer set had nonces: the next batch that arrives starts a session. */
   waitsForNonces: boolean;
   /** The signer set whose commitments were requested when the task began to wait. */
@@ -87,6 +89,7 @@ export function newTask(
     sessions: new Map(),
     sessionsStarted: 0,
     lastSessionMs: startedMs,
+    isAbandoned: false,
     waitsForNonces: false,
     waitsForSet: [],
   };
