@@ -102,3 +102,25 @@ describe('a chain that is removed while running', () => {
     cluster.assertNoDoubleSign();
   });
 });
+
+it.each([0, 1])(
+  'if the leader and follower %i each lack another chain, the cosigner that has both leads',
+  async (at) => {
+    const { cluster, leader, followers } = await led();
+    const [lacking, whole] = [followers[at], followers[1 - at]];
+    for (const name of followers) addSide(cluster, name);
+    cluster.input(lacking, (core) => core.removeChain(CHAIN));
+    for (let height = 1n; height <= 4n; height++) {
+      for (const [name, chainId] of [
+        [lacking, SIDE],
+        [leader, CHAIN],
+      ]) {
+        const asked = cluster.begin(name, cluster.vote({ height, chainId }));
+        cluster.run(300);
+        expect(asked.outcome?.kind).toBe('signed');
+      }
+    }
+    expect(cluster.leader()).toBe(whole);
+    cluster.assertNoDoubleSign();
+  },
+);

@@ -290,11 +290,16 @@ export class CosignerCore {
    * @returns undefined if the transfer has begun, else the reason why not
    */
   transferLeadership(to?: string): string | undefined {
+    const problem = this.#transfer(to);
+    this.#step.end();
+    return problem;
+  }
+
+  #transfer(to: string | undefined): string | undefined {
     this.#components.results.propose();
     const problem = this.#components.log.transferLeadership(to);
     // Until the other one leads, nothing can be signed.
     this.#step.flushNow();
-    this.#step.end();
     return problem;
   }
 
@@ -426,6 +431,15 @@ export class CosignerCore {
     }
     handOver.asked(asked.origin, request.arrivedMs);
     requests.add(request);
+    if (asked.origin === undefined || this.#chains.has(request.message.chainId)) return;
+    const next = handOver.lacksChain(this.#peersInTurn(), request.arrivedMs);
+    if (next !== undefined) this.#transfer(next);
+  }
+
+  #peersInTurn(): string[] {
+    const names = this.#options.members.map(({ name }) => name);
+    const own = names.indexOf(this.#options.name);
+    return [...names.slice(own + 1), ...names.slice(0, own)].filter((peer) => this.#connections.has(peer));
   }
 
   /** Whether a node still waits for what a task will give. */

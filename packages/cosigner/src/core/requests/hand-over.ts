@@ -3,6 +3,8 @@
  *
  * The vote of a node that the leader serves itself needs two hops less. A node chooses its
  * cosigner, so the leadership follows the nodes. A leader that serves one of them stays.
+ *
+ * A leader that is asked for a chain which it lacks hands over too (ADR 32).
  */
 
 import type { Sessions } from '../coordinator/sessions.js';
@@ -21,6 +23,8 @@ const LEADS_MS_MIN = 10_000;
  * lead after all. Then nothing is signed for a moment, and that must not happen often.
  */
 const AGAIN = 60;
+/** If every member lacks some chain, the leadership goes round once in this time. */
+const ROUND_MS = 10_000;
 
 export interface HandOverDeps {
   /** Default {@link LEADS_MS_MIN}. */
@@ -39,6 +43,7 @@ export class HandOver {
   /** Since when this cosigner leads, and none of its nodes has asked. */
   #unaskedSinceMs: number;
   #lastMs = Number.NEGATIVE_INFINITY;
+  #passedOnMs = Number.NEGATIVE_INFINITY;
   /** Where the last requests in that time came from, the newest last. */
   #origins: Origin[] = [];
   /** The cosigner whose speed is being measured. */
@@ -61,6 +66,19 @@ export class HandOver {
   asked(origin: Origin | undefined, nowMs: number): void {
     if (origin === undefined) this.restart(nowMs);
     else this.#origins = [...this.#origins, origin].slice(-IN_A_ROW);
+  }
+
+  /**
+   * A follower asks for a chain that this leader lacks. That follower may lack another one. So the
+   * leadership goes round the members, and stays with the first that has all.
+   *
+   * @param inTurn - the connected peers, beginning behind this member
+   * @returns the member to hand over to now
+   */
+  lacksChain(inTurn: readonly string[], nowMs: number): string | undefined {
+    if (nowMs - this.#passedOnMs < ROUND_MS) return undefined;
+    this.#passedOnMs = nowMs;
+    return inTurn.find((peer) => this.#deps.isAdmitted(peer));
   }
 
   /** Hands over, if it is time. */
