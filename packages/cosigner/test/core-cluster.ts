@@ -90,6 +90,8 @@ export interface ClusterOptions {
 let loaded: Frost | undefined;
 
 export class CoreCluster {
+  /** By all cores together. */
+  verifications = 0;
   nowMs = 1000;
   /** Wall clocks may leap, so that hours pass without a tick. */
   wallLeapMs = 0;
@@ -248,7 +250,10 @@ export class CoreCluster {
         {
           frost: this.#frost,
           createRaft: this.#makeRaft,
-          verify: (key, message, signature) => verifyNatively(key, message, signature),
+          verify: (key, message, signature) => {
+            this.verifications++;
+            return verifyNatively(key, message, signature);
+          },
           ...hashes,
           store: { id: member.storeId, recovered: member.batches, batches: () => member.batches },
           bootId: this.bytes(16),

@@ -35,6 +35,12 @@ describe('a vote', () => {
     expect(cluster.names.map(trips)).toEqual([1, 1, 1]);
   });
 
+  it('and its extension are verified once by the leader, and once by the cosigner that was asked', async () => {
+    const { cluster, followers, trips } = await regions();
+    trips(followers[0]);
+    expect(cluster.verifications).toBe(4);
+  });
+
   it('takes one and a half at the followers of 3-of-5', async () => {
     const { followers, trips } = await regions({ members: 5, threshold: 3 });
     expect(followers.map(trips)).toEqual([1.5, 1.5, 1.5, 1.5]);

@@ -29,8 +29,8 @@ export const RESULT_HEIGHTS_KEPT = 16n;
  */
 const UNVERIFIED_MAX = 64;
 /**
- * Maximum number of intents, over all chains. The newest are kept. The votes and proposals of the
- * kept heights are far fewer.
+ * Maximum number of intents, over all chains. The newest are kept: of 256 equally fast chains, those
+ * of the last eight heights.
  */
 export const INTENTS_MAX = 4096;
 /**
@@ -53,6 +53,8 @@ export interface VerifiedResult {
   readonly signature: Uint8Array;
   /** The extension signatures, by the SHA-256 of the extension's sign bytes in hexadecimal. */
   readonly extensions: Map<string, Uint8Array>;
+  /** The one of them that this cosigner has put together and verified last. */
+  ownExtension?: Uint8Array;
 }
 
 /** A result whose signature was not verified yet. */
@@ -165,6 +167,14 @@ export class ReplicatedState {
     if (highest === undefined || compareHrs(message, highest) > 0) chain.highest = result;
     // A height has many results if its rounds fail.
     if (message.height !== highest?.height) this.#prune(chain);
+  }
+
+  /** As {@link addVerified}, and the caller has verified the extension's signature too, with the same key. */
+  addOwn(message: ParsedSignBytes, signature: Uint8Array, extensionHash: string, extension: Uint8Array): void {
+    this.addVerified(message, signature, extensionHash, extension);
+    const result = this.#chain(message.chainId).results.get(hrsKey(message));
+    // An earlier result may be of the chain's other key.
+    if (result !== undefined && equalBytes(result.signature, signature)) result.ownExtension = extension;
   }
 
   result(chainId: string, hrs: Hrs): VerifiedResult | undefined {

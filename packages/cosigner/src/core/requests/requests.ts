@@ -270,7 +270,7 @@ export class Requests {
 
   /**
    * The stored signature of an extension, if it verifies. The log has only the extension's hash, so
-   * nobody could check the signature before.
+   * a signature from there could not be checked before.
    */
   #extensionSignature(
     result: VerifiedResult,
@@ -278,7 +278,8 @@ export class Requests {
     chain: CoreChain,
   ): Uint8Array | undefined {
     const stored = result.extensions.get(extension.hash);
-    if (stored === undefined || this.#deps.deps.verify(chain.group.groupKey, extension.bytes, stored)) return stored;
+    if (stored === undefined || stored === result.ownExtension) return stored;
+    if (this.#deps.deps.verify(chain.group.groupKey, extension.bytes, stored)) return stored;
     result.extensions.delete(extension.hash);
     return undefined;
   }

@@ -39,7 +39,7 @@ export class ResultLog {
     const hash = extension === undefined ? '' : (wanted?.hash ?? '');
     const whole = signature ?? state.result(message.chainId, message)?.signature;
     if (whole === undefined) throw new ImpossibleError('an extension signed beside no vote');
-    state.addVerified(message, whole, hash, extension ?? NOTHING);
+    state.addOwn(message, whole, hash, extension ?? NOTHING);
     this.#results.push({
       signBytes: message.bytes,
       signature: whole,

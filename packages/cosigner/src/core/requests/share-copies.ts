@@ -114,7 +114,7 @@ export class ShareCopies {
     const signature = signatureOf(0, pending.message.bytes);
     const extensionSignature = extension === undefined ? NOTHING : signatureOf(1, extension.bytes);
     if (signature === undefined || extensionSignature === undefined) return;
-    state.addVerified(pending.message, signature, extension?.hash ?? '', extensionSignature);
+    state.addOwn(pending.message, signature, extension?.hash ?? '', extensionSignature);
     this.#deps.signed();
     requests.advanceHeight(pending.message);
   }
