@@ -78,6 +78,16 @@ describe('a recovered store', () => {
     expect(marks.get(CHAIN)?.height).toBe(102n);
   });
 
+  it('learns the mark of a chain that it has a floor for, and does not serve at the moment', () => {
+    const { store, marks } = opened(Admission.RECOVERED, { lost: ['c', 'd', 'e'] });
+    marks.set('chain-2', floorMark(5n, 'chain-2', 0));
+    store.heard('b', Admission.RECOVERED, {
+      position: undefined,
+      marks: [reportedMark(floorMark(7n, 'chain-2', 0), true)],
+    });
+    expect(marks.get('chain-2')?.height).toBe(7n);
+  });
+
   it('learns of no chain that this cosigner does not have', () => {
     const { store, marks, hears } = opened(Admission.RECOVERED, { lost: ['c', 'd', 'e'] });
     store.heard('b', Admission.RECOVERED, {
