@@ -13,6 +13,7 @@ import { install } from '../support/chain/nodes.mjs';
 import { root } from '../support/cluster.mjs';
 import { provenance } from '../support/provenance.mjs';
 import { withNodesProgram } from './nodes.mjs';
+import { installReference } from './other-signers.mjs';
 import { markdown } from './table.mjs';
 
 /** By name: a file in `rows/`, and its function. */
@@ -21,7 +22,7 @@ const MEASUREMENTS = {
   '3-of-5': { file: 'some-chains', run: 'fiveCosigners' },
   '256-chains': { file: 'full-cluster', run: 'fullCluster' },
   regions: { file: 'some-chains', run: 'regions' },
-  'one-chain': { file: 'one-chain', run: 'oneChain', hasHorcrux: true },
+  'one-chain': { file: 'one-chain', run: 'oneChain', hasHorcrux: true, prepare: installReference },
   floor: { file: 'one-chain', run: 'floor' },
   celestia: { file: 'some-chains', run: 'celestia' },
   busy: { file: 'overload', run: 'busyMachine' },
@@ -61,10 +62,11 @@ function findHorcrux() {
 
 /** @returns {Promise<import('./rows/cells.mjs').Row[]>} none if it fails: the others are still made */
 async function measure(name, options) {
-  const { file, run, hasHorcrux } = MEASUREMENTS[name];
+  const { file, run, hasHorcrux, prepare } = MEASUREMENTS[name];
   const module = new URL(`rows/${file}.mjs`, import.meta.url).href;
   const startMs = performance.now();
   try {
+    prepare?.();
     const isIsolated = hasHorcrux && options.horcrux !== undefined;
     const rows = await (isIsolated ? isolated(module, run, options) : (await import(module))[run](options));
     console.log(`${name}, in ${((performance.now() - startMs) / 1000).toFixed(0)} s`);

@@ -7,13 +7,18 @@ import { join } from 'node:path';
 import { install } from '../support/chain/nodes.mjs';
 import { CHAIN, runnableHomes } from '../support/horcrux.mjs';
 
-/** The signer that comes with CometBFT: one process with the whole key of one chain. */
-export function startReference(home, chainId, address) {
-  const [node, signer] = ['CometBFT 0.38.25', 'priv_val_server 0.38.25'].map((name) => {
+/** Call it before a network namespace is entered, where nothing can be downloaded. */
+export function installReference() {
+  return ['CometBFT 0.38.25', 'priv_val_server 0.38.25'].map((name) => {
     const { program, reason } = install(name);
     if (program === undefined) throw new Error(`expected ${name}, found none: ${reason}`);
     return program;
   });
+}
+
+/** The signer that comes with CometBFT: one process with the whole key of one chain. */
+export function startReference(home, chainId, address) {
+  const [node, signer] = installReference();
   spawnSync(node, ['init', '--home', home]);
   const files = ['-priv-key', 'config/priv_validator_key.json', '-priv-state', 'data/priv_validator_state.json'];
   return spawn(signer, ['-addr', address, '-chain-id', chainId, ...files], { cwd: home, stdio: 'ignore' });
