@@ -197,7 +197,7 @@ export class EpochedCore {
     if (without === undefined) return `this is not one of two keys of ${chainId}; see quorumsign keys show`;
     // The change names both keys, and its dealers need their shares until every member has begun.
     if (this.#ceremony.named !== undefined || this.#core?.hasEnd !== false)
-      return 'a change of the members or shares is not over; see quorumsign members show, and remove the key after it';
+      return 'a change of the members or shares is not over; see quorumsign members show, and remove the key after it. If it was withdrawn, finish a quorumsign keys refresh first';
     this.#shareSets.keep(without.left);
     this.setSwitch(chainId, undefined);
     without.removed.share.destroy();

@@ -107,7 +107,7 @@ export class ReloadShares {
       .map((chainId) =>
         cosigner.forgetChain?.(chainId)
           ? `the key share of ${chainId} is forgotten, because its files are gone`
-          : `the key share of ${chainId} is kept, because a change of the members or shares is not over. Remove its files again after it`,
+          : `the key share of ${chainId} is kept, because a change of the members or shares is not over. Remove its files again after it. If every cosigner has withdrawn from it, restart this one instead`,
       );
   }
 
