@@ -12,7 +12,6 @@ import { freePort, takePort } from './ports.js';
 import { ALL, PATIENCE, RunningCluster } from './running-cluster.js';
 
 // The tests go on with one cosigner, in this order. Only the last one starts the others.
-const begunMs = Date.now();
 const cluster = await RunningCluster.create();
 afterAll(() => cluster.end());
 await cluster.addSide(['alpha']);
@@ -109,7 +108,7 @@ it('removes no running chain when a new entry without a key takes its node', asy
 
 it('looks at the chain before a chain that a reload brings in signs', async () => {
   const { privateKey } = generateKeyPairSync('ed25519');
-  const chain = new MockChain({ chainId: 'seen-1', privateKey, nowMs: () => begunMs });
+  const chain = new MockChain({ chainId: 'seen-1', privateKey });
   chain.addPast(5, 1000);
   const endpoint = await new MockEndpoint(chain).listen();
   onTestFinished(() => endpoint.close());

@@ -125,7 +125,8 @@ export class CosignerCore {
       throw new Error(`chain ${chain.chainId} already signs with another key; its key changes only by a restart`);
     }
     this.#chains.set(chain.chainId, chain);
-    const { signer, coordinator, state } = this.#components;
+    const { signer, coordinator, state, sight } = this.#components;
+    if (before === undefined) sight.judge.added(chain.chainId);
     if (before?.next !== undefined && chain.next === undefined) state.verifyAgain(chain.chainId);
     if (floor !== undefined) signer.raise(floor);
     else if (before === undefined && chain.neverSigned === true) signer.addNeverSigned(chain.chainId);

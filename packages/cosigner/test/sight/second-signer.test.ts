@@ -297,3 +297,17 @@ describe('a new store', () => {
     cluster.own('a', 1n);
   });
 });
+
+it('a signature from before its chain was added raises the mark, and only a later one pauses', () => {
+  const cluster = signing();
+  const { limits, rawBytes } = cluster.core('a').signedChain(CHAIN) ?? expect.fail();
+  for (const name of THREE) cluster.input(name, (core) => core.removeChain(CHAIN));
+  const earlier = cluster.foreign(5n);
+  cluster.run(1000);
+  for (const name of THREE) cluster.input(name, (core) => core.setChain({ chainId: CHAIN, limits, rawBytes }));
+  cluster.show(earlier);
+  expect(cluster.pauses()).toEqual(all('-'));
+  expect(cluster.answer('a', cluster.precommit(4n)).kind).toBe('denied');
+  cluster.show(cluster.foreign(9n));
+  expect(cluster.pauses()).toEqual(all(PAUSED));
+});

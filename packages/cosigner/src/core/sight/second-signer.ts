@@ -4,7 +4,7 @@
  * A signature of this cluster has shares of t members. So a precommit is foreign if t members each
  * *disown* it: they know that they gave no share for its bytes. Any t include an honest signer.
  *
- * A precommit from before this core began proves no running signer. It only raises the mark.
+ * A precommit from before this core had its chain proves no running signer. It only raises the mark.
  */
 
 import { compareHrs, equalBytes, type Hrs, type MarkRecord, type ParsedSignBytes } from '@quorumsign/sign-state';
@@ -53,13 +53,19 @@ interface Suspect extends Precommit {
 export class SecondSigner {
   readonly #deps: SecondSignerDeps;
   readonly #begunMs: number;
+  /** When each chain came that this core did not begin with. */
+  readonly #addedMs = new Map<string, number>();
   readonly #suspects = new Map<string, Suspect[]>();
-  /** By chain. `earlier`: of those from before this core began. */
+  /** By chain. `earlier`: of those from before this core had it. */
   readonly #highest = { earlier: new Map<string, Sighting>(), since: new Map<string, Sighting>() };
 
   constructor(deps: SecondSignerDeps) {
     this.#deps = deps;
     this.#begunMs = deps.deps.monotonicMs();
+  }
+
+  added(chainId: string): void {
+    this.#addedMs.set(chainId, this.#deps.deps.monotonicMs());
   }
 
   /** The highest precommit that was seen, whoever made it. */
@@ -93,7 +99,7 @@ export class SecondSigner {
     const wasReset = pauses.record(chainId).life > 0;
     const signedMs = Number(timestamp.seconds) * 1000 + timestamp.nanos / 1e6;
     // By the clock as it is now, because it may have been wrong at the start.
-    const begunMs = deps.wallMs() - (deps.monotonicMs() - this.#begunMs);
+    const begunMs = deps.wallMs() - (deps.monotonicMs() - (this.#addedMs.get(chainId) ?? this.#begunMs));
     const isEarlier = signedMs < begunMs + (wasReset ? CLOCKS_APART_MS : 0);
     const sighting = { height, round, step, timeMs: signedMs };
     if (isEarlier && this.#isOfOldChain(chainId, sighting)) return;
