@@ -41,7 +41,8 @@ export class ChainPolicies {
     const policy = this.#policies.get(chainId);
     if (chain === undefined || policy === undefined || isNextKeyId(chainId)) return undefined;
     const fromHeight = this.#switches.get(chainId);
-    return { ...chain, ...policy, next: next && { group: next.group, share: next.share, fromHeight } };
+    // Every request and status comes here. V8 is slow to add fields behind a leading spread.
+    return { next: next && { group: next.group, share: next.share, fromHeight }, ...chain, ...policy };
   }
 
   floor(chainId: string): MarkRecord | undefined {

@@ -146,7 +146,7 @@ export class NodeRequests {
       case 'signed': {
         const publicKey = asked.key ?? this.#deps.publicKey(chainId) ?? new Uint8Array();
         const resetNumber = sentLife(this.#deps.life?.(chainId) ?? 0);
-        observer.signed({ ...request, step: asked.stepOf(), signature: outcome.signature, publicKey, resetNumber });
+        observer.signed({ step: asked.stepOf(), signature: outcome.signature, publicKey, resetNumber, ...request });
         return;
       }
       case 'denied':

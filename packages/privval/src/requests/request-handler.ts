@@ -116,7 +116,7 @@ async function signVote(
   const wantsSecond = secondExtension && signRequest.extensionSignBytes !== undefined;
   const second = { chainId, kind: 'second-extension', bytes: vote.nonRpExtension } as const;
   const [outcome, secondOutcome] = await Promise.all([
-    requestSignature({ ...signRequest, validatorAddress: vote.validatorAddress }, context, signal),
+    requestSignature({ validatorAddress: vote.validatorAddress, ...signRequest }, context, signal),
     wantsSecond ? requestRawSignature(second, context, signal) : undefined,
   ]);
   // A node wants all its signatures or none.
