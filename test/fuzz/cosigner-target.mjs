@@ -41,7 +41,9 @@ export async function runCosigner(target, goesOn) {
   const checker = new Checker();
   const votes = { height: 0n, signed: 0, running: true };
   try {
-    for (const name of HONEST) cluster.start(name);
+    // A first store takes part only when it has heard all members.
+    await cluster.startAll();
+    await cluster.kill(LIAR);
     await cluster.untilReady(...HONEST);
     const voting = vote(node, checker, votes);
     const bootId = randomBytes(16);
