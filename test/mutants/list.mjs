@@ -501,6 +501,13 @@ export const MUTANTS = [
     tests: ['packages/cosigner/test/epochs/left-epoch.test.ts'],
   },
   {
+    rule: 'a copy of a share waits for the disk, as the share does',
+    file: 'packages/cosigner/src/core/signer/share-answers.ts',
+    from: 'for (const each of pending) this.#deps.release.compute(each);',
+    to: 'for (const each of pending) { this.#deps.release.compute(each); if (each.shares) this.#deps.copy(each, each.shares); }',
+    tests: ['packages/cosigner/test/share-copies.test.ts'],
+  },
+  {
     rule: 'a closed epoch stays closed over a restart',
     file: 'packages/cosigner/src/core/signer/signer.ts',
     from: 'new EpochClosing(batches, restored.closedFor)',
