@@ -1,5 +1,6 @@
 // A 2-of-3 cluster signs for many chains for a long time: `--minutes M --chains N`, default 30 and
-// 200. Each chain has two sentries at different cosigners. The second asks when the first has no
+// 200. `--block-ms`, default 1000, fits the load to a slow machine.
+// Each chain has two sentries at different cosigners. The second asks when the first has no
 // signer, and now and then both ask at once for different blocks. Early in the run the leader is
 // killed and started again, and the shares are refreshed.
 // Exit code 0 only if nothing was signed twice, every chain signs at the end, and memory has settled.
@@ -12,32 +13,35 @@ import { residentMiB } from '../bench/usage.mjs';
 import { sleep } from '../support/cluster.mjs';
 import { refreshShares } from '../support/members.mjs';
 
-const BLOCK_MS = 1000;
 const CONFLICT_EVERY = 50;
 /** Often, so that the verification of signatures takes the CPU only briefly. */
 const SAMPLE_MS = 1000;
 const DOWN_MS = 5000;
-/** Missed votes in so much time before and after an event are shown beside it. */
-const AROUND_MS = 10_000;
 /** The mean of the last third may be this much above that of the middle third. */
 const GROWTH_MAX = 0.05;
 /** In a shorter run V8 still compiles and the heap still grows. */
 const SETTLES_IN_MINUTES = 10;
 
 const { values } = parseArgs({
-  options: { minutes: { type: 'string', default: '30' }, chains: { type: 'string', default: '200' } },
+  options: {
+    minutes: { type: 'string', default: '30' },
+    chains: { type: 'string', default: '200' },
+    'block-ms': { type: 'string', default: '1000' },
+  },
 });
-const [minutes, count] = [values.minutes, values.chains].map(Number);
-if (!(minutes >= 1 && Number.isInteger(count) && count > 0))
-  throw new Error('expected a number from 1 on after --minutes and --chains');
+const [minutes, count, blockMs] = [values.minutes, values.chains, values['block-ms']].map(Number);
+if (!(minutes >= 1 && Number.isInteger(count) && count > 0 && blockMs >= 1))
+  throw new Error('expected a number from 1 on after --minutes, --chains and --block-ms');
 const lastsMs = minutes * 60_000;
+/** Missed votes in so much time before and after an event are shown beside it. */
+const aroundMs = Math.max(10_000, 2 * blockMs);
 
 await withNodesProgram('the fleet', (program) => withRig(program, soak));
 
 async function soak(rig) {
   const chains = await rig.nodes.listen(count, { nodes: 2 });
   const { cluster } = await rig.startCluster(chains);
-  const startMs = await rig.nodes.start(votesOf(chains, BLOCK_MS, { conflictEvery: CONFLICT_EVERY }));
+  const startMs = await rig.nodes.start(votesOf(chains, blockMs, { conflictEvery: CONFLICT_EVERY }));
   const seen = { samples: [], reasons: [], contests: 0, resident: [] };
   const over = new AbortController();
   try {
@@ -119,13 +123,13 @@ function report({ samples, reasons }, events) {
   };
   for (const { what, fromMs, untilMs } of events)
     console.log(
-      `${what}: missed ${missedIn(fromMs - AROUND_MS, fromMs)} before, ${missedIn(fromMs, untilMs)} during, ${missedIn(untilMs, untilMs + AROUND_MS)} after`,
+      `${what}: missed ${missedIn(fromMs - aroundMs, fromMs)} before, ${missedIn(fromMs, untilMs)} during, ${missedIn(untilMs, untilMs + aroundMs)} after`,
     );
 }
 
 function judge({ samples, contests, resident }, cluster, endMs) {
   check(`no double sign, with ${contests} conflicting requests`, contests > 0);
-  const signing = samples.filter(({ atMs, tookMs }) => atMs > endMs - AROUND_MS && tookMs !== undefined);
+  const signing = samples.filter(({ atMs, tookMs }) => atMs > endMs - aroundMs && tookMs !== undefined);
   check('every chain signs at the end', new Set(signing.map(({ chain }) => chain)).size === count);
   for (const name of cluster.names) {
     check(`${name} runs at the end`, cluster.processes.has(name));
