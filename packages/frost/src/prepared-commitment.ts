@@ -1,4 +1,4 @@
-/** Commitments need no preparation (ADR 7). These names stay for the programs that use them. */
+/** Commitments need no preparation (ADR 5). These names stay for the programs that use them. */
 
 import type { NonceCommitment } from './nonce-pair.js';
 
