@@ -16,17 +16,18 @@ function waits({ bytes = 1024 * 1024, takesMs = 100, pauseMs = 0, nodes = 1, isA
 }
 
 it.each([1, 4])('a chain that floods from %i nodes gets a third of the time', (nodes) => {
-  expect((waits({ nodes }).length * nodes * 100) / 60_000).toBeCloseTo(1 / 3, 1);
+  expect((waits({ nodes }).length * 100) / 60_000).toBeCloseTo(1 / 3, 1);
 });
 
 it('no request waits until its node hangs up', () => {
-  expect(Math.max(...waits({ nodes: 16, takesMs: 2000 }))).toBe(WAIT_MS_MAX);
+  expect(Math.max(...waits({ bytes: 4 * 1024 * 1024, takesMs: 1000 }))).toBe(WAIT_MS_MAX);
 });
 
 it.each([
   ['asks alone', { isAlone: true }],
   ['has small requests', { bytes: SMALL_BYTES_MAX }],
-  ['has three sentries, each with a megabyte in every block of a second', { nodes: 3, pauseMs: 900 }],
+  ['has three sentries, each with a megabyte in every block of a second', { nodes: 3, takesMs: 300, pauseMs: 700 }],
+  ['has fast blocks and distant cosigners', { bytes: 256 * 1024, takesMs: 200, pauseMs: 200 }],
   ['waits for a leader', { takesMs: 2500 }],
 ])('a chain never waits if it %s', (_, load) => {
   expect(Math.max(...waits(load))).toBe(0);

@@ -99,12 +99,12 @@ it('a request that waits for its fair share begins later, or is reported if its 
   const begun = [];
   const { requests, observed, withdrawn } = withCore((answer) => begun.push(answer));
   const ask = (chainId, node = new AbortController()) => {
-    const large = { ...request, chainId, extensionSignBytes: new Uint8Array(1024 * 1024) };
+    const large = { ...request, chainId, extensionSignBytes: new Uint8Array(4 * 1024 * 1024) };
     void requests.backendOf(chainId, 'node').sign(large, node.signal);
     return node;
   };
-  for (const chainId of ['other-1', CHAIN, CHAIN]) ask(chainId);
-  vi.advanceTimersByTime(500);
+  for (const chainId of ['other-1', CHAIN]) ask(chainId);
+  vi.advanceTimersByTime(1000);
   for (const answer of begun.splice(0)) answer(DENIED);
   ask(CHAIN);
   ask(CHAIN).abort();

@@ -11,10 +11,10 @@ export const SMALL_BYTES_MAX = 64 * 1024;
 /** Well below the 3 s after which the least patient node hangs up. */
 export const WAIT_MS_MAX = 1500;
 const PARTS = 3;
-/** A chain may be so far ahead of its part, as when all its sentries ask at once. */
+/** A chain may be so far ahead of its part, as after a slow moment of the machine. */
 const CREDIT_MS = 1500;
-/** A request that takes longer has waited for a leader or a peer, which is no work. */
-const WORK_MS_MAX = 500;
+/** A request that is slower than this has waited for a leader, a disk or the network, which is no work. */
+const BYTES_PER_MS_MIN = 4096;
 /** For this time after its last request, a chain counts as running. */
 const RUNS_MS = 10_000;
 
@@ -24,8 +24,8 @@ export interface SizedRequest {
 }
 
 export class FairShare {
-  /** By chain: when its part of the time has paid for all its large requests. */
-  readonly #paidAtMs = new Map<string, number>();
+  /** By chain: when its part of the time has paid for all its large requests, and when the last one ended. */
+  readonly #accounts = new Map<string, { readonly paidAtMs: number; readonly endedMs: number }>();
   #last = { chainId: '', atMs: Number.NEGATIVE_INFINITY };
   /** The last request of any other chain than that of `#last`. */
   #otherAtMs = Number.NEGATIVE_INFINITY;
@@ -35,14 +35,16 @@ export class FairShare {
     if (chainId !== this.#last.chainId) this.#otherAtMs = this.#last.atMs;
     this.#last = { chainId, atMs: nowMs };
     if (bytes <= SMALL_BYTES_MAX || nowMs - this.#otherAtMs > RUNS_MS) return 0;
-    return Math.max(0, (this.#paidAtMs.get(chainId) ?? nowMs) - CREDIT_MS - nowMs);
+    return Math.max(0, (this.#accounts.get(chainId)?.paidAtMs ?? nowMs) - CREDIT_MS - nowMs);
   }
 
   /** A request is answered, or its node has gone. @param beganMs - when its wait was over */
   ended({ chainId, bytes }: SizedRequest, beganMs: number, nowMs: number): void {
     if (bytes <= SMALL_BYTES_MAX) return;
-    const fromMs = Math.max(beganMs, this.#paidAtMs.get(chainId) ?? beganMs);
-    const paidAtMs = fromMs + PARTS * Math.min(WORK_MS_MAX, nowMs - beganMs);
-    this.#paidAtMs.set(chainId, Math.min(paidAtMs, nowMs + CREDIT_MS + WAIT_MS_MAX));
+    const before = this.#accounts.get(chainId) ?? { paidAtMs: beganMs, endedMs: beganMs };
+    // Sentries ask at once, and the time that they share counts once.
+    const workMs = Math.min(bytes / BYTES_PER_MS_MIN, nowMs - Math.max(beganMs, before.endedMs));
+    const paidAtMs = Math.min(Math.max(beganMs, before.paidAtMs) + PARTS * workMs, nowMs + CREDIT_MS + WAIT_MS_MAX);
+    this.#accounts.set(chainId, { paidAtMs, endedMs: nowMs });
   }
 }
