@@ -70,15 +70,17 @@ export class HandOver {
 
   /**
    * A follower asks for a chain that this leader lacks. That follower may lack another one. So the
-   * leadership goes round the members, and stays with the first that has all.
+   * leadership goes round the members, and stays with the first that has all. It skips slow ones.
    *
    * @param inTurn - the connected peers, beginning behind this member
    * @returns the member to hand over to now
    */
   lacksChain(inTurn: readonly string[], nowMs: number): string | undefined {
     if (nowMs - this.#passedOnMs < ROUND_MS) return undefined;
-    this.#passedOnMs = nowMs;
-    return inTurn.find((peer) => this.#deps.isAdmitted(peer));
+    const { isAdmitted, sessions } = this.#deps;
+    const next = inTurn.find((peer) => isAdmitted(peer) && sessions.isQuick(peer) !== false);
+    if (next !== undefined) this.#passedOnMs = nowMs;
+    return next;
   }
 
   /** Hands over, if it is time. */
