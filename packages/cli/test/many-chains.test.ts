@@ -7,6 +7,7 @@ import { TestNode } from '@quorumsign/privval';
 import { systemClock } from '@quorumsign/runtime';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { MockChain, MockEndpoint } from '../../../test/support/mock-rpc.mjs';
+import { ReloadShares } from '../../daemon/src/reload/reload-shares.js';
 import { testContext } from './context.js';
 import { freePort, takePort } from './ports.js';
 import { ALL, PATIENCE, RunningCluster } from './running-cluster.js';
@@ -104,6 +105,25 @@ it('removes no running chain when a new entry without a key takes its node', asy
   await list(`chainId: side1, ${rest}`);
   for (const _ of ['first', 'again']) expect((await reload()).err).toContain('side-1 is not removed yet');
   expect([served(), await badChains()]).toMatchObject([['main-1', 'side-1'], [{ chainId: 'side1' }]]);
+});
+
+it('adds no share that was read before a new epoch began', async () => {
+  await list();
+  await cluster.must('alpha', 'config', 'reload');
+  await list('chainId: side-1');
+  const cosigner = cluster.cosigner('alpha') ?? expect.fail();
+  const now = cosigner.epochStatus();
+  const { open } = ReloadShares.prototype;
+  onTestFinished(() => void vi.restoreAllMocks());
+  vi.spyOn(ReloadShares.prototype, 'open').mockImplementationOnce(async function (...args) {
+    const opened = await open.apply(this, args);
+    vi.spyOn(cosigner, 'epochStatus').mockReturnValue({ ...now, epoch: { number: 2, name: '0123456789abcdef' } });
+    return opened;
+  });
+  expect([(await reload()).err, served()]).toEqual([expect.stringContaining('A new epoch began'), ['main-1']]);
+  vi.restoreAllMocks();
+  await cluster.must('alpha', 'config', 'reload');
+  expect(served()).toEqual(['main-1', 'side-1']);
 });
 
 it('looks at the chain before a chain that a reload brings in signs', async () => {

@@ -114,6 +114,7 @@ export function createReloader(options: ReloaderOptions, context: DaemonContext)
     await checkChainFiles(home, listed, context.now(), bad);
     const next = await loadHome({ home, config: bad.without(listed), now: context.now() });
     const applyWatch = await options.prepareWatch?.(bad.without(listed));
+    const epoch = cosigner.epochStatus().epoch.name;
     const opened = await shares.open(listed, serving, bad);
     await options.recall?.(opened.chains);
     const waiting =
@@ -122,7 +123,7 @@ export function createReloader(options: ReloaderOptions, context: DaemonContext)
     const look = await options.lookAhead?.(bad.without(listed), opened.chains);
     const { changes, kept, taken } = await takeOver(
       next.cosigner,
-      opened.chains,
+      { epoch, chains: opened.chains },
       { running: serving, keyless, bad, knownBad },
       look,
     ).finally(() => look?.end());
@@ -160,16 +161,21 @@ export function createReloader(options: ReloaderOptions, context: DaemonContext)
   /** Tries again without each chain that the cosigner refuses. A refused try has changed nothing. */
   const takeOver = async (
     next: CosignerConfig,
-    added: readonly SharedChain[],
+    added: { readonly epoch: string; readonly chains: readonly SharedChain[] },
     options: Omit<KeptChainsOptions, 'wanted'>,
     look: LookAhead | undefined,
   ): Promise<{ changes: string[]; kept: KeptChains; taken: CosignerConfig }> => {
+    if (added.chains.length > 0 && cosigner.epochStatus().epoch.name !== added.epoch) {
+      const problem =
+        'A new epoch began while the key shares were read, so nothing was changed. Run quorumsign config reload again';
+      throw new DaemonError({ code: 'REFUSED', problem });
+    }
     const { bad } = options;
     const kept = keptChains({ ...options, wanted: next.chains });
     const taken = { ...next, chains: [...bad.without(next).chains, ...kept.kept] };
     const blamed: string[] = [];
     try {
-      const good = added.filter(({ chainId }) => !bad.has(chainId));
+      const good = added.chains.filter(({ chainId }) => !bad.has(chainId));
       const reloading = cosigner.reload(taken, good, (chainId) => blamed.push(chainId));
       // The core has the new chains at once. No `await` may come between, or a request could be first.
       look?.show();
