@@ -1,6 +1,6 @@
 /** Commands and backups in a home where one chain has an invalid entry or a damaged share. */
 
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { hasBackupOf, loadConfig, loadUsableConfig } from '@quorumsign/home';
 import { expect, it } from 'vitest';
@@ -15,8 +15,12 @@ async function labWithSide(settings: string, isEncrypted = false): Promise<Lab> 
 }
 
 it('restores and verifies a backup that was made beside an invalid chain entry', async () => {
-  const { cluster, backUp, key } = await labWithSide('flor: 5,');
-  const file = await backUp();
+  const { cluster, backups, key } = await labWithSide('flor: 5,');
+  expect(await cluster.command('alpha', 'backup')).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('may lack files of side-1'),
+  });
+  const [file] = await backups('alpha');
   expect(await cluster.must('new', 'backup', 'verify', file, ...key)).toContain('entry of side-1 is invalid');
   await cluster.must('new', 'backup', 'restore', file, ...key);
   expect(await cluster.onDisk('new')).toEqual(['1 main-1', '1 side-1']);
@@ -68,4 +72,11 @@ it('keeps the chain that has a key share when two entries name one node', async 
   expect(bad.all.map(({ error }) => error.message)).toEqual([
     expect.stringContaining('side-1 has this one (chain pasted-1)'),
   ]);
+});
+
+it('writes a backup beside a missing share, and fails so that no script deletes the older ones', async () => {
+  const { cluster, backups } = await labWithSide('');
+  await rm(join(cluster.shares('alpha'), 'side-1.share'));
+  expect(await cluster.command('alpha', 'backup')).toMatchObject({ code: 2, err: expect.stringContaining('side-1') });
+  expect(await backups('alpha')).toHaveLength(1);
 });

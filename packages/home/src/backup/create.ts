@@ -120,8 +120,10 @@ async function check(options: BackupOptions): Promise<{ lacking: CheckedShare[];
   const passphrase = 'passphrase' in lock ? lock.passphrase : undefined;
   const checked = await checkShares(snapshot, { identity, passphrase: async () => passphrase }, frost);
   const current = checked.filter((share) => isOfEpoch(share, snapshot.epoch));
-  const locked = current.find(
-    ({ verdict, chainId }) => verdict === 'locked' && snapshot.config.chains.some((each) => each.chainId === chainId),
+  const allLocked = current.filter(({ verdict }) => verdict === 'locked');
+  const locked = allLocked.find(
+    ({ chainId }) =>
+      allLocked.length === current.length || snapshot.config.chains.some((each) => each.chainId === chainId),
   );
   if (locked !== undefined && passphrase !== undefined)
     throw usageError(

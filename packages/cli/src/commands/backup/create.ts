@@ -28,7 +28,7 @@ export interface BackupFlags {
 /** @throws CliError `USAGE`, `FILE`, `HOME`; HomeError, KeystoreError */
 export async function backupCreate(flags: BackupFlags, options: GlobalOptions, context: CommandContext): Promise<void> {
   const { home } = options;
-  const { config } = await loadCommandConfig(home, context);
+  const { config, bad } = await loadCommandConfig(home, context);
   await assertNotRootIn(home);
   await assertNotRetired(home);
   const out = flags.out ?? config.backup?.directory;
@@ -42,10 +42,9 @@ export async function backupCreate(flags: BackupFlags, options: GlobalOptions, c
   const made = out === '-' ? await sendBackup(making, (text) => print(text, context)) : await writeBackup(making, out);
   const { epoch, otherEpochs, leftOut } = snapshot;
   const held = snapshot.shares.filter((share) => isOfEpoch(share, epoch)).map(({ chainId }) => chainId);
+  const keyless = config.chains.filter(({ chainId }) => !held.includes(chainId));
   const warnings = [
-    ...config.chains
-      .filter(({ chainId }) => !held.includes(chainId))
-      .map(({ chainId }) => `The home has no key share of ${chainId}, so the backup has none`),
+    ...keyless.map(({ chainId }) => `The home has no key share of ${chainId}, so the backup has none`),
     ...leftOut.map(
       (path) => `quorumsign.yaml names ${path}, which is not in the home, or hidden. The backup does not have it`,
     ),
@@ -70,6 +69,10 @@ export async function backupCreate(flags: BackupFlags, options: GlobalOptions, c
   }
   // A script must not go on to delete the older backups.
   if (made.incomplete !== undefined) throw new CliError({ code: 'HOME', problem: made.incomplete });
+  const [broken] = [...bad.all, ...keyless.filter(({ key, keyOf }) => key !== 'generate' && keyOf === undefined)];
+  if (broken === undefined) return;
+  const problem = `The backup may lack files of ${broken.chainId}, so keep the older ones. Fix what quorumsign config check names, and back up again`;
+  throw new CliError({ code: 'HOME', problem });
 }
 
 /** The backup keys, if they open the shares too. Otherwise a passphrase. */
