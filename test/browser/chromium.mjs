@@ -1,7 +1,8 @@
 // A small client for Chromium: it opens a page, runs code there, and reports what went wrong.
 
 import { spawn, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -89,7 +90,8 @@ export class Chromium {
     const ended = new Promise((resolve) => this.#process.once('exit', resolve));
     this.#process.kill('SIGKILL');
     await ended;
-    rmSync(this.#profile, { recursive: true, force: true, maxRetries: 5 });
+    // Its child processes still write for a moment. Unlike `rmSync`, this looks for new files at each try.
+    await rm(this.#profile, { recursive: true, force: true, maxRetries: 10 });
   }
 
   #ask(method, params = {}) {

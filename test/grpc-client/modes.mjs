@@ -201,7 +201,8 @@ async function renewal(cluster, address) {
   lab.must('cp', 'renewed-key.pem', `${tls}/node-key.pem`);
   lab.must('cp', 'renewed.pem', `${tls}/node.pem`);
   const again = await logged(cluster, 'alpha', /certificates for nodes read again/, RENEWAL_MS_MAX);
-  await sleep(200); // some calls under the new certificate
+  const before = calls;
+  await cluster.until(() => failures > 0 || calls > before + 10, 'calls under the new certificate');
   done = true;
   await load;
   client.close();
