@@ -30,12 +30,13 @@ export function splitReadme(
 ): string {
   const entry = keys.map((key) => key.entry).join('');
   const standing = keys.filter(({ floor }) => floor.standBy);
-  const stopOldSigner = `Stop the old signer, and make sure that it never starts again. If it has signed since --state or --floor was taken from it,
-   give a higher floor below: a height above all that any node shows.`;
+  const atOnce = keys.filter(({ floor }) => !floor.standBy);
+  const stopOldSigner = `Stop the old signer of ${namesOf(atOnce)}, and make sure that it never starts again. If it has signed since --state or --floor was taken from it,
+   set floor in its entry below to a height above all that any node shows.`;
   const destroyOldKey =
     'When the cluster signs, destroy the old key and every copy of it: a person who holds one can still sign twice.';
   const steps = [
-    ...(keyWasImported && standing.length < keys.length ? [stopOldSigner] : []),
+    ...(keyWasImported && atOnce.length > 0 ? [stopOldSigner] : []),
     ...(helm
       ? [
           'Apply the Secret of each cosigner: kubectl apply --server-side --force-conflicts -n NAMESPACE -f NAME.yaml',
@@ -50,14 +51,18 @@ export function splitReadme(
         ]),
     ...(standing.length > 0
       ? [
-          `Until now the chain only stands by. Stop the old signer for good, then on one cosigner: ${standing.map(({ keyId }) => `quorumsign resume ${shellWord(keyId)}`).join('\n   ')}\n   ${IF_CHAIN_HALTS}`,
+          `Until now the cluster only stands by for ${namesOf(standing)}. Stop the old signer of each for good, then on one cosigner: ${standing.map(({ keyId }) => `quorumsign resume ${shellWord(keyId)}`).join('\n   ')}\n   ${IF_CHAIN_HALTS}`,
         ]
       : []),
     ...(keyWasImported ? [destroyOldKey] : []),
     'Back up every home with quorumsign backup, each in a place of its own: t of the backups are the key. Never back up store/.',
     'Delete this directory.',
   ];
-  return `Shares of chain ${keys.map(({ keyId }) => keyId).join(', ')}, one directory for each cosigner.
+  return `Shares of chain ${namesOf(keys)}, one directory for each cosigner.
 
 ${steps.map((step, at) => `${at + 1}. ${step}\n`).join('')}`;
+}
+
+function namesOf(keys: readonly { readonly keyId: string }[]): string {
+  return keys.map(({ keyId }) => keyId).join(', ');
 }
