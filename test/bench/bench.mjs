@@ -89,7 +89,8 @@ function writeReport(table) {
 ${table}
 
 Made by \`npm run bench -- ${values.quick ? '--quick ' : ''}--report\` at ${provenance()}.
-All processes shared that machine, so look at the ratios.
+All processes shared that machine, so look at the ratios. Where votes a second times their CPU time
+come near what it has, a row shows waiting for a CPU.
 [Why a vote takes that long](../internals/speed.md).
 
 CometBFT's own client asks a 2-of-3 cluster of real processes. Each chain has a block every second,
