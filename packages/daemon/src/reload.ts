@@ -114,7 +114,6 @@ export function createReloader(options: ReloaderOptions, context: DaemonContext)
     await checkChainFiles(home, listed, context.now(), bad);
     const next = await loadHome({ home, config: bad.without(listed), now: context.now() });
     const applyWatch = await options.prepareWatch?.(bad.without(listed));
-    const epoch = cosigner.epochStatus().epoch.name;
     const opened = await shares.open(listed, serving, bad);
     await options.recall?.(opened.chains);
     const waiting =
@@ -123,7 +122,7 @@ export function createReloader(options: ReloaderOptions, context: DaemonContext)
     const look = await options.lookAhead?.(bad.without(listed), opened.chains);
     const { changes, kept, taken } = await takeOver(
       next.cosigner,
-      { epoch, chains: opened.chains },
+      opened,
       { running: serving, keyless, bad, knownBad },
       look,
     ).finally(() => look?.end());
@@ -161,11 +160,11 @@ export function createReloader(options: ReloaderOptions, context: DaemonContext)
   /** Tries again without each chain that the cosigner refuses. A refused try has changed nothing. */
   const takeOver = async (
     next: CosignerConfig,
-    added: { readonly epoch: string; readonly chains: readonly SharedChain[] },
+    added: { readonly epoch: string | undefined; readonly chains: readonly SharedChain[] },
     options: Omit<KeptChainsOptions, 'wanted'>,
     look: LookAhead | undefined,
   ): Promise<{ changes: string[]; kept: KeptChains; taken: CosignerConfig }> => {
-    if (added.chains.length > 0 && cosigner.epochStatus().epoch.name !== added.epoch) {
+    if (added.epoch !== undefined && cosigner.epochStatus().epoch.name !== added.epoch) {
       const problem =
         'A new epoch began while the key shares were read, so nothing was changed. Run quorumsign config reload again';
       throw new DaemonError({ code: 'REFUSED', problem });

@@ -42,6 +42,8 @@ export interface ReloadSharesOptions {
 
 export interface OpenedShares {
   readonly chains: readonly SharedChain[];
+  /** The name of the epoch in which they were read; undefined if there were none to read. */
+  readonly epoch: string | undefined;
   /** New chains whose cosigners have not made a key yet. */
   readonly keyless: Named;
   readonly further: readonly FurtherChain[];
@@ -83,8 +85,9 @@ export class ReloadShares {
     const passphrase = await this.#passphraseFor(config, added, further, bad);
     // First, because an added share is then open to the key of the home, and needs no second scrypt.
     const encrypted = await shares.setBackupKeys(config.keys.backup, passphrase, bad);
+    const epoch = added.length + further.length > 0 ? this.#options.cosigner.epochStatus().epoch.name : undefined;
     const chains = await this.#load(config, { added, further }, passphrase, bad);
-    return { chains, keyless, further, encrypted };
+    return { chains, epoch, keyless, further, encrypted };
   }
 
   /**
