@@ -1,9 +1,13 @@
 /** `explain` says what became of a height, and why. */
 
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import type { HistoryEntry, HistoryEvent } from '@quorumsign/history';
 import { encodeVoteSignBytes } from '@quorumsign/sign-state';
-import { describe, expect, it } from 'vitest';
-import type { HeightReport } from '../../daemon/src/history/questions.js';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { encodeMessage } from '../../daemon/src/cluster/question-format.js';
+import { askForHeight, type HeightReport } from '../../daemon/src/history/questions.js';
 import { storyOf } from '../src/commands/story.js';
 
 const NOON = Date.parse('2026-01-01T12:00:00Z');
@@ -145,4 +149,29 @@ describe('the story of a height', () => {
     ];
     expect(storyOf(12n, reports).verdicts[1]).toBe('beta told nothing: it is not connected');
   });
+});
+
+it('explain does not call a former member silent', async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'quorumsign-story-'));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  const named = (...names: string[]) => names.map((name) => ({ name }));
+  const ofGamma = async (entries: HistoryEntry[], epoch: object = {}): Promise<string> => {
+    const cosigner = {
+      epochStatus: () => ({ members: named('alpha', 'beta'), begunMs: NOON, ...epoch }) as never,
+      askOthers: async () => [
+        { name: 'beta', answer: encodeMessage({ entries }), problem: undefined },
+        { name: 'gamma', answer: undefined, problem: 'UNANSWERED' },
+      ],
+    };
+    const told = await askForHeight({ chain: 'one', height: '12' }, { name: 'alpha', directory }, cosigner);
+    return storyOf(12n, told).verdicts.find((each) => each.includes('gamma')) ?? '';
+  };
+  const later = [entry(60, signed())];
+  expect(await ofGamma(later)).toBe('');
+  expect(await ofGamma([entry(-60, signed())])).toMatch(/^gamma is no longer a member: it left only later.*missing/);
+  for (const undated of [[], [entry(60, refused())]])
+    expect(await ofGamma(undated)).toContain('only if the height is from before it left (2026-01-01T12:00');
+  expect(await ofGamma(later, { begunMs: 0 })).toContain('only if the height is from before it left. ');
+  for (const epoch of [{ members: named('gamma') }, { members: [] }, { change: { parties: named('gamma') } }])
+    expect(await ofGamma(later, epoch)).toBe('gamma told nothing: UNANSWERED');
 });

@@ -31,9 +31,7 @@ export function storyOf(height: bigint, reports: readonly HeightReport[], isDeci
     .sort((a, b) => Date.parse(a.at) - Date.parse(b.at));
   const requests = seen.filter((entry): entry is Request => isRequest(entry));
   const wanted = requests.filter((entry) => BigInt(entry.height) === height);
-  const silent = reports.flatMap(({ cosigner, entries, problem }) =>
-    problem === undefined ? [] : [`${cosigner} told ${entries.length === 0 ? 'nothing' : 'only a part'}: ${problem}`],
-  );
+  const silent = reports.flatMap(gapsOf);
   const votes = byVote(wanted);
   const isInTime = votes.length > 0 && votes.every((asked) => signedAfterMs(asked) <= LATE_MS);
   const again = votes.flatMap((asked) => refusedAgain(asked) ?? []);
@@ -48,6 +46,12 @@ export function storyOf(height: bigint, reports: readonly HeightReport[], isDeci
     ],
     lines: seen.filter((entry) => !isRequest(entry) || BigInt(entry.height) === height).map(lineOf),
   };
+}
+
+function gapsOf({ cosigner, entries, problem, former }: HeightReport): string[] {
+  if (problem === undefined) return [];
+  if (former === true) return [`${cosigner} is no longer a member: ${problem}`];
+  return [`${cosigner} told ${entries.length === 0 ? 'nothing' : 'only a part'}: ${problem}`];
 }
 
 /** Returns advice for a height at which every vote was signed in time. */

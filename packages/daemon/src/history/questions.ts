@@ -3,7 +3,7 @@
  * and answers are JSON. The other side may lie, so both are checked.
  */
 
-import type { Cosigner, OthersAnswer } from '@quorumsign/cosigner';
+import type { Cosigner, EpochedStatus, OthersAnswer } from '@quorumsign/cosigner';
 import { findHeight, type HistoryEntry, historyEntrySchema, isRequest, type Span } from '@quorumsign/history';
 import { NewerFormatError } from '@quorumsign/runtime';
 import { z } from 'zod';
@@ -40,6 +40,8 @@ export const heightReportSchema = z.object({
   entries: z.array(historyEntrySchema),
   /** The reason why the cosigner reported no entries, or not all. */
   problem: z.string().optional(),
+  /** It has left the cluster, so no answer was due. `problem` says what may be missing without it. */
+  former: z.boolean().optional(),
 });
 export type HeightReport = z.output<typeof heightReportSchema>;
 
@@ -85,14 +87,18 @@ export async function findOwn(
 export async function askForHeight(
   { chain, height }: Height,
   own: { readonly name: string; readonly directory: string },
-  cosigner: Pick<Cosigner, 'askOthers'>,
+  cosigner: Pick<Cosigner, 'askOthers'> & Partial<Pick<Cosigner, 'epochStatus'>>,
   missedAt: Promise<string | undefined> | undefined = undefined,
 ): Promise<HeightReport[]> {
   const ask = async (span: Span | undefined): Promise<HeightReport[]> => {
     const at = span === undefined ? {} : { from: span.from.toISOString(), to: span.to.toISOString() };
     const others = cosigner.askOthers(encodeMessage({ history: { chain, height, ...at } }));
     const found = await findOwn(own.directory, { chain, height }, span);
-    return [{ cosigner: own.name, ...found }, ...(await others).map(readAnswer)];
+    const answers = await others;
+    const reports = [{ cosigner: own.name, ...found }, ...answers.map(readAnswer)];
+    const absent = answers.flatMap(({ name, answer }) => (answer === undefined ? name : []));
+    const epoch = absent.length === 0 ? undefined : cosigner.epochStatus?.();
+    return epoch === undefined ? reports : excuseFormerMembers(reports, absent, epoch, height);
   };
   const reports = await ask(undefined);
   const span = spanOf(
@@ -101,6 +107,39 @@ export async function askForHeight(
   );
   const all = span === undefined ? reports : await ask(backTo(span, await missedAt));
   return all.map((each) => ({ ...each, entries: firstOf(each.entries, REPORTS_BYTES_MAX / all.length) }));
+}
+
+/** A cosigner still dials the members of the epoch before, but those that were removed have ended. */
+function excuseFormerMembers(
+  reports: readonly HeightReport[],
+  absent: readonly string[],
+  { members, change, begunMs }: EpochedStatus,
+  height: string,
+): HeightReport[] {
+  // In no epoch, this cosigner does not know who is a member.
+  if (members.length === 0) return [...reports];
+  const expected = [...members, ...(change?.parties ?? [])].map(({ name }) => name);
+  const problem = gapOfFormerMember(reports, height, begunMs);
+  return reports.flatMap((report) => {
+    if (!absent.includes(report.cosigner) || expected.includes(report.cosigner)) return report;
+    return problem === undefined ? [] : { ...report, former: true, problem };
+  });
+}
+
+/**
+ * @param leftMs - when the epoch without it began; 0: not known
+ * @returns undefined if the height came after it had left
+ */
+function gapOfFormerMember(reports: readonly HeightReport[], height: string, leftMs: number): string | undefined {
+  const missing = 'any requests that it took for this height are missing here';
+  const requests = reports.flatMap(({ entries }) => entries).flatMap((entry) => (isRequest(entry) ? entry : []));
+  if (requests.some((each) => each.height === height && Date.parse(each.at) < leftMs))
+    return `it left only later, so ${missing}`;
+  const isLater = leftMs > 0 && requests.every(({ at, ms }) => Date.parse(at) - ms > leftMs + BEFORE_MS);
+  // A refusal does not date a height: a node that lags asks for old ones.
+  if (isLater && requests.some(({ kind }) => kind !== 'refused')) return undefined;
+  const when = leftMs === 0 ? '' : ` (${new Date(leftMs).toISOString()})`;
+  return `that matters only if the height is from before it left${when}. Then ${missing}`;
 }
 
 function backTo({ from, to }: Span, at: string | undefined): Span {
