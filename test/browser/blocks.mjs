@@ -52,7 +52,7 @@ export async function lookAtBlocks(browser, { widths, picture }) {
 
     await cluster.must('alpha', 'resume', CHAIN_ID, '--yes');
     next = ['signed'];
-    await shows('second-signer', /^\S+\s+PAUSED for page-2: .*second signer.*quorumsign resume page-2/);
+    await shows('second-signer', /^Cluster \S+\s+PAUSED for page-2: .*second signer.*quorumsign resume page-2/);
     return problems;
   } finally {
     clearInterval(blocks);

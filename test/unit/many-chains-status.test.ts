@@ -14,6 +14,12 @@ function viewOf(status: ConsoleStatus) {
 }
 
 describe('status', () => {
+  it("the headline says that the name is the cluster's", () => {
+    const status = { ...fleetStatus(2), cluster: 'hub-4' };
+    expect(clusterText(viewOf(status), false)).toMatch(/^Cluster hub-4 {2}signs/);
+    expect(renderStatusPage(status, [])).toContain('<h1>Cluster hub-4</h1>');
+  });
+
   it('has one line for each chain', () => {
     expect(
       clusterText(viewOf(fleetStatus(2)), false)

@@ -143,7 +143,9 @@ describe('an endpoint', () => {
 describe('a pause', () => {
   it('for a second signer is the first line, also if only another cosigner has it', () => {
     const { text, page } = shown(PLAIN, { ...PLAIN, pause: SECOND_SIGNER }, PLAIN);
-    expect(text).toMatch(/^my-validator {2}PAUSED for one: beta says: stop it, then run quorumsign resume one\n/);
+    expect(text).toMatch(
+      /^Cluster my-validator {2}PAUSED for one: beta says: stop it, then run quorumsign resume one\n/,
+    );
     expect(page).toMatch(/<\/h1><p class="bad alarm">PAUSED for one/);
   });
 

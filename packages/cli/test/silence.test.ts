@@ -73,7 +73,7 @@ async function expectShown(cluster: WatchedCluster, cause: string, reason: RegEx
       expect(await run(['doctor', '--home', home], doctor)).toBe(2);
       const page = await (await fetch(`http://${http.address}/`)).text();
       for (const shown of [text.out, page, doctor.out]) expect(shown, name).toMatch(reason);
-      expect(text.out).toMatch(/^my-validator {2}(NO VOTES for one|CANNOT SIGN)/);
+      expect(text.out).toMatch(/^Cluster my-validator {2}(NO VOTES for one|CANNOT SIGN)/);
       expect(text.out).toMatch(/^one {2}.*\n {2}NO VOTES {2}No new signature for \d+ s\./m);
       expect(page).toMatch(/<h2>one<\/h2>.*<b>NO VOTES<\/b><span class="bad">/);
       expect(doctor.out).toMatch(/^ERROR +one +No new signature/m);

@@ -70,7 +70,7 @@ export function renderStatusPage(status: ConsoleStatus, others: readonly Answere
   return [
     '<!doctype html><html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width,initial-scale=1">',
     `<title>${isPaused ? 'PAUSED: ' : ''}${escapeHtml(verdict.name)}</title><style>${STYLE}</style></head><body><main>`,
-    `<h1>${escapeHtml(verdict.name)}</h1><p class="${classOf(verdict)}${isPaused ? ' alarm' : ''}">${escapeHtml(verdict.words)}</p>`,
+    `<h1>Cluster ${escapeHtml(verdict.name)}</h1><p class="${classOf(verdict)}${isPaused ? ' alarm' : ''}">${escapeHtml(verdict.words)}</p>`,
     chainId !== undefined && one === undefined
       ? `<p class="bad">There is no chain ${escapeHtml(chainId)} here</p>`
       : '',

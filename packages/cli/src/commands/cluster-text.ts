@@ -25,7 +25,7 @@ export function clusterText(view: ClusterView, hasColours: boolean): string {
   const table = tabulate(view);
   const { warnings } = table ?? view;
   return [
-    paint(`${verdict.name}  ${verdict.words}`, verdict),
+    paint(`Cluster ${verdict.name}  ${verdict.words}`, verdict),
     '',
     ...cosigners.map((each) => indented(each, paint, width)),
     ...(table === undefined ? chains.flatMap((chain) => chainLines(chain, paint)) : tableLines(table, paint)),
