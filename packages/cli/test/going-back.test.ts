@@ -1,9 +1,10 @@
 /** The operator is told of whatever keeps the previous release from starting on a home. */
 
+import { loadConfig } from '@quorumsign/home';
 import { afterEach, expect, it } from 'vitest';
 import { settingsOf } from '../../../test/support/advice.js';
 import { configJsonSchema } from '../../home/src/config/json-schema.js';
-import { NEW_SETTINGS } from '../../home/src/going-back.js';
+import { chainCountNotes, NEW_SETTINGS, newSettingNotes } from '../../home/src/going-back.js';
 import { settingsOfRelease } from './released-homes.js';
 import { RunningCluster } from './running-cluster.js';
 
@@ -22,7 +23,7 @@ it('config check, config reload and start say when a new setting is in the way',
   cluster = own;
   const json = async (command: string) => JSON.parse(await own.must('alpha', 'config', command, '-o', 'json'));
   const note =
-    'Release 0.1.0 does not start with silenceAfter of main-1. Take it out of quorumsign.yaml before you downgrade';
+    'This matters only if you downgrade: release 0.1.0 does not start with silenceAfter of main-1 in quorumsign.yaml';
   own.launch('alpha');
   await own.logs('alpha', '"msg":"started"');
   expect((await json('check')).goingBack).toEqual([]);
@@ -35,4 +36,11 @@ it('config check, config reload and start say when a new setting is in the way',
   own.launch('alpha');
   await own.logs('alpha', note);
   await own.logs('alpha', '"msg":"started"');
+});
+
+it('notes on going back say that they matter only for a downgrade', async () => {
+  cluster = await RunningCluster.create();
+  await cluster.configure('alpha', (text) => `${text}backup: { required: true }\n`);
+  const notes = [...newSettingNotes(await loadConfig(cluster.home('alpha'))), ...chainCountNotes(33)];
+  expect(notes).toEqual(Array(2).fill(expect.stringMatching(/^This matters only if you downgrade/)));
 });

@@ -51,7 +51,7 @@ it('a rotation, with a restart before and after the switch; removing the old key
   await refusesNext('gamma: add "nextKey: generate" to side-1');
   await cluster.listSide(['gamma'], 'floor: "0", nextKey: generate,');
   expect(await cluster.must('gamma', 'config', 'reload')).toContain(
-    'Release 0.1.0 does not start with nextKey of side-1',
+    'release 0.1.0 does not start with nextKey of side-1',
   );
   const next = await eventually(() => json('alpha', 'keys', 'next', ...SIDE));
   expect(await eventually(() => cluster.must('alpha', 'keys', 'next', ...SIDE))).toContain(

@@ -40,6 +40,9 @@ export const NEW_SETTINGS: Readonly<Record<string, (config: Config) => readonly 
     chains.flatMap(({ chainId, silenceAfter }) => (silenceAfter === undefined ? [] : `silenceAfter of ${chainId}`)),
 };
 
+/** A fresh install gets these notes too, and has nothing to do about them. */
+const IF_DOWNGRADING: string = 'This matters only if you downgrade';
+
 /** The most chains that the previous release starts with. */
 const RELEASED_CHAINS_MAX = 32;
 
@@ -47,7 +50,7 @@ const RELEASED_CHAINS_MAX = 32;
 export function chainCountNotes(chains: number, before = 0): string[] {
   if (chains <= RELEASED_CHAINS_MAX || before > RELEASED_CHAINS_MAX) return [];
   return [
-    `Release 0.1.0 does not start with more than ${RELEASED_CHAINS_MAX} chains. With ${chains} you cannot go back to it, and every cosigner needs this release`,
+    `${IF_DOWNGRADING}, or a cosigner is not upgraded yet: release 0.1.0 does not start with more than ${RELEASED_CHAINS_MAX} chains. With ${chains} you cannot go back to it`,
   ];
 }
 
@@ -61,7 +64,7 @@ export function newSettingNotes(config: Config, before?: Config): string[] {
   const told = before === undefined ? [] : inUse(before);
   const notes = inUse(config)
     .filter((place) => !told.includes(place))
-    .map((place) => `Release 0.1.0 does not start with ${place}. Take it out of quorumsign.yaml before you downgrade`);
+    .map((place) => `${IF_DOWNGRADING}: release 0.1.0 does not start with ${place} in quorumsign.yaml`);
   return [...notes, ...chainCountNotes(config.chains.length, before?.chains.length)];
 }
 
