@@ -80,3 +80,14 @@ it('writes a backup beside a missing share, and fails so that no script deletes 
   expect(await cluster.command('alpha', 'backup')).toMatchObject({ code: 2, err: expect.stringContaining('side-1') });
   expect(await backups('alpha')).toHaveLength(1);
 });
+
+it('a partly applied reload says first what was applied', async () => {
+  const { cluster, setUp } = await labWithSide('flor: 5,');
+  cluster.launch('alpha');
+  await cluster.logs('alpha', '"msg":"started"');
+  await setUp('alpha', '{ required: true }');
+  const reload = () => cluster.command('alpha', 'config', 'reload');
+  const partly = /^Partly applied: backups are not made.*\nquorumsign: REFUSED: .*side-1/;
+  expect(await reload()).toEqual({ code: 1, out: '', err: expect.stringMatching(partly) });
+  expect((await reload()).err).toMatch(/^quorumsign: REFUSED: .*nothing was changed/s);
+});

@@ -86,7 +86,7 @@ describe('one bad entry of chains', () => {
     await list(...entries, 'chainId: side-1, limits: { roundMax: -1 }', 'chainId: new-1, keyOf: main-1');
     const { code, err } = await reload();
     expect(code).toBe(1);
-    expect(err).toMatch(/side-1 keeps its old settings: .*roundMax[\s\S]*The rest was applied: chain new-1 added/);
+    expect(err).toMatch(/chain new-1 added[\s\S]*side-1 keeps its old settings: .*roundMax/);
     expect(served()).toEqual(['main-1', 'new-1', 'side-1']);
     expect(await badChains()).toEqual(expect.arrayContaining(expected));
   });

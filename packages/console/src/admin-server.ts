@@ -107,7 +107,9 @@ async function answerTo(options: AdminServerOptions, request: IncomingMessage, g
     try {
       return { status: 200, body: { changes: await options.reload() } };
     } catch (error) {
-      return { status: 409, body: { error: error instanceof Error ? error.message : String(error) } };
+      // A reload that is refused for some chains has applied the rest.
+      const applied = error instanceof Error && 'changes' in error ? { changes: error.changes } : {};
+      return { status: 409, body: { error: error instanceof Error ? error.message : String(error), ...applied } };
     }
   }
   if (method === 'POST' && url === '/state/allow-jump') {

@@ -7,10 +7,12 @@ import { type AdminRequest, adminRequest, ConsoleError, viewChain, viewCluster }
 import { type Cluster, clusterSchema, type Reported, reportedSchema } from '@quorumsign/daemon';
 import { assertHome, homePaths } from '@quorumsign/home';
 import { z } from 'zod';
-import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
+import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../context.js';
 import { CliError, usageError } from '../errors.js';
 import { clusterText } from './cluster-text.js';
 import { repeatUntilStopped } from './repeat.js';
+
+type Answer = Awaited<ReturnType<typeof adminRequest>>;
 
 const WATCH_MS = 1000;
 /** Opening an encrypted share takes seconds. */
@@ -90,22 +92,33 @@ export async function leaderTransfer(
 /**
  * Makes the running cosigner read quorumsign.yaml again.
  *
- * @throws CliError `REFUSED` with the reason; then nothing was changed
+ * @throws CliError `REFUSED` with the reason, also if only some chains were refused
  */
 export async function configReload(options: GlobalOptions, context: CommandContext): Promise<void> {
-  const body = await ask(options, { method: 'POST', path: '/config/reload', body: {}, timeoutMs: RELOAD_MS_MAX });
-  const { changes } = z.object({ changes: z.array(z.string()) }).parse(body);
+  const answer = await send(options, { method: 'POST', path: '/config/reload', body: {}, timeoutMs: RELOAD_MS_MAX });
+  const schema = z.object({ changes: z.array(z.string()) });
+  const partly = answer.status === 409 ? schema.safeParse(answer.body).data : undefined;
+  // On the stream of the refusal, so that it stays ahead of it.
+  if (partly !== undefined) context.stderr.write(`Partly applied: ${withoutControls(partly.changes.join('; '))}\n`);
+  const { changes } = schema.parse(bodyOf(answer));
   printAnswer(context, options, { json: { changes }, text: changes.join('\n') || 'nothing has changed' });
 }
 
 /** @throws CliError `REFUSED` with the reason; ConsoleError `ADMIN_UNREACHABLE`, … */
 export async function ask(options: GlobalOptions, request: AdminRequest): Promise<unknown> {
-  const answer = await adminRequest(homePaths(options.home).adminSocket, request).catch(async (error: unknown) => {
+  return bodyOf(await send(options, request));
+}
+
+function send(options: GlobalOptions, request: AdminRequest): Promise<Answer> {
+  return adminRequest(homePaths(options.home).adminSocket, request).catch(async (error: unknown) => {
     // The error asks the operator to start the cosigner. That would not help in a folder that is no
     // home, so check this first.
     if (error instanceof ConsoleError && error.detail.code === 'ADMIN_UNREACHABLE') await assertHome(options.home);
     throw error;
   });
+}
+
+function bodyOf(answer: Answer): unknown {
   if (answer.status === 200 || answer.status === 202) return answer.body;
   const problem = z.object({ error: z.string() }).safeParse(answer.body).data?.error ?? `answer ${answer.status}`;
   throw new CliError({ code: 'REFUSED', problem: problem.replace(/^REFUSED: /, '') });

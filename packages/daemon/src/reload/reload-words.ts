@@ -8,7 +8,15 @@ import { DaemonError } from '../errors.js';
 import type { KeptChains } from './kept-chains.js';
 
 /** Some entries of `chains` are bad. The rest of the file was applied. */
-export class PartlyReloadedError extends DaemonError {}
+export class PartlyReloadedError extends DaemonError {
+  /** What was applied, in words. */
+  readonly changes: readonly string[];
+
+  constructor(problem: string, changes: readonly string[]) {
+    super({ code: 'REFUSED', problem });
+    this.changes = changes;
+  }
+}
 
 /** The command fails, because a script must not go on as if a new floor or node counted. */
 export function badEntriesError(
@@ -22,9 +30,10 @@ export function badEntriesError(
     ...missing.map(
       (chainId) => `${chainId} is not removed yet, because a bad entry may be this chain with a mistyped id`,
     ),
-    changes.length === 0 ? 'nothing was changed' : `The rest was applied: ${changes.join('; ')}`,
+    changes.length === 0 ? 'nothing was changed' : 'The rest was applied',
   ].join('\n');
-  return new (changes.length === 0 ? DaemonError : PartlyReloadedError)({ code: 'REFUSED', problem });
+  if (changes.length > 0) return new PartlyReloadedError(problem, changes);
+  return new DaemonError({ code: 'REFUSED', problem });
 }
 
 export function backupChanges(shares: number, { keys }: Config): string[] {
