@@ -46,6 +46,14 @@ describe('status', () => {
     expect(text.match(/No new signature|CONNECT_FAILED|no nonces/g)).toHaveLength(3);
   });
 
+  it('findings of one chain stand under one heading', () => {
+    const status = fleetStatus(9, { isBadDay: true });
+    const text = clusterText(viewOf(status), false);
+    expect(text.match(/^chain-8$/gm)).toHaveLength(1);
+    expect(text).toMatch(/^chain-8\n {2}NO VOTES: .*\n {2}.*NOT SERVED/m);
+    expect(renderStatusPage(status, []).match(/<p><b>chain-8<\/b>/g)).toHaveLength(1);
+  });
+
   it('keeps different troubles apart', () => {
     const status = fleetStatus(10, { isBadDay: true });
     const silence = { chainId: 'chain-0', cause: 'refused', sinceMs: 0, text: 'It was refused' };

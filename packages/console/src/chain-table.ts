@@ -91,6 +91,11 @@ export function tabulate({ chains, warnings, canSign = true }: ClusterView): Cha
   };
 }
 
+/** The notes under each heading. Headings with a trouble stay first. */
+export function notesByHeading(notes: readonly Line[]): [heading: string, notes: Line[]][] {
+  return [...groupBy(notes, ({ name }) => name)];
+}
+
 /** The same view with one chain, and without the warnings of the others. @returns undefined if there is no such chain */
 export function viewChain(view: ClusterView, chainId: string): ClusterView | undefined {
   const byId = new Map(view.chains.map((chain) => [chain.chainId, chain]));

@@ -1,6 +1,6 @@
 export { type AdminAnswer, type AdminRequest, adminRequest } from './admin-client.js';
 export { type AdminServerOptions, createAdminServer } from './admin-server.js';
-export { type ChainRow, type ChainTable, tabulate, viewChain } from './chain-table.js';
+export { type ChainRow, type ChainTable, notesByHeading, tabulate, viewChain } from './chain-table.js';
 export { type Answered, ageInWords, type ClusterView, noKeyYet, viewCluster } from './cluster-view.js';
 export { ConsoleError, type ConsoleErrorDetail } from './errors.js';
 export { createHttpServer, type HttpServerOptions } from './http-server.js';

@@ -4,7 +4,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import { type ChainRow, type ChainTable, FLOOR_ROUND, tabulate, viewChain } from './chain-table.js';
+import { type ChainRow, type ChainTable, FLOOR_ROUND, notesByHeading, tabulate, viewChain } from './chain-table.js';
 import { type Answered, type ChainView, type ClusterView, viewCluster } from './cluster-view.js';
 import type { Line } from './line.js';
 import type { Inclusion, StripBlock } from './on-chain.js';
@@ -105,10 +105,10 @@ function tableSection({ rows, notes }: ChainTable): string {
   const titles = ['chain', 'state', 'last signed', 'nodes', ...(hasBlocks ? ['last blocks'] : [])];
   const head = titles.map((title) => `<th scope="col">${title}</th>`).join('');
   const body = rows.map((each) => row(each, hasBlocks)).join('');
-  const noted = notes.map(
-    (line) =>
-      `<p><b>${escapeHtml(line.name)}</b><br><span class="${classOf(line)}">${escapeHtml(line.words)}</span></p>`,
-  );
+  const noted = notesByHeading(notes).map(([heading, lines]) => {
+    const spans = lines.map((line) => `<br><span class="${classOf(line)}">${escapeHtml(line.words)}</span>`);
+    return `<p><b>${escapeHtml(heading)}</b>${spans.join('')}</p>`;
+  });
   return section(
     `${rows.length} chains`,
     `${noted.join('')}<table><thead><tr>${head}</tr></thead><tbody>${body}</tbody></table>${hasBlocks ? stripKey() : ''}`,

@@ -1,6 +1,13 @@
 /** Formats the view of the cluster as text, with colours on a terminal. */
 
-import { type ChainRow, type ChainTable, type ClusterView, type Line, tabulate } from '@quorumsign/console';
+import {
+  type ChainRow,
+  type ChainTable,
+  type ClusterView,
+  type Line,
+  notesByHeading,
+  tabulate,
+} from '@quorumsign/console';
 import { formatHrs } from '@quorumsign/sign-state';
 import { withoutControls } from '../context.js';
 
@@ -71,7 +78,11 @@ function tableLines({ rows, notes }: ChainTable, paint: Paint): string[] {
     '',
     aligned(titles),
     ...rows.map((row) => paint(aligned(cellsOf(row)), row.state)),
-    ...notes.flatMap((note) => ['', oneLine(note.name), paint(`  ${note.words}`, note)]),
+    ...notesByHeading(notes).flatMap(([heading, lines]) => [
+      '',
+      oneLine(heading),
+      ...lines.map((note) => paint(`  ${note.words}`, note)),
+    ]),
     '',
     `One chain in full: quorumsign status --chain ${oneLine(rows[0]?.chainId ?? '')}`,
   ];
