@@ -10,6 +10,7 @@ import { parse, parseAllDocuments } from 'yaml';
 import { encodeChange, readAdmission, readChangeFile, renderChangeFile } from '../../home/src/change-file.js';
 import { parseConfig } from '../../home/src/config/parse-config.js';
 import { describeChange } from '../src/commands/members/describe-change.js';
+import { partiesText } from '../src/commands/members/members-text.js';
 import { run } from '../src/index.js';
 import { testContext } from './context.js';
 
@@ -238,4 +239,8 @@ describe('since a change of the members,', () => {
     await writeShareSet({ directory: join(home, 'shares') }, { cluster: 'one', epoch, threshold: 2, members }, []);
     expect(await refused('store', 'init', '--never-signed')).toContain('members change --renew');
   });
+});
+
+it('the table of a change names the column of approvals', () => {
+  expect(partiesText([])).toBe('  approved  new share  old epoch  next epoch');
 });

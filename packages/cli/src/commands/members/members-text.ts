@@ -43,7 +43,7 @@ function memberLines({ cosigner, members, connected, change }: MembersJson): str
 /** One line for each cosigner that has a part in a change. Then the messages that were refused. */
 export function partiesText(parties: readonly PartyJson[]): string {
   const rows = [
-    ['', 'yes', 'new share', 'old epoch', 'next epoch'],
+    ['', 'approved', 'new share', 'old epoch', 'next epoch'],
     ...parties.map(({ name, role, isNeeded, isHeard, takesPart, holds, hasClosed, hasBegun }) => [
       name,
       takesPart ? 'yes' : !isNeeded ? 'not needed' : isHeard ? 'no: members apply there' : 'no approval heard',
