@@ -114,6 +114,14 @@ it.each<[string, () => string[]]>([
   expect({ code, isWritten: existsSync(path('refused')) }).toEqual({ code: 2, isWritten: false });
 });
 
+it('a recipient with its name twice is told how to write it', async () => {
+  const flags = [...keyFlags(`alpha=alpha=${publicKeys.alpha}`), '--out', path('refused')];
+  expect(await cluster.command('alpha', ...generate, ...flags)).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('"alpha=" twice. Write --home-key alpha=age1…'),
+  });
+});
+
 it('a cluster runs on its own secrets, takes a chain, and admits a newcomer', async () => {
   const pass = (name: string) => ['--passphrase-file', path(`${name}.pass`)];
   const shown = `alpha=${publicKeys.alpha}\n`;

@@ -45,6 +45,10 @@ export function locksForHomes(
 ): Promise<ShareLocks<PublicKey>> {
   return chooseLocks(flags, names, context, { form: OLD_HOME, isOfHomes: true }, async (recipient, name) => {
     if (backupKeyProblem(recipient) === undefined) return { recipient };
+    if (recipient.startsWith(`${name}=`))
+      throw usageError(
+        `--home-key has "${name}=" twice. Write --home-key ${name}=age1…: the line that quorumsign keys show --home-key prints has the name already`,
+      );
     // The text is left out: it may be a private key.
     throw usageError(`The home key of ${name} is mistyped, or is no public key. Give --home-key ${OLD_HOME}`);
   });
