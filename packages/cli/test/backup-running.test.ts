@@ -1,6 +1,7 @@
 /** Backups of cosigners that run. `test/processes/backup.mjs` goes on to a recovery. */
 
 import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { loadFrost } from '@quorumsign/frost';
 import { loadConfig } from '@quorumsign/home';
 import { expect, it, vi } from 'vitest';
@@ -52,7 +53,7 @@ it('a scheduled refresh waits until every member has a backup, says why, and the
 async function watchOf(lab: Lab) {
   const home = lab.cluster.home('alpha');
   const logger = { info: () => {}, warn: () => {} };
-  const context = { now: () => new Date(), every: () => () => {} };
+  const context = { now: vi.fn(() => new Date()), every: () => () => {} };
   const deps = { home, frost: await loadFrost(), logger, context, homeIdentity: () => undefined };
   const watch = new BackupWatch(await loadConfig(home), deps);
   const own = { epoch: 1, chains: [{ chainId: 'main-1', publicKey: new Uint8Array(32) }] };
@@ -62,7 +63,7 @@ async function watchOf(lab: Lab) {
     for (let left = seconds; left > 0; left--) await tick();
     return { ...watch.status(own), warnings: watch.warnings(own).map(({ text }) => text) };
   };
-  return { own, status, tick, pass };
+  return { own, status, tick, pass, now: context.now };
 }
 
 it('a cosigner backs up a key that is added, and again after the disk was away or emptied', async () => {
@@ -81,6 +82,39 @@ it('a cosigner backs up a key that is added, and again after the disk was away o
   await lab.setUp('alpha');
   expect(await pass(5)).toEqual(fine);
   expect(await lab.backups('alpha')).toHaveLength(1);
+});
+
+it.each(['invalid entry', 'missing share', 'missing generated share'])(
+  'the daemon does not count a backup that lacks a chain: %s',
+  async (fault) => {
+    const lab = await makeLab();
+    const { cluster } = lab;
+    await lab.setUp('alpha');
+    await cluster.addSide(['alpha']);
+    await cluster.listSide(['alpha'], fault.includes('generated') ? 'key: generate,' : 'floor: "5",');
+    const { pass, now } = await watchOf(lab);
+    const share = join(cluster.shares('alpha'), 'side-1.share');
+    const edit = (from: string, to: string) => cluster.configure('alpha', (text) => text.replace(from, to));
+    await (fault === 'invalid entry' ? edit('floor: "5"', 'flor: "5"') : rename(share, lab.path('away')));
+    const lacking = { current: false, warnings: [expect.stringContaining('may lack files of side-1')] };
+    expect(await pass(2)).toMatchObject(lacking);
+    // Each try reads the clock once.
+    now.mockClear();
+    expect(await pass(120)).toMatchObject(lacking);
+    expect(now).toHaveBeenCalledTimes(2);
+    expect((await cluster.command('alpha', 'backup')).code).toBe(2);
+    expect(await lab.backups('alpha')).toHaveLength(1);
+    await (fault === 'invalid entry' ? edit('flor: "5"', 'floor: "5"') : rename(lab.path('away'), share));
+    expect(await pass(60)).toMatchObject({ current: true, warnings: [] });
+    expect(await lab.backups('alpha')).toHaveLength(2);
+  },
+);
+
+it.each(['key: generate,', 'keyOf: main-1,'])('a backup counts before the share is made: %s', async (settings) => {
+  const lab = await makeLab();
+  await lab.setUp('alpha');
+  await lab.cluster.listSide(['alpha'], settings);
+  expect(await (await watchOf(lab)).pass(1)).toMatchObject({ current: true, warnings: [] });
 });
 
 it('builds no status of its own while the cosigner builds them anyway', async () => {

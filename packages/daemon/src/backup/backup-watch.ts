@@ -58,7 +58,7 @@ export interface BackedUp {
 interface Written {
   /** Nothing is written until a change is over. */
   readonly waits?: boolean;
-  /** Why the backup lacks a key. */
+  /** Why the backup is not whole. Another try would not help before the home is repaired. */
   readonly incomplete?: string | undefined;
 }
 

@@ -11,8 +11,10 @@ import {
   armorSealed,
   type CheckedShare,
   type CopiedShare,
+  chainFileName,
   type Seal,
   sealFile,
+  shareSetFolder,
   unsealFile,
 } from '@quorumsign/keystore';
 import type { Config } from '../config/schema.js';
@@ -42,7 +44,7 @@ export interface MadeBackup {
   readonly file: string;
   /** False: the directory had a backup of the same content. */
   readonly isNew: boolean;
-  /** Set if a current share is damaged: says so, and what to do. The epoch has no backup then. */
+  /** Set if a share is damaged or missing, or an entry invalid: says so, and what to do. The backup does not count then. */
   readonly incomplete: string | undefined;
   /** Shares of other epochs that are damaged in the home. */
   readonly damaged: readonly CheckedShare[];
@@ -158,13 +160,29 @@ async function record(
   lacking: readonly CopiedShare[],
 ): Promise<Pick<MadeBackup, 'unrecorded' | 'incomplete'>> {
   const shares = snapshot.shares.filter(({ path }) => !lacking.some((each) => each.path === path));
-  const unrecorded = await recordBackup(home, config, { file, recipients: recipientsOf(lock), shares }).then(
+  const lacks = lackedChain(snapshot);
+  const unrecorded = await recordBackup(home, config, { file, recipients: recipientsOf(lock), shares, lacks }).then(
     () => undefined,
     (error: Error) =>
       `The backup is good, but the home cannot note it, and will say that it has none. ${error.message}`,
   );
-  const incomplete = lacking.length === 0 ? undefined : damagedText(lacking, 'the backup has only the other keys');
+  if (lacking.length > 0) return { unrecorded, incomplete: damagedText(lacking, 'the backup has only the other keys') };
+  if (lacks === undefined) return { unrecorded, incomplete: undefined };
+  const incomplete = `The backup may lack files of ${lacks}, so keep the older ones. Fix what quorumsign config check names, and back up again`;
   return { unrecorded, incomplete };
+}
+
+/** The first listed chain that a restore might not bring back. */
+function lackedChain({ config, epoch, files, shares, invalidChains = [] }: Snapshot): string | undefined {
+  const held = new Set(shares.filter((share) => isOfEpoch(share, epoch)).map(({ chainId }) => chainId));
+  const folder = shareSetFolder(IN_HOME.shares, epoch);
+  const missing = config.chains.find(({ chainId, key, keyOf }) => {
+    // A start makes the share of a `keyOf` from that of the other chain.
+    if (held.has(chainId) || keyOf !== undefined) return false;
+    // The public part tells a key that is lost from one that is not made yet.
+    return key !== 'generate' || files.has(`${folder}/${chainFileName(chainId)}.json`);
+  });
+  return invalidChains[0] ?? missing?.chainId;
 }
 
 function recipientsOf(lock: Seal): string[] {

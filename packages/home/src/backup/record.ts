@@ -23,6 +23,8 @@ const recordSchema = z.object({
   /** Empty: it has a passphrase. */
   recipients: z.array(z.string()),
   shares: z.array(z.string()),
+  /** A chain whose files it may lack. A repair of the home does not make that backup whole. */
+  lacks: z.string().optional(),
 });
 type BackupRecord = z.infer<typeof recordSchema>;
 type Share = Pick<CopiedShare, 'epoch' | 'chainId' | 'address'>;
@@ -40,7 +42,10 @@ export function isBackupRequired({ backup }: Config): boolean {
 export async function recordBackup(
   home: string,
   config: Config,
-  made: Pick<BackupRecord, 'file'> & { readonly recipients: readonly string[]; readonly shares: readonly Share[] },
+  made: Pick<BackupRecord, 'file' | 'lacks'> & {
+    readonly recipients: readonly string[];
+    readonly shares: readonly Share[];
+  },
 ): Promise<void> {
   if (!isInDirectory(made.file, config)) return;
   const record: BackupRecord = {
@@ -48,6 +53,7 @@ export async function recordBackup(
     file: made.file,
     recipients: [...made.recipients],
     shares: made.shares.map(shareName),
+    lacks: made.lacks,
   };
   if (JSON.stringify(await readRecord(home)) === JSON.stringify(record)) return;
   await replacePrivateFile(homePaths(home).lastBackup, `${JSON.stringify(record, undefined, 2)}\n`);
@@ -73,7 +79,7 @@ export function stampOfBackupRecord(home: string): Promise<string> {
 }
 
 /**
- * Whether the last backup has every share of this epoch, and can still be opened.
+ * Whether the last backup has every chain and every share of this epoch, and can still be opened.
  *
  * @returns undefined if the epoch has no shares
  * @throws KeystoreError; NewerFormatError
@@ -83,6 +89,7 @@ export async function hasBackupOf(home: string, config: Config, epoch: EpochName
   if (shares.length === 0) return undefined;
   const record = await readRecord(home);
   if (record === undefined || !shares.every((share) => record.shares.includes(shareName(share)))) return false;
+  if (record.lacks !== undefined) return false;
   // A backup key is taken off the list when it is lost.
   const { recipients, file } = record;
   if (recipients.length > 0 && !recipients.some((key) => config.keys.backup.includes(key))) return false;

@@ -45,6 +45,8 @@ export interface Snapshot {
   readonly digest: string;
   /** Files that the configuration names, and that are not among `files`. */
   readonly leftOut: readonly string[];
+  /** The chains with an invalid entry. `config` does not have them, so the files that they name are not known. */
+  readonly invalidChains?: readonly string[];
 }
 
 /**
@@ -76,7 +78,7 @@ async function readOnce(home: string, epoch: EpochName): Promise<Snapshot> {
   const text = (await readIfThere(configFile)) ?? Buffer.alloc(0);
   const sharePaths = (await pathsBelow(home, IN_HOME.shares)).filter((path) => isBackupPath(path, []));
   // A cosigner runs beside a bad entry, and must go on with its backups. They have every share.
-  const { config } = parseUsableConfig(String(asUtf8(Buffer.from(text))), configFile, hasShareAmong(sharePaths));
+  const { config, bad } = parseUsableConfig(String(asUtf8(Buffer.from(text))), configFile, hasShareAmong(sharePaths));
   const { inside, outside } = namedFiles(home, config);
   const found = [...sharePaths, ...(await pathsBelow(home, IN_HOME.tls)), ...inside];
   const paths = [...new Set(found)].filter((path) => isBackupPath(path, inside)).sort();
@@ -95,7 +97,8 @@ async function readOnce(home: string, epoch: EpochName): Promise<Snapshot> {
   const others = shares.flatMap((share) => (isOfEpoch(share, epoch) ? [] : (share.epoch?.number ?? [])));
   const otherEpochs = [...new Set(others)].sort((a, b) => a - b);
   const leftOut = [...outside, ...inside.filter((path) => !files.has(path))];
-  return { config, epoch, otherEpochs, files, shares, digest: hash.digest('hex'), leftOut };
+  const invalidChains = bad.all.map(({ chainId }) => chainId);
+  return { config, epoch, otherEpochs, files, shares, digest: hash.digest('hex'), leftOut, invalidChains };
 }
 
 /** The files in a folder of the home, and in the folders in it. Links are followed. */

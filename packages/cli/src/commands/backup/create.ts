@@ -28,7 +28,7 @@ export interface BackupFlags {
 /** @throws CliError `USAGE`, `FILE`, `HOME`; HomeError, KeystoreError */
 export async function backupCreate(flags: BackupFlags, options: GlobalOptions, context: CommandContext): Promise<void> {
   const { home } = options;
-  const { config, bad } = await loadCommandConfig(home, context);
+  const { config } = await loadCommandConfig(home, context);
   await assertNotRootIn(home);
   await assertNotRetired(home);
   const out = flags.out ?? config.backup?.directory;
@@ -69,10 +69,6 @@ export async function backupCreate(flags: BackupFlags, options: GlobalOptions, c
   }
   // A script must not go on to delete the older backups.
   if (made.incomplete !== undefined) throw new CliError({ code: 'HOME', problem: made.incomplete });
-  const [broken] = [...bad.all, ...keyless.filter(({ key, keyOf }) => key !== 'generate' && keyOf === undefined)];
-  if (broken === undefined) return;
-  const problem = `The backup may lack files of ${broken.chainId}, so keep the older ones. Fix what quorumsign config check names, and back up again`;
-  throw new CliError({ code: 'HOME', problem });
 }
 
 /** The backup keys, if they open the shares too. Otherwise a passphrase. */
