@@ -114,6 +114,7 @@ function report(target) {
     `${name.padEnd(8)} ${cases} cases: ${refusal} refused, ${closed} ended, ${answer} answered, ${signature} signed and verified, ${waited} waited`,
   );
   check(`${name}: nothing wrong`, wrong);
+  check(`${name}: had cases`, cases > 0 ? [] : ['none; its set-up may need more --minutes']);
   if (oracle !== undefined)
     check(`${name}: some were signed, so that the rest says something`, signature > 0 ? [] : ['none']);
 }
