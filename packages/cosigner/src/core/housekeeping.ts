@@ -24,6 +24,8 @@ const NONCES_EXPIRE_MS = 600_000;
  * Pause between two looks at the heights of the chains. A cosigner may rarely be asked itself.
  */
 const FOLLOW_MS = 10_000;
+/** Each look verifies a signature, and votes wait meanwhile. */
+const FOLLOWED_AT_ONCE = 4;
 
 export interface HousekeepingDeps {
   readonly options: CoreOptions;
@@ -58,6 +60,8 @@ export class Housekeeping {
   readonly #expire: Periodic;
   readonly #follow: Periodic;
   readonly #leaderChoice: LeaderChoice;
+  /** The chains that this round of looks has not reached. */
+  #toFollow: string[] = [];
 
   constructor(deps: HousekeepingDeps) {
     this.#deps = deps;
@@ -84,7 +88,7 @@ export class Housekeeping {
   leftMs(nowMs: number): number {
     const { outbox, results, log, ownStore } = this.#deps.components;
     const isQuiet = outbox.isEmpty && results.isEmpty && log.hasLeader && !ownStore.isJoining;
-    const leftMs = (isQuiet ? this.#waits : this.#all).leftMs(nowMs);
+    const leftMs = (isQuiet && this.#toFollow.length === 0 ? this.#waits : this.#all).leftMs(nowMs);
     return this.#hasReported() ? leftMs : Math.min(leftMs, this.#tell.leftMs(nowMs));
   }
 
@@ -101,6 +105,7 @@ export class Housekeeping {
       requests.advanceAll();
       coordinator.refill.keepReady();
       if (results.isEmpty) this.#leaderChoice.look(nowMs);
+      this.#lookAtHeights(nowMs);
     }
     const tells = !this.#hasReported() && this.#tell.isDue(nowMs);
     const waits = this.#waits.isDue(nowMs);
@@ -115,13 +120,15 @@ export class Housekeeping {
     log.compact();
     if (this.#expire.isDue(nowMs)) signer.nonces.pairs.expire(nowMs - NONCES_EXPIRE_MS);
     if (waits) this.#tellWaiting();
-    if (this.#follow.isDue(nowMs)) this.#lookAtHeights();
     return true;
   }
 
-  #lookAtHeights(): void {
+  #lookAtHeights(nowMs: number): void {
     const { signer, signs, state } = this.#deps.components;
-    for (const chainId of this.#deps.chains.keys()) {
+    const { chains } = this.#deps;
+    if (this.#toFollow.length === 0 && this.#follow.isDue(nowMs)) this.#toFollow = [...chains.keys()];
+    for (const chainId of this.#toFollow.splice(0, FOLLOWED_AT_ONCE)) {
+      if (!chains.has(chainId)) continue;
       signer.heights.follow(chainId);
       signs.look({ chainId, height: state.highestResult(chainId)?.message.height ?? 0n });
     }

@@ -154,12 +154,15 @@ export class NodeEndpoints {
 
   #spreadNodes(): void {
     const now = { nowMs: systemClock.nowMs(), peers: this.#deps.connectedPeers() };
-    const running = [...this.#running.values()];
-    for (const chainId of new Set(running.map(({ chain }) => chain.chainId))) {
-      const nodes = running
-        .filter(({ chain }) => chain.chainId === chainId)
-        .flatMap(({ node }) => (node.kind === 'dial' ? [node.dialer] : []))
-        .map((dialer) => ({ dialer, inUseForMs: dialer.status().inUseForMs, pending: dialer.pending() }));
+    const byChain = new Map<string, NodeDialer[]>();
+    for (const { chain, node } of this.#running.values())
+      if (node.kind === 'dial') byChain.set(chain.chainId, [...(byChain.get(chain.chainId) ?? []), node.dialer]);
+    for (const [chainId, dialers] of byChain) {
+      const nodes = dialers.map((dialer) => ({
+        dialer,
+        inUseForMs: dialer.status().inUseForMs,
+        pending: dialer.pending(),
+      }));
       const given = this.#spread.toGiveUp(chainId, nodes, now);
       given?.dialer.giveUp('this cosigner served all nodes of the chain', 'info');
     }

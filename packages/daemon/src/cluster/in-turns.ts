@@ -3,7 +3,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 /** The work for so many chains takes a few milliseconds. */
-const CHAINS_A_TURN = 32;
+const CHAINS_A_TURN = 16;
 
 /** Gives the chains in slices, and lets votes be signed in between. */
 export async function inTurns<T>(chains: readonly T[], work: (slice: readonly T[]) => void): Promise<void> {

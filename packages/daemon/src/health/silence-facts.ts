@@ -81,8 +81,9 @@ export class SilenceFacts {
       tellsRefusals: true,
       mark: markOf(chain),
       nodes: chain.nodes,
+      ...this.requests.report(nowMs),
     };
-    const reports = [{ ...mine, ...this.requests.report(nowMs) }, ...theirs];
+    const reports = [mine, ...theirs];
     const isServed = reports.some(({ isHeard, nodes }) => isHeard && nodes.some(({ connected }) => connected));
     this.#unservedSinceMs = isServed || hasUnheardPeer(look) ? undefined : (this.#unservedSinceMs ?? nowMs);
     const canSign = own.ready || others.some(({ status }) => status.ready);
@@ -120,7 +121,7 @@ export class SilenceFacts {
       const progress = chain?.progress ?? this.#fromRecent(status, wallMs);
       const tellsRefusals = chain === undefined || chain.progress !== undefined;
       const nodes = chain?.nodes ?? [];
-      const report = { ...progress, cosigner: name, isHeard: true, tellsRefusals, mark, nodes };
+      const report = { cosigner: name, isHeard: true, tellsRefusals, mark, nodes, ...progress };
       this.#reports.set(name, { report, atMs: nowMs });
     }
     return own.peers.flatMap(({ name }) => {

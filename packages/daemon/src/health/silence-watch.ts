@@ -124,7 +124,7 @@ export class SilenceWatch {
         sinceMs: Math.round(wallMs - verdict.forMs),
         text: `No new signature for ${ageInWords(verdict.forMs)}. ${verdict.why}`,
       };
-      return { ...chain, progress: watch.progress(nowMs), silence };
+      return { progress: watch.progress(nowMs), silence, ...chain };
     });
   }
 
