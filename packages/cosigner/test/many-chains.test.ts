@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { STARTS_PER_TURN, StartQueue } from '../src/core/requests/start-queue.js';
 import { CHAIN, CoreCluster } from './core-cluster.js';
 
 async function fleet(count: number) {
@@ -58,4 +59,52 @@ it('a cosigner that reaches all members keeps its nodes while no leader is elect
   cluster.tamper = undefined;
   cluster.run(900);
   expect(asked.outcome?.kind).toBe('signed');
+});
+
+it('a leader that is asked for many votes at once begins a few in each turn', async () => {
+  const { cluster, chainIds } = await fleet(30);
+  const asked = chainIds.map((chainId) => cluster.begin('c1', cluster.vote({ height: 1n, chainId })));
+  expect(cluster.core('c1').marks()).toHaveLength(STARTS_PER_TURN);
+  cluster.input('c1', (core) => core.compute());
+  expect(cluster.core('c1').marks()).toHaveLength(2 * STARTS_PER_TURN);
+  expect(cluster.run(100, () => asked.every(({ outcome }) => outcome?.kind === 'signed'))).toBe(true);
+});
+
+it('the queue costs distant cosigners no round trip', async () => {
+  const { cluster, chainIds } = await fleet(60);
+  cluster.apartMs = 60;
+  const asked = chainIds.slice(0, 40).map((chainId) => cluster.begin('c1', cluster.vote({ height: 1n, chainId })));
+  expect(cluster.run(100, () => asked.every(({ outcome }) => outcome?.kind === 'signed'))).toBe(true);
+});
+
+it('a queued vote whose node has gone is never begun', async () => {
+  const { cluster, chainIds } = await fleet(30);
+  const asked = chainIds.map((chainId) => cluster.begin('c1', cluster.vote({ height: 1n, chainId })));
+  for (const each of asked.slice(20)) each.withdraw();
+  cluster.run(500);
+  expect(
+    cluster
+      .core('c1')
+      .marks()
+      .map(({ chainId }) => chainId),
+  ).toEqual(chainIds.slice(0, 20));
+});
+
+it('queued votes that are nearly out of time come last', () => {
+  const queue = new StartQueue(2);
+  for (const [id, deadlineMs] of [100, 2000, 2000, 2000].entries()) queue.defers({ id, deadlineMs }, 4);
+  const turn = () => queue.take(0, () => true).map(({ id }) => id);
+  expect([turn(), turn(), turn()]).toEqual([[1, 2], [0, 3], []]);
+});
+
+it('a cosigner that signs nothing itself verifies the heights of a few chains at a time, and of all in the end', async () => {
+  const { cluster, chainIds } = await fleet(40);
+  for (const chainId of chainIds) cluster.ask('c2', cluster.vote({ height: 1n, chainId }));
+  const counts = Array.from({ length: 500 }, () => {
+    const before = cluster.verifications;
+    cluster.run(25);
+    return cluster.verifications - before;
+  });
+  expect(Math.max(...counts)).toBeLessThanOrEqual(8);
+  expect(counts.reduce((sum, count) => sum + count)).toBeGreaterThanOrEqual(chainIds.length);
 });

@@ -81,6 +81,8 @@ export function createCore(
       electionMs: ELECTION_MS,
       compactAfterEntries: 40,
       noncesReady: 4,
+      // So that a few nodes are enough for a queue.
+      startsPerTurn: 1,
       leadsMsMin: 300,
       // So a schedule has upgrades and rollbacks, and clusters of both releases.
       ...(random.chance(LAST_RELEASE_CHANCE) ? { features: 0 } : {}),

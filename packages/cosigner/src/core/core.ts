@@ -270,13 +270,17 @@ export class CosignerCore {
 
   /**
    * Does the work that the effect `compute` asked for. First comes the rest of a frame that waited
-   * for an answer to leave. Then come the shares. If there are none, some idle work is done.
+   * for an answer to leave. Then come the shares. If there are none, some idle work is done. New
+   * votes begin last.
    */
   compute(): void {
     this.#frames.takeRest();
-    const { signer, idle } = this.#components;
-    if (signer.answers.hasWork) signer.answers.compute();
-    else if (!signer.answers.isBusy || idle.isPressing()) idle.runSome();
+    const { signer, idle, requests } = this.#components;
+    const hadShares = signer.answers.hasWork;
+    signer.answers.compute();
+    // A leader with a queue has shares in every turn, and would run out of commitments.
+    if (hadShares ? requests.wantsTurn : !signer.answers.isBusy || idle.isPressing()) idle.runSome();
+    requests.takeTurn();
     this.#step.end();
   }
 

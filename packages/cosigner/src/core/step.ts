@@ -65,7 +65,8 @@ export class Step {
     for (const peer of away) this.#notReached(peer);
     // If nothing was sent, the processor is free while the disk works. So compute the shares now.
     if (!any) answers.compute();
-    if (this.#frames.hasRest || answers.hasWork || this.#wantsIdleWork()) this.#deps.emit({ kind: 'compute' });
+    if (this.#frames.hasRest || answers.hasWork || this.#components.requests.wantsTurn || this.#wantsIdleWork())
+      this.#deps.emit({ kind: 'compute' });
   }
 
   /** A peer never got its frame, or only a part. So report the contents again from the start. */

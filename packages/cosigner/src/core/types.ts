@@ -81,6 +81,8 @@ export interface CoreOptions {
    * day it leads. Default 16, and more for many chains.
    */
   readonly noncesReady?: number;
+  /** See `requests/start-queue.ts`; default 8. */
+  readonly startsPerTurn?: number;
   /** See `peer-features.ts`; default all. With 0 it signs as the last release does. */
   readonly features?: number;
   /** See `requests/hand-over.ts`; default 10 s. */

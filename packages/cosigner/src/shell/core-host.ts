@@ -54,6 +54,7 @@ export class CoreHost {
   #placeTimer: NodeJS.Timeout | undefined;
   #computeAsked = false;
   #snapshotUnderWay = false;
+  #isStopping = false;
   #failed = false;
 
   constructor(config: CosignerConfig, deps: CoreHostDeps) {
@@ -82,7 +83,7 @@ export class CoreHost {
     this.#backlog.add(() => this.#run(run), bytes);
   }
 
-  /** Ticks and curve work call this directly: they have no order with other inputs. */
+  /** Ticks call this directly: they have no order with other inputs. */
   #run(run: (core: EpochedCore) => void): void {
     this.#driver.run(run);
     this.#ticker?.plan();
@@ -144,6 +145,7 @@ export class CoreHost {
   }
 
   stopTicks(): void {
+    this.#isStopping = true;
     this.#ticker?.stop();
     this.#ticker = undefined;
     clearInterval(this.#placeTimer);
@@ -194,17 +196,20 @@ export class CoreHost {
 
   /**
    * Runs the curve arithmetic after the frames have left. It then overlaps with the work of the
-   * peers and the disk.
+   * peers and the disk. It waits behind what has arrived, because it also begins new votes.
    */
   #scheduleCompute(): void {
     if (this.#computeAsked) return;
     this.#computeAsked = true;
     // Wait two turns of the event loop, because HTTP/2 writes its frames in the first.
     setImmediate(() =>
-      setImmediate(() => {
-        this.#computeAsked = false;
-        this.#run((core) => core.compute());
-      }),
+      setImmediate(() =>
+        this.queue((core) => {
+          this.#computeAsked = false;
+          // A vote that began now would write to a store that closes.
+          if (!this.#isStopping) core.compute();
+        }),
+      ),
     );
   }
 

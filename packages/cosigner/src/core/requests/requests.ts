@@ -28,6 +28,7 @@ import { type ChainHeights, heightProblem } from '../signer/chain-heights.js';
 import type { Connection, CoreChain, CoreDeps, CoreOptions, HeldRequest, Outcome } from '../types.js';
 import type { AskedBy, HeightSigns } from './height-signs.js';
 import { HeldRequests } from './held-requests.js';
+import { StartQueue } from './start-queue.js';
 
 const NOTHING = new Uint8Array();
 /** Requests held at once; a node has one outstanding, so this is far above any honest number. */
@@ -68,10 +69,12 @@ export interface RequestsDeps {
 export class Requests {
   readonly #deps: RequestsDeps;
   readonly #held = new HeldRequests();
+  readonly #starts: StartQueue;
   #answered = 0;
 
   constructor(deps: RequestsDeps) {
     this.#deps = deps;
+    this.#starts = new StartQueue(deps.options.startsPerTurn);
   }
 
   add(request: HeldRequest): void {
@@ -194,8 +197,19 @@ export class Requests {
     request.answer(outcome);
   }
 
-  advance(request: HeldRequest): void {
-    if (!this.#held.has(request.id)) return;
+  get wantsTurn(): boolean {
+    return !this.#starts.isEmpty;
+  }
+
+  /** Begins some of the votes that wait in the {@link StartQueue}. */
+  takeTurn(): void {
+    if (!this.wantsTurn) return;
+    const taken = this.#starts.take(this.#deps.deps.monotonicMs(), ({ id }) => this.#held.has(id));
+    for (const request of taken) this.advance(request, true);
+  }
+
+  advance(request: HeldRequest, hasTurn = false): void {
+    if (!this.#held.has(request.id) || this.#starts.has(request)) return;
     const known = this.#deps.chain(request.message.chainId);
     if (known === undefined) {
       this.settle(request, { kind: 'denied', message: `this signer has no key for chain ${request.message.chainId}` });
@@ -209,7 +223,7 @@ export class Requests {
     // If this cosigner has missed a reset, its old signatures must not refuse votes of the new chain.
     if (this.#outvoted(request) !== undefined) return;
     if (this.#answeredByResult(request, chain)) return;
-    if (this.#deps.isLeader()) this.#lead(request, chain);
+    if (this.#deps.isLeader()) this.#lead(request, chain, hasTurn);
     else this.#follow(request);
   }
 
@@ -284,7 +298,7 @@ export class Requests {
     return undefined;
   }
 
-  #lead(request: HeldRequest, chain: CoreChain): void {
+  #lead(request: HeldRequest, chain: CoreChain, hasTurn: boolean): void {
     const { votes, state, reports } = this.#deps;
     const { message } = request;
     const problem = this.#problem(chain, request);
@@ -318,6 +332,7 @@ export class Requests {
     const candidates = [...(intent === undefined ? [] : [intent]), message, ...variants, ...found];
     const chosen = candidates.find((candidate) => this.#allowed(candidate));
     if (chosen !== undefined) {
+      if (!hasTurn && this.#starts.defers(request, this.#held.size)) return;
       const extension = this.#extensionFor(request, chosen);
       votes.start(chain, { message: chosen, wantsVote: true, extension, origin: request.origin });
       return;
