@@ -152,6 +152,7 @@ export async function runCosigner(
     raftTrace,
     store,
     shareSets: shares.shareSets,
+    sharesAreChecked: true,
     shareFiles: shares.files,
     heldKeys: shares.heldKeys,
     signed,

@@ -139,6 +139,8 @@ export interface CosignerDeps {
   readonly signed?: ReadonlyMap<string, MarkRecord>;
   /** One set for each epoch of which this home has shares. */
   readonly shareSets: readonly KeyShareSet[];
+  /** The caller has checked each group, threshold and share. With many chains that takes a while. */
+  readonly sharesAreChecked?: boolean;
   readonly shareFiles: ShareFiles;
   /** The shares that an unfinished key generation left on disk. */
   readonly heldKeys?: readonly GeneratedKey[];

@@ -44,7 +44,7 @@ const STOP_MS_MAX = 1500;
 /** Locks and recovers the store, and creates a cosigner. @throws StoreError, FrostError */
 export async function createCosigner(config: CosignerConfig, deps: CosignerDeps): Promise<Cosigner> {
   const frost = await loadFrost();
-  for (const shareSet of deps.shareSets) checkShareSet(shareSet, frost);
+  if (deps.sharesAreChecked !== true) for (const shareSet of deps.shareSets) checkShareSet(shareSet, frost);
   const log =
     deps.store ??
     (await openStore(
@@ -396,7 +396,7 @@ class CosignerShell implements Cosigner {
 
   /** Endpoints go on answering while the cosigner stops, and its store closes. */
   #see(input: (core: EpochedCore) => void): void {
-    if (!this.#stopped) this.#core.input(input);
+    if (!this.#stopped) this.#core.queue(input);
   }
 
   /** Runs an operator's command. The promise resolves when the command's record is on disk. */

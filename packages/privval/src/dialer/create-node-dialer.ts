@@ -2,6 +2,7 @@
  * Creates a dialer from its components: address, security, socket.
  */
 
+import { hash, type KeyObject } from 'node:crypto';
 import { type AddressBook, createAddressBook } from '@quorumsign/dial';
 import type { Clock, Logger } from '@quorumsign/runtime';
 import { type NodeAddress, parseNodeAddress } from '../channel/node-address.js';
@@ -79,7 +80,7 @@ function layerFactory(
   randomBytes: (length: number) => Uint8Array,
 ): () => SecurityLayer {
   if (address.kind === 'unix') return () => new PlainLayer();
-  const identityKey = importSecretKey('ed25519', identityKeySeed);
+  const identityKey = identityKeyOf(identityKeySeed);
   const ephemeralSecret = () => randomBytes(KEY_BYTES);
   if (address.kind === 'tcp') {
     const { pinned } = address;
@@ -90,6 +91,18 @@ function layerFactory(
     const staticSecret = randomBytes(KEY_BYTES);
     return new NoiseConnection({ identityKey, nodePeerId, staticSecret, ephemeralSecret: ephemeralSecret() });
   };
+}
+
+/** An import takes a millisecond, and hundreds of dialers have one seed. The digest shows a seed that was overwritten. */
+const imported = new WeakMap<Uint8Array, { readonly digest: string; readonly key: KeyObject }>();
+
+function identityKeyOf(seed: Uint8Array): KeyObject {
+  const digest = hash('sha256', seed);
+  const known = imported.get(seed);
+  if (known?.digest === digest) return known.key;
+  const key = importSecretKey('ed25519', seed);
+  imported.set(seed, { digest, key });
+  return key;
 }
 
 function invalid(option: string, expected: string, found: string): PrivvalError {
