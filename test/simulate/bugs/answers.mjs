@@ -77,8 +77,8 @@ export const ANSWERS_BUGS = [
   bug('a refusal during an election', [
     {
       file: REQUESTS,
-      from: 'if (this.#deps.isLeader()) this.#lead(request, chain);',
-      to: "if (!this.#deps.isLeader() && this.#deps.leaderConnection() === undefined) this.#deny(request, 'no leader');\n    else if (this.#deps.isLeader()) this.#lead(request, chain);",
+      from: 'if (this.#deps.isLeader()) this.#lead(request, chain, hasTurn);',
+      to: "if (!this.#deps.isLeader() && this.#deps.leaderConnection() === undefined) this.#deny(request, 'no leader');\n    else if (this.#deps.isLeader()) this.#lead(request, chain, hasTurn);",
     },
   ]),
   bug('a replay with the time that was asked, not the one that was signed', [
