@@ -64,8 +64,20 @@ export function uncountedEpoch(
  */
 function isOver({ epoch }: KnownEpoch, homes: readonly HomeKnowledge[]): boolean {
   if (homes.some((home) => currentStore(home)?.epoch.name === epoch.name)) return false;
-  const witnesses = homes.filter(({ stores }) => stores.some(({ ended }) => ended.includes(epoch.name)));
+  const witnesses = homes.filter(
+    (home) => home.stores.some(({ ended }) => ended.includes(epoch.name)) && isKnownMember(home, homes),
+  );
   // A witness need not be a member of that epoch. So the widest margin of all counts.
-  const known = homes.flatMap((home) => [...foldersOf(home), ...home.stores.flatMap(({ begun }) => begun ?? [])]);
+  const known = homes.flatMap(epochsOf);
   return known.every(({ threshold, members }) => witnesses.length > safetyMargin(threshold, members.length));
+}
+
+/** If no other home knows an epoch of this one, nobody knows how many members may lie there. */
+function isKnownMember(home: HomeKnowledge, homes: readonly HomeKnowledge[]): boolean {
+  const ofOthers = homes.filter((other) => other !== home).flatMap(epochsOf);
+  return ofOthers.some(({ members }) => members.some(({ name }) => name === home.cosigner));
+}
+
+function epochsOf(home: HomeKnowledge): KnownEpoch[] {
+  return [...foldersOf(home), ...home.stores.flatMap(({ begun }) => begun ?? [])];
 }
