@@ -88,7 +88,8 @@ export class Housekeeping {
   leftMs(nowMs: number): number {
     const { outbox, results, log, ownStore } = this.#deps.components;
     const isQuiet = outbox.isEmpty && results.isEmpty && log.hasLeader && !ownStore.isJoining;
-    const leftMs = (isQuiet && this.#toFollow.length === 0 ? this.#waits : this.#all).leftMs(nowMs);
+    const usualMs = (isQuiet ? this.#waits : this.#all).leftMs(nowMs);
+    const leftMs = this.#toFollow.length === 0 ? usualMs : Math.min(usualMs, this.#retry.leftMs(nowMs));
     return this.#hasReported() ? leftMs : Math.min(leftMs, this.#tell.leftMs(nowMs));
   }
 
