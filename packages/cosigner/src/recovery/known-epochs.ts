@@ -13,7 +13,7 @@ import type { HomeKnowledge, KnownEpoch, RecoveryInput } from './types.js';
  * machines to the count.
  */
 export function countedEpochs({ homes, isPooled }: RecoveryInput, from: KnownEpoch): KnownEpoch[] {
-  const ofShares = homes.flatMap(foldersOf).filter((each) => !(isPooled && isOver(each, homes)));
+  const ofShares = homes.flatMap(foldersOf).filter((each) => !(isPooled && isOver(each, from, homes)));
   const ofStores = homes.flatMap((home) =>
     home.stores.flatMap(({ isCurrent, epoch, changes }) => {
       // A recovered store knows of no change. So a second run finds it in the store that the first
@@ -62,20 +62,17 @@ export function uncountedEpoch(
  * Whether t members have closed the epoch of an old backup. More homes must say so than may lie. A
  * snapshot that is still in that epoch has forgotten its closing.
  */
-function isOver({ epoch }: KnownEpoch, homes: readonly HomeKnowledge[]): boolean {
-  if (homes.some((home) => currentStore(home)?.epoch.name === epoch.name)) return false;
-  const witnesses = homes.filter(
-    (home) => home.stores.some(({ ended }) => ended.includes(epoch.name)) && isKnownMember(home, homes),
+function isOver(old: KnownEpoch, from: KnownEpoch, homes: readonly HomeKnowledge[]): boolean {
+  const { name } = old.epoch;
+  if (homes.some((home) => currentStore(home)?.epoch.name === name)) return false;
+  const witnesses = homes.filter(({ stores }) => stores.some(({ ended }) => ended.includes(name)));
+  // A witness may have been a member of other epochs too. So the widest margin of all counts.
+  const liars = Math.max(...homes.flatMap(epochsOf).map((each) => safetyMargin(each.threshold, each.members.length)));
+  // A margin bounds the liars of one epoch, and liars can make an epoch up. They gain nothing by
+  // making up `old`, and the key proves `from`.
+  return [old, from].some(
+    ({ members }) => members.filter((each) => witnesses.some(({ cosigner }) => cosigner === each.name)).length > liars,
   );
-  // A witness need not be a member of that epoch. So the widest margin of all counts.
-  const known = homes.flatMap(epochsOf);
-  return known.every(({ threshold, members }) => witnesses.length > safetyMargin(threshold, members.length));
-}
-
-/** If no other home knows an epoch of this one, nobody knows how many members may lie there. */
-function isKnownMember(home: HomeKnowledge, homes: readonly HomeKnowledge[]): boolean {
-  const ofOthers = homes.filter((other) => other !== home).flatMap(epochsOf);
-  return ofOthers.some(({ members }) => members.some(({ name }) => name === home.cosigner));
 }
 
 function epochsOf(home: HomeKnowledge): KnownEpoch[] {

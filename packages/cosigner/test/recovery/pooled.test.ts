@@ -298,6 +298,19 @@ describe('a liar within the safety margin cannot make two epochs sign', () => {
     expect(disksAsked(planRecovery({ ...input, homes: [...input.homes, lie] }, deps))).toEqual(['e', 'f', 'g']);
   });
 
+  it('with a second liar that vouches for it', () => {
+    const second = changeOf(FOUR, 'a1 b2 c3', 2).to;
+    const third = changeOf(second, 'e5 f6 g7', 2).to;
+    const homes = [backup('a', [sharesOf(second)]), backup('b', [sharesOf(second)]), backup('e', [sharesOf(third)])];
+    const input = inputOf(homes, { destroyed: ['a', 'b', 'c'], olderShares: true });
+    const begun = changeOf(FOUR, 'x8 y9', 2).to;
+    const lies = ['x', 'y'].map((name) => {
+      const liar = knowledgeOf(survivor(name, NEWCOMER, []), deps);
+      return { ...liar, stores: liar.stores.map((store) => ({ ...store, begun, ended: [third.epoch.name] })) };
+    });
+    expect(disksAsked(planRecovery({ ...input, homes: [...input.homes, ...lies] }, deps))).toEqual(['e', 'f', 'g']);
+  });
+
   it('by telling the machines different things', () => {
     const homes = (height: bigint) => [
       survivor('a', {}, four),
