@@ -199,7 +199,7 @@ export class CoreHost {
    * peers and the disk. It waits behind what has arrived, because it also begins new votes.
    */
   #scheduleCompute(): void {
-    if (this.#computeAsked) return;
+    if (this.#computeAsked || this.#isStopping) return;
     this.#computeAsked = true;
     // Wait two turns of the event loop, because HTTP/2 writes its frames in the first.
     setImmediate(() =>
