@@ -96,6 +96,8 @@ async function apply(cluster, { id, epoch, apply: members }, applied = async () 
   await cluster.until(
     async () => (await Promise.all(cluster.names.map(isDone))).every(Boolean),
     `epoch ${epoch} everywhere`,
+    // The status of hundreds of chains is work too.
+    250,
   );
   // A cosigner that was removed has ended by itself.
   cluster.names = cluster.names.filter((name) => cluster.processes.has(name));

@@ -15,8 +15,10 @@ export interface Raft {
    *
    * @param campaigns - false if this member must only follow for now, and not campaign; default
    *   true
+   * @param graceTicks - so much longer a follower waits for its leader, and a leader for its quorum;
+   *   for a caller that is overloaded. Default 0
    */
-  tick(campaigns?: boolean): void;
+  tick(campaigns?: boolean, graceTicks?: number): void;
   /**
    * Number of ticks until one of them sends something or campaigns, at least 1. It holds until the
    * next call of another method. A caller can sleep meanwhile, and then pass all these ticks at

@@ -49,15 +49,16 @@ class RaftMember implements Raft {
     this.#sends = state.trace === undefined ? undefined : new SendTracer(state.trace);
   }
 
-  tick(campaigns = true): void {
+  tick(campaigns = true, graceTicks = 0): void {
     const state = this.#state;
     state.acceptanceWindow.tick(state.term, state.journal.log.lastIndex);
     state.electionElapsed += 1;
+    const elapsed = state.electionElapsed - (state.leader === undefined ? 0 : graceTicks);
     if (state.leading === undefined) {
-      if (campaigns && state.electionElapsed >= state.electionTimeout && mayCampaign(state)) startCampaign(state);
+      if (campaigns && elapsed >= state.electionTimeout && mayCampaign(state)) startCampaign(state);
       return;
     }
-    if (state.electionElapsed >= state.options.electionTicks) {
+    if (elapsed >= state.options.electionTicks) {
       state.electionElapsed = 0;
       if (!takeQuorumActive(state, state.leading)) {
         becomeFollower(state, state.term, undefined);

@@ -19,6 +19,7 @@ import { keysOf } from './keys/chain-keys.js';
 import { PeerFrames } from './peer-frames.js';
 import { encodeEnd } from './replication/entry-data.js';
 import type { VerifiedResult } from './replication/replicated-state.js';
+import { Strain } from './replication/strain.js';
 import { readRequest } from './requests/read-request.js';
 import type { Sight } from './sight/sight.js';
 import { Step } from './step.js';
@@ -36,6 +37,9 @@ import type {
   Sent,
 } from './types.js';
 
+/** The next epoch reads them all before it signs. This leaves a whole round to each of 256 chains. */
+const RESULTS_CARRIED = 1536;
+
 export class CosignerCore {
   readonly #options: CoreOptions;
   readonly #deps: CoreDeps;
@@ -44,6 +48,7 @@ export class CosignerCore {
   readonly #components: Components;
   readonly #frames: PeerFrames;
   readonly #step: Step;
+  readonly #strain: Strain;
   readonly #housekeeping: Housekeeping;
   /**
    * When the last tick was. A pause counts from there, so that no input can put off the next one.
@@ -81,6 +86,7 @@ export class CosignerCore {
     });
     this.#step = new Step(this.#components, this.#frames, deps);
     this.#tickedMs = deps.monotonicMs();
+    this.#strain = new Strain(this.#tickedMs);
     this.#housekeeping = new Housekeeping({
       options,
       deps,
@@ -202,8 +208,11 @@ export class CosignerCore {
     const { signer, log, requests, coordinator, leaderless } = this.#components;
     const now = this.#deps.monotonicMs();
     const lateMs = Math.max(0, now - Math.max(this.#tickedMs + this.#options.tickMs, this.#heardMs));
+    // Ticks are due at a steady pace only while a request is held.
+    const [oldest] = requests.all();
+    const dueMs = Math.max(this.#tickedMs, oldest?.arrivedMs ?? now) + this.#options.tickMs;
     this.#tickedMs = now;
-    log.tick(now);
+    log.tick(now, this.#strain.tick(now, now - dueMs));
     signer.answers.retryEarly();
     requests.expire(now, ({ arrivedMs }) => leaderless.givesUpRequest(arrivedMs, now));
     coordinator.raw.expire(now);
@@ -382,7 +391,7 @@ export class CosignerCore {
 
   /** Signatures of the last heights that this cosigner knows of or was told of. */
   results(): Result[] {
-    return this.#components.state.results();
+    return this.#components.state.results(RESULTS_CARRIED);
   }
 
   /** The whole durable state as it is in memory now. */

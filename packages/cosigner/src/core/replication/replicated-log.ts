@@ -131,9 +131,9 @@ export class ReplicatedLog implements SignStateReplicator {
     return this.isLeader || (leader !== undefined && this.#deps.isConnected(leader));
   }
 
-  tick(now: number): void {
+  tick(now: number, graceMs = 0): void {
     const mayVote = this.#deps.mayVote();
-    this.#count(now, Number.POSITIVE_INFINITY, mayVote);
+    this.#count(now, Number.POSITIVE_INFINITY, mayVote, graceMs);
     if (!mayVote) return;
     // A liar can fill this log right up to the limit. It then wins every election, but no follower
     // can take it with one more entry. So the limit holds for this member's own entries too.
@@ -157,12 +157,12 @@ export class ReplicatedLog implements SignStateReplicator {
   }
 
   /** Tells Raft of the ticks that have passed, but of no more than `ticksMax`. */
-  #count(now: number, ticksMax: number, campaigns: boolean): void {
+  #count(now: number, ticksMax: number, campaigns: boolean, graceMs = 0): void {
     const { tickMs } = this.#deps.options;
     this.#countedMs = Math.max(this.#countedMs, now - QUIET_MS_MAX);
     const ticks = Math.min(ticksMax, Math.round((now - this.#countedMs) / tickMs));
     this.#countedMs += ticks * tickMs;
-    for (let left = ticks; left > 0; left--) this.#raft.tick(campaigns);
+    for (let left = ticks; left > 0; left--) this.#raft.tick(campaigns, Math.floor(graceMs / tickMs));
   }
 
   persisted(ticket: bigint): void {

@@ -223,11 +223,11 @@ export class ReplicatedState {
   }
 
   /** Signatures of the last heights, verified or not. With many chains, only the latest of each. */
-  results(): Result[] {
+  results(max: number = RESULTS_MAX): Result[] {
     const results: Result[] = [];
     const chains = [...this.#chains.values()].filter((chain) => chain.results.size + chain.unverified.length > 0);
     // Half for each kind, so that a leader's claims cannot push out what was verified.
-    const count = Math.max(1, Math.floor(RESULTS_MAX / 2 / chains.length));
+    const count = Math.max(1, Math.floor(max / 2 / chains.length));
     for (const { results: kept, unverified } of chains) {
       results.push(...unverified.slice(-count).map(({ result }) => result));
       const rising = [...kept.values()].sort((a, b) => compareHrs(a.message, b.message));

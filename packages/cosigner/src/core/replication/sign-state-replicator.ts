@@ -44,8 +44,12 @@ export interface SignStateReplicator {
   /** The commit index, as far as this member knows. */
   readonly committed: bigint;
 
-  /** Time has passed. Call it when {@link quietMs} is over. */
-  tick(nowMs: number): void;
+  /**
+   * Time has passed. Call it when {@link quietMs} is over.
+   *
+   * @param graceMs - how much longer than usual the current leader is kept
+   */
+  tick(nowMs: number, graceMs?: number): void;
   /** Time has passed, and a peer's frame has come. So nothing begins here for lack of frames. */
   pass(nowMs: number): void;
   /** Time until `tick` does something, ms; perhaps less. */
