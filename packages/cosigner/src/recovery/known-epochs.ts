@@ -63,13 +63,15 @@ export function uncountedEpoch(
  * snapshot that is still in that epoch has forgotten its closing.
  */
 function isOver(old: KnownEpoch, from: KnownEpoch, homes: readonly HomeKnowledge[]): boolean {
-  const { name } = old.epoch;
+  const { name, number } = old.epoch;
+  // The shares that are recovered show nothing of how a later epoch ended.
+  if (from.epoch.number <= number) return false;
   if (homes.some((home) => currentStore(home)?.epoch.name === name)) return false;
   const witnesses = homes.filter(({ stores }) => stores.some(({ ended }) => ended.includes(name)));
   // A witness may have been a member of other epochs too. So the widest margin of all counts.
   const liars = Math.max(...homes.flatMap(epochsOf).map((each) => safetyMargin(each.threshold, each.members.length)));
   // A margin bounds the liars of one epoch, and liars can make an epoch up. They gain nothing by
-  // making up `old`, and the key proves `from`.
+  // making up `old`, and no honest home takes part with a made-up `from`.
   return [old, from].some(
     ({ members }) => members.filter((each) => witnesses.some(({ cosigner }) => cosigner === each.name)).length > liars,
   );

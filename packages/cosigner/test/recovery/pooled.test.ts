@@ -298,6 +298,16 @@ describe('a liar within the safety margin cannot make two epochs sign', () => {
     expect(disksAsked(planRecovery({ ...input, homes: [...input.homes, lie] }, deps))).toEqual(['e', 'f', 'g']);
   });
 
+  it('by saying so under the name of its successor', () => {
+    const second = changeOf(FOUR, 'a1 b2 c5', 2).to;
+    const third = changeOf(second, 'e6 f7 g8', 2).to;
+    const homes = [backup('a', [sharesOf(second)]), backup('b', [sharesOf(second)]), backup('e', [sharesOf(third)])];
+    const input = inputOf(homes, { destroyed: ['a', 'b', 'c'], olderShares: true });
+    const liar = knowledgeOf(survivor('c', NEWCOMER, []), deps);
+    const lie = { ...liar, stores: liar.stores.map((store) => ({ ...store, ended: [third.epoch.name] })) };
+    expect(disksAsked(planRecovery({ ...input, homes: [...input.homes, lie] }, deps))).toEqual(['e', 'f', 'g']);
+  });
+
   it('with a second liar that vouches for it', () => {
     const second = changeOf(FOUR, 'a1 b2 c3', 2).to;
     const third = changeOf(second, 'e5 f6 g7', 2).to;
