@@ -4,7 +4,6 @@
  * undisturbed.
  */
 
-import { randomBytes } from 'node:crypto';
 import type { AddressBook } from '@quorumsign/dial';
 import {
   createNodeDialer,
@@ -215,7 +214,7 @@ export class NodeEndpoints {
         rawMessages: rawBytes.celestia === undefined ? 'sign-bytes' : 'celestia',
         secondExtension: rawBytes['second-extension'] !== undefined,
       },
-      { clock: systemClock, logger, addressBook, randomBytes: (length) => randomBytes(length) },
+      { clock: systemClock, logger, addressBook },
     );
     dialer.start();
     return { kind: 'dial', dialer };

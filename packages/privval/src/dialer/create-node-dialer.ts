@@ -2,7 +2,7 @@
  * Creates a dialer from its components: address, security, socket.
  */
 
-import { hash, type KeyObject } from 'node:crypto';
+import { hash, type KeyObject, randomBytes } from 'node:crypto';
 import { type AddressBook, createAddressBook } from '@quorumsign/dial';
 import type { Clock, Logger } from '@quorumsign/runtime';
 import { type NodeAddress, parseNodeAddress } from '../channel/node-address.js';
@@ -37,8 +37,8 @@ export interface NodeDialerOptions extends Partial<DialerTuning> {
 export interface CreateNodeDialerDeps {
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Cryptographic randomness, for ephemeral keys. */
-  readonly randomBytes: (length: number) => Uint8Array;
+  /** Cryptographic randomness, for ephemeral keys. Default: OpenSSL's, with which a handshake is quicker. */
+  readonly randomBytes?: (length: number) => Uint8Array;
   /** Finds the addresses of names. Default: the dialer's own, which looks up in this process. */
   readonly addressBook?: AddressBook | undefined;
   /** Called after every change of state. */
@@ -77,20 +77,17 @@ export function createNodeDialer(options: NodeDialerOptions, deps: CreateNodeDia
 function layerFactory(
   address: NodeAddress,
   identityKeySeed: Uint8Array,
-  randomBytes: (length: number) => Uint8Array,
+  random: CreateNodeDialerDeps['randomBytes'],
 ): () => SecurityLayer {
   if (address.kind === 'unix') return () => new PlainLayer();
   const identityKey = identityKeyOf(identityKeySeed);
-  const ephemeralSecret = () => randomBytes(KEY_BYTES);
   if (address.kind === 'tcp') {
     const { pinned } = address;
-    return () => new SecretConnection({ identityKey, ephemeralSecret: ephemeralSecret(), pinned });
+    return () => new SecretConnection({ identityKey, ephemeralSecret: random?.(KEY_BYTES), pinned });
   }
   const nodePeerId = address.peerId;
-  return () => {
-    const staticSecret = randomBytes(KEY_BYTES);
-    return new NoiseConnection({ identityKey, nodePeerId, staticSecret, ephemeralSecret: ephemeralSecret() });
-  };
+  const secret = (): Uint8Array => (random ?? randomBytes)(KEY_BYTES);
+  return () => new NoiseConnection({ identityKey, nodePeerId, staticSecret: secret(), ephemeralSecret: secret() });
 }
 
 /** An import takes a millisecond, and hundreds of dialers have one seed. The digest shows a seed that was overwritten. */

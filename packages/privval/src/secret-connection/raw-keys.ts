@@ -5,7 +5,7 @@
  * a string could not be wiped. For these curves that is a fixed prefix and the 32 bytes (RFC 8410).
  */
 
-import { createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto';
+import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject } from 'node:crypto';
 
 /** The last byte of each curve's object identifier 1.3.101.n (RFC 8410, section 3). */
 const OID_LAST = { x25519: 0x6e, ed25519: 0x70 } as const;
@@ -40,6 +40,30 @@ export function importPublicKey(curve: Curve, key: Uint8Array): KeyObject {
 export function exportPublicKey(secretKey: KeyObject): Uint8Array {
   const { x = '' } = createPublicKey(secretKey).export({ format: 'jwk' });
   return Uint8Array.from(Buffer.from(x, 'base64url'));
+}
+
+export interface EphemeralKey {
+  readonly secretKey: KeyObject;
+  readonly publicKey: Uint8Array;
+}
+
+/**
+ * An X25519 key for one handshake.
+ *
+ * @param secret - is wiped. Without it OpenSSL makes one, because an import takes as long as all
+ *   the rest of a handshake
+ */
+export function ephemeralKey(secret: Uint8Array | undefined): EphemeralKey {
+  if (secret !== undefined) {
+    const secretKey = importSecretKey('x25519', secret);
+    secret.fill(0);
+    return { secretKey, publicKey: exportPublicKey(secretKey) };
+  }
+  // Node can deadlock if a generated key is exported later. Its types lack an encoding for one half.
+  const { privateKey, publicKey } = generateKeyPairSync('x25519', {
+    publicKeyEncoding: { format: 'jwk' },
+  } as never) as unknown as { privateKey: KeyObject; publicKey: { x: string } };
+  return { secretKey: privateKey, publicKey: Buffer.from(publicKey.x, 'base64url') };
 }
 
 function assertLength(key: Uint8Array): void {

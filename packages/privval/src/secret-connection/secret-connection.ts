@@ -19,7 +19,7 @@ import { PrivvalError } from '../errors.js';
 import { secretConnectionIdOfKey } from '../noise/peer-id.js';
 import { FrameOpener, FrameSealer } from './frames.js';
 import { deriveChallenge, deriveKeys } from './key-schedule.js';
-import { exportPublicKey, importPublicKey, importSecretKey, KEY_BYTES } from './raw-keys.js';
+import { ephemeralKey, exportPublicKey, importPublicKey, KEY_BYTES } from './raw-keys.js';
 
 /** Length 34, field 1, 32 bytes. */
 const EPHEMERAL_PREFIX = Buffer.from('220a20', 'hex');
@@ -42,8 +42,8 @@ export interface SecretConnectionOptions {
    * that a node sees the same identity again.
    */
   readonly identityKey: KeyObject;
-  /** 32 fresh random bytes. The constructor wipes them. */
-  readonly ephemeralSecret: Uint8Array;
+  /** 32 fresh random bytes. The constructor wipes them. Default: OpenSSL's. */
+  readonly ephemeralSecret?: Uint8Array | undefined;
   /**
    * Hex id of the identity that the peer must prove, for listeners that keep theirs. Default any.
    */
@@ -64,9 +64,9 @@ export class SecretConnection implements SecurityLayer {
   constructor(options: SecretConnectionOptions) {
     this.#identityKey = options.identityKey;
     this.#pinned = options.pinned;
-    this.#ephemeralKey = importSecretKey('x25519', options.ephemeralSecret);
-    options.ephemeralSecret.fill(0);
-    this.#ephemeralPublic = exportPublicKey(this.#ephemeralKey);
+    const { secretKey, publicKey } = ephemeralKey(options.ephemeralSecret);
+    this.#ephemeralKey = secretKey;
+    this.#ephemeralPublic = publicKey;
   }
 
   get secured(): boolean {
