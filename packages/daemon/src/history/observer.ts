@@ -7,6 +7,9 @@ import { type Hrs, parseSignBytes, SignBytesError } from '@quorumsign/sign-state
 import type { Failure } from '../health/request-record.js';
 import type { SilenceWatch } from '../health/silence-watch.js';
 
+/** A node that hangs up after so long has run out of patience, and its vote is lost. */
+const TIMED_OUT_MS = 2000;
+
 export function createObserver(
   metrics: Metrics,
   history: { add(event: HistoryEvent): void },
@@ -50,8 +53,10 @@ export function createObserver(
       if (request !== undefined) unsigned(request, 'given-up', observed.reason);
     },
     abandoned: (observed) => {
+      const reason = 'the node had gone before it got an answer';
+      if (observed.latencyMs >= TIMED_OUT_MS) metrics.failed(observed);
       const request = requestOf(observed);
-      if (request !== undefined) unsigned(request, 'abandoned', 'the node had gone before it got an answer');
+      if (request !== undefined) unsigned(request, 'abandoned', reason);
     },
     unanswerable: ({ chainId, node, reason }) =>
       silence.failed(chainId, { node, asked: undefined, outcome: 'refused', reason }),
