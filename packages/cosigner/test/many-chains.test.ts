@@ -90,11 +90,54 @@ it('a queued vote whose node has gone is never begun', async () => {
   ).toEqual(chainIds.slice(0, 20));
 });
 
-it('queued votes that are nearly out of time come last', () => {
+it('a leader that is asked for twice what it can do still begins votes in time', () => {
   const queue = new StartQueue(2);
-  for (const [id, deadlineMs] of [100, 2000, 2000, 2000].entries()) queue.defers({ id, deadlineMs }, 4);
-  const turn = () => queue.take(0, () => true).map(({ id }) => id);
-  expect([turn(), turn(), turn()]).toEqual([[1, 2], [0, 3], []]);
+  const waitedMs = [];
+  for (let nowMs = 0; nowMs < 20_000; nowMs += 100) {
+    for (let each = 0; each < 4; each++) queue.defers({ arrivedMs: nowMs, deadlineMs: nowMs + 2500 }, 4);
+    waitedMs.push(...queue.take(nowMs, ({ deadlineMs }) => nowMs < deadlineMs).map((each) => nowMs - each.arrivedMs));
+  }
+  expect(waitedMs).toHaveLength(400);
+  expect(waitedMs.slice(0, 4)).toEqual([0, 0, 100, 100]);
+  expect(Math.max(...waitedMs)).toBeLessThanOrEqual(1250);
+});
+
+it.each([
+  ['c2', 'c3'],
+  ['c3', 'c2'],
+])('the only cosigner with all chains gets the lead, though it is slow: %s', async (slow, other) => {
+  const { cluster, chainIds } = await fleet(2);
+  cluster.slowDisks.set(slow, 20);
+  let height = 0n;
+  for (const leader of [other, 'c1']) {
+    cluster.input(cluster.leader(), (core) => core.transferLeadership(leader));
+    cluster.run(1000);
+    for (const name of cluster.names) {
+      cluster.ask(name, cluster.vote({ height: ++height }));
+      cluster.run(300);
+    }
+  }
+  cluster.input('c1', (core) => core.removeChain(chainIds[0]));
+  cluster.input(other, (core) => core.removeChain(chainIds[1]));
+  const asked = [other, 'c1'].map((name, at) =>
+    cluster.begin(name, cluster.vote({ height: 1n, chainId: chainIds[at] })),
+  );
+  cluster.run(2000);
+  expect(asked.map(({ outcome }) => outcome?.kind)).toEqual(['signed', 'signed']);
+  expect(cluster.leader()).toBe(slow);
+});
+
+it('a chain that only the leader has yet costs few sessions, and is signed when a second cosigner has it', async () => {
+  const { cluster } = await fleet(0);
+  const add = (name) =>
+    cluster.input(name, (core) => core.setChain({ ...cluster.chains.get(name), chainId: 'new', neverSigned: true }));
+  add('c1');
+  const asked = cluster.begin('c1', cluster.vote({ height: 1n, chainId: 'new' }));
+  cluster.run(1500);
+  expect(cluster.member('c1').events.filter(({ kind }) => kind === 'share-refused')).toHaveLength(4);
+  add('c3');
+  cluster.run(900);
+  expect(asked.outcome?.kind).toBe('signed');
 });
 
 it('a cosigner that signs nothing itself verifies the heights of a few chains at a time, and of all in the end', async () => {

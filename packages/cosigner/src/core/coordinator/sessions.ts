@@ -18,6 +18,8 @@ import { Ranking } from './signer-ranking.js';
 import { signerSets } from './signer-sets.js';
 import { SESSIONS_PER_TASK_MAX, type SigningSession, type SigningTask } from './signing-task.js';
 
+const LACKED_AGAIN_MS = 1000;
+
 export interface SessionsDeps {
   readonly options: CoreOptions;
   readonly deps: CoreDeps;
@@ -130,11 +132,19 @@ export class Sessions {
       task.isAbandoned = !hasWaiters(task);
       if (task.isAbandoned || !this.#patience.isOver(task, now - lateMs)) continue;
       if (task.sessions.size === 0) {
+        if (this.#waitsForChain(task, now)) continue;
         task.excluded.clear();
         this.#blameForNonces(task, now);
       } else this.#hedge(task, now);
       this.#startSession(task);
     }
+  }
+
+  /** Too few members have the chain, as while it is added to one after another. Each try costs nonces. */
+  #waitsForChain({ chain, lastSessionMs, sessionsStarted }: SigningTask, now: number): boolean {
+    if (sessionsStarted === 0 || now - lastSessionMs >= LACKED_AGAIN_MS) return false;
+    const { members, threshold } = this.#deps.options;
+    return members.filter(({ name }) => !this.#ranking.isLacking(name, chain.chainId, now)).length < threshold;
   }
 
   /**

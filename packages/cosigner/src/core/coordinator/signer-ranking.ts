@@ -56,11 +56,14 @@ export class Ranking {
     this.#lackedMs.set(`${name} ${chainId}`, nowMs);
   }
 
+  isLacking(name: string, chainId: string, nowMs: number): boolean {
+    return nowMs - (this.#lackedMs.get(`${name} ${chainId}`) ?? Number.NEGATIVE_INFINITY) < AGAIN_MS;
+  }
+
   /** Members that lack the chain come last. Each try of one would cost a vote a round trip. */
   forChain(sorted: readonly CoreMember[], chainId: string, nowMs: number): readonly CoreMember[] {
     if (this.#lackedMs.size === 0) return sorted;
-    const lacks = ({ name }: CoreMember): number =>
-      Number(nowMs - (this.#lackedMs.get(`${name} ${chainId}`) ?? Number.NEGATIVE_INFINITY) < AGAIN_MS);
+    const lacks = ({ name }: CoreMember): number => Number(this.isLacking(name, chainId, nowMs));
     return [...sorted].sort((a, b) => lacks(a) - lacks(b));
   }
 

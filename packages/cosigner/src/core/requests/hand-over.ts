@@ -23,13 +23,13 @@ const LEADS_MS_MIN = 10_000;
  * lead after all. Then nothing is signed for a moment, and that must not happen often.
  */
 const AGAIN = 60;
-/** If every member lacks some chain, the leadership goes round once in this time. */
+/** If every member lacks some chain, each gives the leadership to each other once in this time. */
 const ROUND_MS = 10_000;
 
 export interface HandOverDeps {
   /** Default {@link LEADS_MS_MIN}. */
   readonly leadsMsMin: number | undefined;
-  readonly log: Pick<SignStateReplicator, 'isLeader' | 'hasAll' | 'transferLeadership'>;
+  readonly log: Pick<SignStateReplicator, 'isLeader' | 'term' | 'hasAll' | 'transferLeadership'>;
   readonly sessions: Pick<Sessions, 'measureAnew' | 'isQuick'>;
   /** Whether a node waits for an answer. */
   isBusy(): boolean;
@@ -43,7 +43,8 @@ export class HandOver {
   /** Since when this cosigner leads, and none of its nodes has asked. */
   #unaskedSinceMs: number;
   #lastMs = Number.NEGATIVE_INFINITY;
-  #passedOnMs = Number.NEGATIVE_INFINITY;
+  /** By peer: when it was given the leadership for a chain that this cosigner lacks. */
+  readonly #passedOn = new Map<string, { readonly atMs: number; readonly term: bigint }>();
   /** Where the last requests in that time came from, the newest last. */
   #origins: Origin[] = [];
   /** The cosigner whose speed is being measured. */
@@ -70,16 +71,18 @@ export class HandOver {
 
   /**
    * A follower asks for a chain that this leader lacks. That follower may lack another one. So the
-   * leadership goes round the members, and stays with the first that has all. It skips slow ones.
+   * leadership goes round the members, and stays with the first that has all. Slow ones come last.
    *
    * @param inTurn - the connected peers, beginning behind this member
    * @returns the member to hand over to now
    */
   lacksChain(inTurn: readonly string[], nowMs: number): string | undefined {
-    if (nowMs - this.#passedOnMs < ROUND_MS) return undefined;
-    const { isAdmitted, sessions } = this.#deps;
-    const next = inTurn.find((peer) => isAdmitted(peer) && sessions.isQuick(peer) !== false);
-    if (next !== undefined) this.#passedOnMs = nowMs;
+    const { isAdmitted, sessions, log } = this.#deps;
+    for (const [peer, { atMs }] of this.#passedOn) if (nowMs - atMs >= ROUND_MS) this.#passedOn.delete(peer);
+    if ([...this.#passedOn.values()].some(({ term }) => term === log.term)) return undefined;
+    const untried = inTurn.filter((peer) => isAdmitted(peer) && !this.#passedOn.has(peer));
+    const next = untried.find((peer) => sessions.isQuick(peer) !== false) ?? untried[0];
+    if (next !== undefined) this.#passedOn.set(next, { atMs: nowMs, term: log.term });
     return next;
   }
 

@@ -10,8 +10,6 @@
 import type { HeldRequest } from '../types.js';
 
 export const STARTS_PER_TURN = 8;
-/** With less time left, a request of an overloaded leader would expire when most of its work is done. */
-const LEFT_MS_MIN = 300;
 
 export class StartQueue {
   readonly #perTurn: number;
@@ -40,16 +38,17 @@ export class StartQueue {
     return this.#waiting.has(request);
   }
 
-  /** Takes the requests of one turn. Those that are nearly out of time come last. */
+  /**
+   * Takes the requests of one turn: the oldest, until one has waited for half of its time. Then the
+   * newest, or every vote would begin just too late to be signed.
+   */
   take(nowMs: number, isHeld: (request: HeldRequest) => boolean): HeldRequest[] {
-    const [timely, late]: [HeldRequest[], HeldRequest[]] = [[], []];
-    for (const request of this.#waiting) {
-      if (timely.length === this.#perTurn) break;
-      if (!isHeld(request)) this.#waiting.delete(request);
-      else (request.deadlineMs - nowMs < LEFT_MS_MIN ? late : timely).push(request);
-    }
-    const taken = new Set([...timely, ...late].slice(0, this.#perTurn));
+    for (const request of this.#waiting) if (!isHeld(request)) this.#waiting.delete(request);
+    const waiting = [...this.#waiting];
+    const isBehind = waiting.some(({ arrivedMs, deadlineMs }) => nowMs - arrivedMs > deadlineMs - nowMs);
     // Within a turn the order stays, because a later step of a chain rules out an earlier one.
-    return [...this.#waiting].filter((request) => taken.has(request) && this.#waiting.delete(request));
+    const taken = isBehind ? waiting.slice(-this.#perTurn) : waiting.slice(0, this.#perTurn);
+    for (const request of taken) this.#waiting.delete(request);
+    return taken;
   }
 }
