@@ -1,4 +1,4 @@
-/** `explain` ends with the chain's verdict, and says whose fault a miss was. */
+/** `explain` gives the chain's verdict, and says whose fault a miss was. */
 
 import { ManualChainWatch } from '@quorumsign/chain-watch';
 import { renderStatus, validatorAddress } from '@quorumsign/console';

@@ -1,13 +1,15 @@
 /** Finds the events of one height, for `explain`. It runs on the thread that signs, in short steps. */
 
 import { type HistoryEntry, isRequest } from './event.js';
-import { HeightIndex, type Summary } from './height-index.js';
+import { HEIGHT, HeightIndex, type Summary } from './height-index.js';
 import { type OnNewer, reportNewer } from './newer.js';
 import { parseLines } from './reader.js';
 import { contentOf, DamagedFileError, headOf, listSegments, type Segment, slicesOf } from './segments.js';
 
 /** Most entries of an answer. A height has some ten. */
 const FOUND_MAX = 200;
+/** Of the requests for an earlier height, so many of the first and of the last are kept. */
+const ENDS_MAX = 20;
 /** A halted chain may be asked for one height for days. Other cosigners wait only 4 s. */
 export const PACKED_FILES_MAX = 16;
 
@@ -73,6 +75,61 @@ export async function findHeight(
   const kept =
     requests.length <= FOUND_MAX ? requests : [...requests.slice(0, FOUND_MAX / 2), ...requests.slice(-FOUND_MAX / 2)];
   return [...kept, ...others].slice(0, FOUND_MAX).sort((a, b) => a.n - b.n);
+}
+
+/**
+ * The requests for the last height below this one that a node asked for, however far below.
+ *
+ * @returns oldest first; of many, the first and the last
+ */
+export async function findBefore(
+  directory: string,
+  { chain, height }: Omit<Wanted, 'span'>,
+  onLeftOut: (reason: string) => void,
+): Promise<HistoryEntry[]> {
+  const below = await heightBelow(directory, { chain, height, span: undefined }, onLeftOut);
+  if (below === undefined) return [];
+  const near = await findHeight(directory, { chain, height: below, span: undefined }, undefined, onLeftOut);
+  return near
+    .filter((entry) => isRequest(entry) && BigInt(entry.height) === below)
+    .filter((_, at, all) => at < ENDS_MAX || at >= all.length - ENDS_MAX);
+}
+
+/** The highest lower height, in the newest file that has one. */
+async function heightBelow(
+  directory: string,
+  wanted: Wanted,
+  onLeftOut: (reason: string) => void,
+): Promise<bigint | undefined> {
+  const index = new HeightIndex(directory);
+  let nextBegin: bigint | undefined;
+  let unpacked = 0;
+  for (const segment of (await listSegments(directory)).reverse()) {
+    const summary = await index.summaryOf(segment);
+    if (summary && !summary.of(wanted.chain)?.runs.some(([low]) => low < wanted.height)) continue;
+    if (segment.isPacked && ++unpacked > PACKED_FILES_MAX) break;
+    try {
+      const glance = summary ? undefined : await byHead(segment, wanted, nextBegin);
+      nextBegin = glance?.begin ?? nextBegin;
+      const found = glance?.isNeeded === false ? undefined : await highestBelow(segment, wanted);
+      if (found !== undefined) return found;
+    } catch (error) {
+      if (!(error instanceof DamagedFileError)) throw error;
+      onLeftOut(error.message);
+    }
+  }
+  return undefined;
+}
+
+async function highestBelow(segment: Segment, { chain, height }: Wanted): Promise<bigint | undefined> {
+  const ofChain = `"chain":${JSON.stringify(chain)}`;
+  let highest: bigint | undefined;
+  for await (const lines of slicesOf(await contentOf(segment)))
+    for (const line of lines.filter((each) => each.includes(ofChain))) {
+      const found = BigInt(HEIGHT.exec(line)?.[1] ?? height);
+      if (found < height && found > (highest ?? -1n)) highest = found;
+    }
+  return highest;
 }
 
 function bySummary(summary: Summary, { chain, height, span }: Wanted): Glance {

@@ -19,7 +19,7 @@ const RUN_GAP = 100n;
 const RUNS_MAX = 8;
 const LINE = /^\{"version":(\d+),"first":(\d+),"fromMs":(\d+),"toMs":(\d+),"others":(\d+),"chains":\{.*\}\}$/;
 const CHAIN = /"chain":("(?:[^"\\]|\\.)*")/;
-const HEIGHT = /"height":"([0-9]{1,19})"/;
+export const HEIGHT: RegExp = /"height":"([0-9]{1,19})"/;
 const AT = /"at":"([^"]*)"/;
 
 /** The requests of one chain in one file. */

@@ -5,7 +5,7 @@ export {
   isRequest,
   type RequestEvent,
 } from './event.js';
-export { findHeight, type Span } from './find-height.js';
+export { findBefore, findHeight, type Span } from './find-height.js';
 export { lastSigned, lastSignedOfEach } from './last-signed.js';
 export { checkLine, type OnNewer } from './newer.js';
 export {

@@ -6,6 +6,7 @@ import { FORMATS, silentLogger } from '@quorumsign/runtime';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { PACKED_FILES_MAX } from '../src/find-height.js';
 import {
+  findBefore,
   findHeight,
   type HistoryEvent,
   HistoryTail,
@@ -75,6 +76,15 @@ describe('a packed history', () => {
     const numbers = [];
     for await (const { n } of readHistory(directory, new Date(BEGIN_MS + 120_000))) numbers.push(n);
     expect([numbers[0], numbers.length]).toEqual([9, 4 * FILES - 8]);
+  });
+
+  it('has the last height that was asked for before another', async () => {
+    const before = (chain: string, height: bigint) => findBefore(directory, { chain, height }, expect.unreachable);
+    expect(await before('one', 18n)).toMatchObject([{ height: '12' }]);
+    expect(await before('quiet', 9000n)).toMatchObject([{ height: '7' }]);
+    expect(await before('one', 1n)).toEqual([]);
+    await removeIndex();
+    expect(await before('one', 108n)).toMatchObject([{ height: '102' }]);
   });
 
   it('shows a changed entry and a damaged file', async () => {

@@ -1,9 +1,10 @@
-/** The last word of `explain`: what the chain's commit says of a height, and whose fault a miss was. Pure. */
+/** The verdict of `explain`: what the chain's commit says of a height, and whose fault a miss was. Pure. */
 
 import type { BlockReport, HeightReport } from '@quorumsign/daemon';
 import { type HistoryEntry, isRequest, type RequestEvent } from '@quorumsign/history';
 import { tryParseSignBytes } from '@quorumsign/sign-state';
 import { LATE_MS } from './story.js';
+import { outageBefore } from './unasked.js';
 
 type Request = HistoryEntry & RequestEvent;
 type Signed = Request & { readonly kind: 'signed' };
@@ -14,13 +15,21 @@ export interface Conclusion {
   readonly text: string;
 }
 
-export function concludeHeight(height: bigint, reports: readonly HeightReport[], block: BlockReport): Conclusion {
+export function concludeHeight(
+  height: bigint,
+  reports: readonly HeightReport[],
+  block: BlockReport,
+  now?: Date,
+): Conclusion {
   const asked = reports
     .flatMap(({ entries }) => entries)
     .filter((entry): entry is Request => isRequest(entry) && BigInt(entry.height) === height)
     .sort((a, b) => Date.parse(a.at) - Date.parse(b.at));
   const isWhole = reports.every(({ problem }) => problem === undefined);
-  const { fault, text } = outageOf(asked, reports, block) ?? conclude(asked, block, isWhole);
+  const waiting = asked.length === 0 && block.inclusion === 'missed' && outageBefore(height, reports, { block, now });
+  const { fault, text }: Conclusion = waiting
+    ? { fault: 'cluster', text: `not in the commit: ${waiting}` }
+    : (outageOf(asked, reports, block) ?? conclude(asked, block, isWhole));
   return { fault, text: block.readBy === undefined ? text : `${text} (read by ${block.readBy})` };
 }
 

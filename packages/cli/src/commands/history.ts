@@ -1,14 +1,23 @@
 /** `history`, `explain` and `audit verify`: what the cosigners have seen. */
 
 import { ConsoleError } from '@quorumsign/console';
-import { blockReportSchema, findOwn, type Height, heightReportSchema, heightSchema, spanOf } from '@quorumsign/daemon';
+import {
+  type BlockReport,
+  blockReportSchema,
+  findOwn,
+  type Height,
+  type HeightReport,
+  heightReportSchema,
+  heightSchema,
+  spanOf,
+} from '@quorumsign/daemon';
 import { readHistory, type Span, verifyHistory } from '@quorumsign/history';
 import { homePaths, parseDurationMs } from '@quorumsign/home';
 import { z } from 'zod';
 import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../context.js';
 import { CliError, usageError } from '../errors.js';
 import { ask } from './admin.js';
-import { concludeHeight } from './conclusion.js';
+import { type Conclusion, concludeHeight } from './conclusion.js';
 import { repeatUntilStopped } from './repeat.js';
 import { storyOf, wordsOf } from './story.js';
 import { loadCommandConfig } from './usable-config.js';
@@ -17,6 +26,15 @@ const FOLLOW_MS = 1000;
 /** The endpoints, and then the other cosigners, have some seconds to answer. */
 const EXPLAIN_MS_MAX = 15_000;
 const answerSchema = z.object({ told: z.array(heightReportSchema), block: blockReportSchema.optional() });
+
+interface Explanation {
+  readonly json: Height & {
+    readonly verdicts: readonly string[];
+    readonly told: readonly HeightReport[];
+    readonly onChain?: Conclusion & Pick<BlockReport, 'inclusion'> & { readonly round: number | null };
+  };
+  readonly text: string;
+}
 
 /**
  * `history`: prints the events of this cosigner. With `follow`, also new ones until the process is
@@ -72,20 +90,29 @@ export async function explain(
   const question = heightSchema.safeParse({ chain, height }).data;
   if (question === undefined) throw usageError(`expected a height, found ${JSON.stringify(height)}`);
   const hasRpc = chains.some(({ chainId, rpc = [] }) => chainId === chain && rpc.length > 0);
-  const { told, block } = await askAll(question, { cosigner, hasRpc }, options);
-  const { verdicts, lines } = storyOf(BigInt(height), told, Boolean(block?.inclusion));
+  const answer = await askAll(question, { cosigner, hasRpc }, options);
+  printAnswer(context, options, explanationOf(question, answer, context.now()));
+}
+
+/** The text begins with the chain's verdict if there is one, and ends with the events. */
+export function explanationOf(
+  { chain, height }: Height,
+  { told, block }: { readonly told: readonly HeightReport[]; readonly block?: BlockReport | undefined },
+  now: Date,
+): Explanation {
+  const { verdicts, lines } = storyOf(BigInt(height), told, { block, now });
   const onChain = block && {
     inclusion: block.inclusion,
     round: block.round ?? null,
-    ...concludeHeight(BigInt(height), told, block),
+    ...concludeHeight(BigInt(height), told, block, now),
   };
-  const story = [`${chain}, height ${height}`, ...verdicts.map((each) => `- ${each}`), '', ...lines]
-    .join('\n')
-    .trimEnd();
-  printAnswer(context, options, {
+  const ofChain = onChain === undefined ? [] : [`On the chain: ${onChain.text}`];
+  const details = verdicts.filter((each) => !onChain?.text.includes(each)).map((each) => `- ${each}`);
+  const summary = onChain?.inclusion ? [...ofChain, ...details] : [...details, ...ofChain];
+  return {
     json: { chain, height, verdicts, told, ...(onChain === undefined ? {} : { onChain }) },
-    text: onChain === undefined ? story : `${story}\n\nOn the chain: ${onChain.text}`,
-  });
+    text: [`${chain}, height ${height}`, ...summary, '', ...lines].join('\n').trimEnd(),
+  };
 }
 
 /** `audit verify`. @throws CliError `CHECK_FAILED` */
@@ -112,7 +139,7 @@ async function askAll(
     return answerSchema.parse(body);
   } catch (error) {
     if (!(error instanceof ConsoleError) || error.detail.code !== 'ADMIN_UNREACHABLE') throw error;
-    const find = (span: Span | undefined) => findOwn(homePaths(options.home).history, question, span);
+    const find = (span: Span | undefined) => findOwn(homePaths(options.home).history, question, span, true);
     const told = [
       { cosigner, ...(await find(spanOf((await find(undefined)).entries, question.height))) },
       { cosigner: 'the others', entries: [], problem: `${cosigner} does not run, so nobody could ask them` },

@@ -3,6 +3,7 @@
 import type { HeightReport } from '@quorumsign/daemon';
 import { type HistoryEntry, isRequest, type RequestEvent } from '@quorumsign/history';
 import { equalExceptTimestamp, tryParseSignBytes } from '@quorumsign/sign-state';
+import { type Known, unaskedVerdict } from './unasked.js';
 
 /** A vote counts as late if signing it takes longer than this. */
 export const LATE_MS = 1000;
@@ -24,8 +25,9 @@ export interface Story {
   readonly lines: readonly string[];
 }
 
-/** @param isDecided - the chain has said whether the vote is in the block, so there is no need to guess */
-export function storyOf(height: bigint, reports: readonly HeightReport[], isDecided = false): Story {
+export function storyOf(height: bigint, reports: readonly HeightReport[], known: Known = {}): Story {
+  // The chain has said whether the vote is in the block, so there is no need to guess.
+  const isDecided = Boolean(known.block?.inclusion);
   const seen = reports
     .flatMap(({ cosigner, entries }) => entries.map((entry): Seen => ({ ...entry, cosigner })))
     .sort((a, b) => Date.parse(a.at) - Date.parse(b.at));
@@ -39,7 +41,7 @@ export function storyOf(height: bigint, reports: readonly HeightReport[], isDeci
     again.length > 0 ? [adviceAfterReset(again)] : isInTime ? adviceFor(height, wanted, seen) : adviceBelowMark(wanted);
   return {
     verdicts: [
-      ...(wanted.length === 0 ? [unasked(height, requests)] : []),
+      ...(wanted.length === 0 ? [unaskedVerdict(height, reports, known)] : []),
       ...votes.map((asked) => verdictOf(asked, seen)),
       ...silent,
       ...advice.filter((each) => !isDecided || each !== LOST_LATER),
@@ -111,13 +113,6 @@ function byVote(requests: readonly Request[]): (readonly Request[])[] {
 
 function nameOf({ step, round }: Request): string {
   return `${step} of round ${round}`;
-}
-
-function unasked(height: bigint, near: readonly Request[]): string {
-  if (near.length === 0)
-    return `no node asked for height ${height} or its neighbours. The chain is not there yet, the nodes were not connected, or the history does not reach back so far (quorumsign history)`;
-  const nodes = [...new Set(near.map(({ node }) => node))].join(' and ');
-  return `no node asked for height ${height}, but ${nodes} asked for its neighbours. So no vote was tried: the node was catching up, or the others had decided before. Look at its log`;
 }
 
 /**

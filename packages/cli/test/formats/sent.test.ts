@@ -108,6 +108,9 @@ describe('question or answer', () => {
       cosigner: 'beta',
       entries: [],
     });
-    expect(asked).toEqual([{ version, history: HEIGHT }]);
+    expect(asked).toEqual([
+      { version, history: HEIGHT },
+      { version, history: { ...HEIGHT, before: true } },
+    ]);
   });
 });

@@ -4,7 +4,14 @@
  */
 
 import type { Cosigner, EpochedStatus, OthersAnswer } from '@quorumsign/cosigner';
-import { findHeight, type HistoryEntry, historyEntrySchema, isRequest, type Span } from '@quorumsign/history';
+import {
+  findBefore,
+  findHeight,
+  type HistoryEntry,
+  historyEntrySchema,
+  isRequest,
+  type Span,
+} from '@quorumsign/history';
 import { NewerFormatError } from '@quorumsign/runtime';
 import { z } from 'zod';
 import { decodeMessage, encodeMessage } from '../cluster/question-format.js';
@@ -27,6 +34,8 @@ const heightQuestionSchema = z.object({
   /** The time span in which the asking cosigner has found requests. */
   from: z.iso.datetime().optional(),
   to: z.iso.datetime().optional(),
+  /** No node asked for the height, so the last requests before it are wanted too. Older releases ignore this. */
+  before: z.boolean().optional(),
 });
 const questionSchema = z.object({ history: heightQuestionSchema });
 const answerSchema = z.object({
@@ -56,16 +65,21 @@ export type Height = z.output<typeof heightSchema>;
  * @throws Error for any other question
  */
 export async function answerQuestion(directory: string, question: unknown): Promise<Uint8Array> {
-  const { chain, height, from, to } = questionSchema.parse(question).history;
+  const { chain, height, from, to, before } = questionSchema.parse(question).history;
   const span = from === undefined || to === undefined ? undefined : { from: new Date(from), to: new Date(to) };
-  return encodeMessage(await findOwn(directory, { chain, height }, span));
+  return encodeMessage(await findOwn(directory, { chain, height }, span, before));
 }
 
-/** What this cosigner's history has for a height, and why that may not be all. */
+/**
+ * What this cosigner's history has for a height, and why that may not be all.
+ *
+ * @param before - look further down, if it has no request for the height or the one before
+ */
 export async function findOwn(
   directory: string,
   { chain, height }: Height,
   span: Span | undefined,
+  before = false,
 ): Promise<Omit<HeightReport, 'cosigner'>> {
   let problem: string | undefined;
   const leftOut = (reason: string): void => {
@@ -73,6 +87,10 @@ export async function findOwn(
   };
   const wanted = { chain, height: BigInt(height), span };
   const entries = await findHeight(directory, wanted, ({ message }) => leftOut(message), leftOut);
+  if (before && !entries.some((entry) => isRequest(entry) && BigInt(entry.height) <= wanted.height)) {
+    entries.push(...(await findBefore(directory, wanted, leftOut)));
+    entries.sort((a, b) => a.n - b.n);
+  }
   return problem === undefined ? { entries } : { entries, problem };
 }
 
@@ -90,10 +108,10 @@ export async function askForHeight(
   cosigner: Pick<Cosigner, 'askOthers'> & Partial<Pick<Cosigner, 'epochStatus'>>,
   missedAt: Promise<string | undefined> | undefined = undefined,
 ): Promise<HeightReport[]> {
-  const ask = async (span: Span | undefined): Promise<HeightReport[]> => {
+  const ask = async (span: Span | undefined, before = false): Promise<HeightReport[]> => {
     const at = span === undefined ? {} : { from: span.from.toISOString(), to: span.to.toISOString() };
-    const others = cosigner.askOthers(encodeMessage({ history: { chain, height, ...at } }));
-    const found = await findOwn(own.directory, { chain, height }, span);
+    const others = cosigner.askOthers(encodeMessage({ history: { chain, height, ...at, ...(before && { before }) } }));
+    const found = await findOwn(own.directory, { chain, height }, span, before);
     const answers = await others;
     const reports = [{ cosigner: own.name, ...found }, ...answers.map(readAnswer)];
     const absent = answers.flatMap(({ name, answer }) => (answer === undefined ? name : []));
@@ -101,11 +119,10 @@ export async function askForHeight(
     return epoch === undefined ? reports : excuseFormerMembers(reports, absent, epoch, height);
   };
   const reports = await ask(undefined);
-  const span = spanOf(
-    reports.flatMap(({ entries }) => entries),
-    height,
-  );
-  const all = span === undefined ? reports : await ask(backTo(span, await missedAt));
+  const entries = reports.flatMap((each) => each.entries);
+  const span = spanOf(entries, height);
+  const isAsked = entries.some((entry) => isRequest(entry) && entry.height === height);
+  const all = await ask(span && backTo(span, await missedAt), !isAsked);
   return all.map((each) => ({ ...each, entries: firstOf(each.entries, REPORTS_BYTES_MAX / all.length) }));
 }
 
