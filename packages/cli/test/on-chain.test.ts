@@ -73,6 +73,11 @@ describe('recent blocks', () => {
     expect(verdict).toMatchObject({ isFine: false, words: `signs, with 3 of 3 cosigners, but ${words}` });
   });
 
+  it('come with the command that explains the last misses', () => {
+    expect(shown(watching('smsmms').chain()).text).toContain('why missed  quorumsign explain 104 --chain one\n');
+    expect(shown(watching('sns').chain()).text).not.toContain('explain');
+  });
+
   it('take few bytes, however far apart their heights are', () => {
     const { watch, chain } = watching('sm'.repeat(200));
     expect(JSON.stringify(chain().onChain).length).toBeLessThan(300);

@@ -46,6 +46,13 @@ it('status shows an older cosigner too, which runs while its program is replaced
   expect(await shown(undefined)).toContain('beta   connected, but does not say how it is');
 });
 
+it('status says when the cluster may have signed higher than it shows', async () => {
+  const withOthers = (...others: object[]) =>
+    shown({ '/cluster': async () => ({ ...renderStatus(sampleStatus()), others }) });
+  expect(await withOthers({ name: 'beta' }, { name: 'gamma' })).toContain('beta, gamma may have signed higher');
+  expect(await withOthers({ name: 'beta', status: { ...beta, peers: [] } }, { name: 'gamma' })).not.toContain('higher');
+});
+
 it('status as JSON has the names of /status, and the others', async () => {
   const found = JSON.parse(await shown(undefined, '-o', 'json'));
   expect(Object.keys(found)).toEqual(expect.arrayContaining([...Object.keys(renderStatus(sampleStatus())), 'others']));

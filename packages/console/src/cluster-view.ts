@@ -70,6 +70,8 @@ export interface ClusterView {
   readonly canSign?: boolean;
   readonly cosigners: readonly Line[];
   readonly chains: readonly ChainView[];
+  /** Set if the heights in `chains` may be lower than what the cluster has signed. */
+  readonly signedNote?: string | undefined;
   /** The warnings of each cosigner. */
   readonly warnings: readonly WarningLine[];
   /** Which cosigners lack a backup, where that is no warning. Undefined: none does. */
@@ -114,6 +116,7 @@ export function viewCluster(own: StatusJson, others: readonly Answered[]): Clust
         keyWords: 'not served',
       })),
     ].map((chain) => ({ ...chain, badEntry: badEntries.get(chain.chainId) })),
+    signedNote: signedNote(own, others),
     warnings: warningLines(reports),
     backupAdvice: backupAdvice(own.epoch, reports),
     signatures: reports
@@ -122,6 +125,13 @@ export function viewCluster(own: StatusJson, others: readonly Answered[]): Clust
       .slice(-SIGNATURES_MAX),
     leaders: own.recent.leaders,
   };
+}
+
+/** A cosigner's mark may lag behind signatures in which it took no part. */
+function signedNote({ threshold }: StatusJson, others: readonly Answered[]): string | undefined {
+  const silent = others.flatMap(({ name, status }) => (status === undefined ? name : []));
+  if (silent.length < threshold) return undefined;
+  return `Signed heights are only from the cosigners that answer: ${silent.join(', ')} may have signed higher ones`;
 }
 
 /** By chain id. */

@@ -76,6 +76,7 @@ export function renderStatusPage(status: ConsoleStatus, others: readonly Answere
       : '',
     section('Warnings', list((table ?? view).warnings)),
     section('Cosigners', list(view.cosigners)),
+    view.signedNote === undefined ? '' : `<p class="soft">${escapeHtml(view.signedNote)}</p>`,
     ...(table === undefined ? view.chains.map(chainSection) : [tableSection(table)]),
     one === undefined ? '' : '<p><a href="?">All chains</a></p>',
     section('Last signatures', plot(view)),

@@ -25,7 +25,7 @@ export class ChainProblems {
     if (this.#all.length === 0) return [];
     const named = this.#all.slice(0, NAMED_MAX).map(verdictOf);
     const more = this.#all.length > NAMED_MAX ? `, and ${this.#all.length - NAMED_MAX} more entries are bad` : '';
-    const text = `${named.join(', ')}${more}. Run quorumsign config reload: it says what to fix`;
+    const text = `${named.join(', ')}${more}. On that cosigner, quorumsign config check or the log says what to fix. Then run config reload`;
     return [{ kind: 'chain', text }];
   }
 

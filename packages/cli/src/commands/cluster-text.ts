@@ -23,7 +23,7 @@ type Chain = ClusterView['chains'][number];
 type Paint = (text: string, state: Line) => string;
 
 export function clusterText(view: ClusterView, hasColours: boolean): string {
-  const { verdict, cosigners, chains, backupAdvice } = view;
+  const { verdict, cosigners, chains, signedNote, backupAdvice } = view;
   const width = Math.max(...cosigners.map(({ name }) => name.length));
   // Text from a peer must not control the terminal. So remove control characters first, and then
   // add the colours.
@@ -35,6 +35,7 @@ export function clusterText(view: ClusterView, hasColours: boolean): string {
     paint(`Cluster ${verdict.name}  ${verdict.words}`, verdict),
     '',
     ...cosigners.map((each) => indented(each, paint, width)),
+    ...(signedNote === undefined ? [] : ['', oneLine(signedNote)]),
     ...(table === undefined ? chains.flatMap((chain) => chainLines(chain, paint)) : tableLines(table, paint)),
     ...(warnings.length === 0 ? [] : ['', 'Warnings:', ...warnings.map((each) => indented(each, paint))]),
     ...(backupAdvice === undefined ? [] : ['', oneLine(backupAdvice)]),
@@ -51,7 +52,7 @@ function chainLines(chain: Chain, paint: Paint): string[] {
     '',
     oneLine(`${chainId}  ${signed === undefined ? 'nothing signed yet' : formatHrs(signed)}  ${address ?? keyWords}`),
     ...stripLines(chain),
-    ...[blocks, pause, rotation, silence, badEntry, nodes, endpoints]
+    ...[blocks, explainHint(chain), pause, rotation, silence, badEntry, nodes, endpoints]
       .flatMap((each) => each ?? [])
       .map((each) => indented(each, paint)),
   ];
@@ -84,8 +85,25 @@ function tableLines({ rows, notes }: ChainTable, paint: Paint): string[] {
       ...lines.map((note) => paint(`  ${note.words}`, note)),
     ]),
     '',
+    ...rows
+      .flatMap((row) => explainHint(row) ?? [])
+      .slice(0, 1)
+      .map(({ words }) => oneLine(`Why a block was missed: ${words}`)),
     `One chain in full: quorumsign status --chain ${oneLine(rows[0]?.chainId ?? '')}`,
   ];
+}
+
+/** Names the first height of the last run of misses, where the cause shows. */
+function explainHint({ chainId, strip = [] }: Pick<Chain, 'chainId' | 'strip'>): Line | undefined {
+  const first = strip.findLast(({ inclusion }, at) => inclusion === 'missed' && strip[at - 1]?.inclusion !== 'missed');
+  return (
+    first && {
+      name: 'why missed',
+      isFine: true,
+      isNeutral: true,
+      words: `quorumsign explain ${first.height} --chain ${chainId}`,
+    }
+  );
 }
 
 function stripLines({ strip = [] }: Chain): string[] {

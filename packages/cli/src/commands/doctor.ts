@@ -154,8 +154,14 @@ async function gradeRunning(options: GlobalOptions, config: Config): Promise<Fin
       if (!far.includes(name)) return { grade: isFine ? 'fine' : 'slow', what: name, text: words };
       return { grade: 'slow', what: name, text: `${words}: each signature waits for the way there and back` };
     }),
-    ...chains.flatMap(({ nodes }) =>
-      nodes.map(({ name, isFine, words }): Finding => ({ grade: isFine ? 'fine' : 'bad', what: name, text: words })),
+    ...chains.flatMap(({ chainId, nodes }) =>
+      nodes.map(
+        ({ name, isFine, words }): Finding => ({
+          grade: isFine ? 'fine' : 'bad',
+          what: name,
+          text: isFine ? words : `${words} (chain ${chainId})`,
+        }),
+      ),
     ),
     ...own.warnings.flatMap(({ kind, text }): Finding[] =>
       kind === 'height' ? [{ grade: 'bad', what: 'heights', text }] : [],
