@@ -309,14 +309,14 @@ describe('a liar within the safety margin cannot make two epochs sign', () => {
   });
 
   it('with a second liar that vouches for it', () => {
-    const second = changeOf(FOUR, 'a1 b2 c3', 2).to;
-    const third = changeOf(second, 'e5 f6 g7', 2).to;
-    const homes = [backup('a', [sharesOf(second)]), backup('b', [sharesOf(second)]), backup('e', [sharesOf(third)])];
-    const input = inputOf(homes, { destroyed: ['a', 'b', 'c'], olderShares: true });
+    const second = changeOf(FOUR, 'e5 f6 g7', 2).to;
+    const third = changeOf(second, 'a8 b9 c10', 2).to;
+    const homes = [backup('a', [sharesOf(third)]), backup('b', [sharesOf(third)]), backup('e', [sharesOf(second)])];
+    const input = inputOf(homes, { destroyed: ['a', 'b', 'c'] });
     const begun = changeOf(FOUR, 'x8 y9', 2).to;
     const lies = ['x', 'y'].map((name) => {
       const liar = knowledgeOf(survivor(name, NEWCOMER, []), deps);
-      return { ...liar, stores: liar.stores.map((store) => ({ ...store, begun, ended: [third.epoch.name] })) };
+      return { ...liar, stores: liar.stores.map((store) => ({ ...store, begun, ended: [second.epoch.name] })) };
     });
     expect(disksAsked(planRecovery({ ...input, homes: [...input.homes, ...lies] }, deps))).toEqual(['e', 'f', 'g']);
   });
