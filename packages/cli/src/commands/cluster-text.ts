@@ -8,6 +8,7 @@ import {
   notesByHeading,
   tabulate,
 } from '@quorumsign/console';
+import { shellWord } from '@quorumsign/home';
 import { formatHrs } from '@quorumsign/sign-state';
 import { withoutControls } from '../context.js';
 
@@ -89,7 +90,7 @@ function tableLines({ rows, notes }: ChainTable, paint: Paint): string[] {
       .flatMap((row) => explainHint(row) ?? [])
       .slice(0, 1)
       .map(({ words }) => oneLine(`Why a block was missed: ${words}`)),
-    `One chain in full: quorumsign status --chain ${oneLine(rows[0]?.chainId ?? '')}`,
+    `One chain in full: quorumsign status --chain ${shellWord(oneLine(rows[0]?.chainId ?? ''))}`,
   ];
 }
 
@@ -101,7 +102,7 @@ function explainHint({ chainId, strip = [] }: Pick<Chain, 'chainId' | 'strip'>):
       name: 'why missed',
       isFine: true,
       isNeutral: true,
-      words: `quorumsign explain ${first.height} --chain ${chainId}`,
+      words: `quorumsign explain ${first.height} --chain ${shellWord(chainId)}`,
     }
   );
 }

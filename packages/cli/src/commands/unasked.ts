@@ -2,6 +2,7 @@
 
 import type { BlockReport, HeightReport } from '@quorumsign/daemon';
 import { type HistoryEntry, isRequest, type RequestEvent } from '@quorumsign/history';
+import { shellWord } from '@quorumsign/home';
 
 /** A node that waits for its signer asks again within this time. */
 const RETRY_MS_MAX = 15_000;
@@ -51,7 +52,7 @@ export function outageBefore(height: bigint, reports: readonly HeightReport[], k
   const since = new Date(sinceMs).toISOString();
   const endMs = Date.parse(last.at) + RETRY_MS_MAX;
   const isSigned = requests.slice(requests.indexOf(last)).some(({ kind }) => kind === 'signed');
-  const where = `at height ${last.height}, so no node asked for height ${height}: quorumsign explain ${last.height} --chain ${last.chain}`;
+  const where = `at height ${last.height}, so no node asked for height ${height}: quorumsign explain ${last.height} --chain ${shellWord(last.chain)}`;
   if (!isSigned && known.now !== undefined && known.now.getTime() <= endMs)
     return `the cluster cannot sign, at least since ${since}: ${last.reason}. ${last.node} still waits ${where}`;
   const decidedMs = Date.parse(known.block?.lastPrecommitAt ?? '');
