@@ -127,14 +127,14 @@ it.each([
   expect(cluster.leader()).toBe(slow);
 });
 
-it('a chain that only the leader has yet costs few sessions, and is signed when a second cosigner has it', async () => {
+it('a chain that only the leader has yet costs no session, and is signed when a second cosigner has it', async () => {
   const { cluster } = await fleet(0);
   const add = (name) =>
     cluster.input(name, (core) => core.setChain({ ...cluster.chains.get(name), chainId: 'new', neverSigned: true }));
   add('c1');
   const asked = cluster.begin('c1', cluster.vote({ height: 1n, chainId: 'new' }));
   cluster.run(1500);
-  expect(cluster.member('c1').events.filter(({ kind }) => kind === 'share-refused')).toHaveLength(4);
+  expect(cluster.member('c1').events.filter(({ kind }) => kind === 'share-refused')).toEqual([]);
   add('c3');
   cluster.run(900);
   expect(asked.outcome?.kind).toBe('signed');

@@ -12,6 +12,7 @@ import { IdleWork } from './idle-work.js';
 import { keysOf } from './keys/chain-keys.js';
 import { PeerLives } from './lives/peer-lives.js';
 import { ParsedMessages } from './parsed-messages.js';
+import { PeerChains } from './peer-chains.js';
 import { PeerFeatures } from './peer-features.js';
 import { ReplicatedLog } from './replication/replicated-log.js';
 import { ReplicatedState } from './replication/replicated-state.js';
@@ -46,6 +47,7 @@ export interface Components extends FenceComponents, RequestComponents {
   readonly outbox: Outbox;
   readonly features: PeerFeatures;
   readonly lives: PeerLives;
+  readonly served: PeerChains;
   readonly signer: Signer;
   readonly sight: Sight;
   readonly state: ReplicatedState;
@@ -73,7 +75,8 @@ export function createComponents(
   const features = new PeerFeatures(self.identifier, options.features);
   const outbox = new Outbox(hexToBytes(options.epoch.name), features.own);
   const lives = new PeerLives(options, restored.lives, () => connections.keys());
-  const common = { options, deps, self, own, outbox, features, lives, chains, chain, isConnection };
+  const served = new PeerChains({ options, chains, outbox });
+  const common = { options, deps, self, own, outbox, features, lives, served, chains, chain, isConnection };
 
   const signer: Signer = new Signer(
     {
@@ -156,6 +159,7 @@ export function createComponents(
     outbox,
     features,
     lives,
+    served,
     signer,
     sight,
     state,

@@ -131,7 +131,8 @@ export class CosignerCore {
       throw new Error(`chain ${chain.chainId} already signs with another key; its key changes only by a restart`);
     }
     this.#chains.set(chain.chainId, chain);
-    const { signer, coordinator, state, sight } = this.#components;
+    const { signer, coordinator, state, sight, served } = this.#components;
+    served.tell(this.#connections.keys());
     if (before === undefined) sight.judge.added(chain.chainId);
     if (before?.next !== undefined && chain.next === undefined) state.verifyAgain(chain.chainId);
     if (floor !== undefined) signer.raise(floor);
@@ -146,6 +147,7 @@ export class CosignerCore {
    */
   removeChain(chainId: string): void {
     this.#chains.delete(chainId);
+    this.#components.served.tell(this.#connections.keys());
     this.#components.requests.advanceAll();
     this.#step.end();
   }
@@ -247,11 +249,12 @@ export class CosignerCore {
 
   #lose(connection: Connection): void {
     const { peer } = connection;
-    const { fence, outbox, signer, requests, log, coordinator } = this.#components;
+    const { fence, outbox, signer, requests, log, coordinator, served } = this.#components;
     const wasOutside = fence.isOutside(connection);
     if (!wasOutside && !this.#isConnection(connection)) return;
     fence.disconnected(connection);
     outbox.drop(peer);
+    served.forget(peer);
     if (wasOutside) return;
     this.#connections.delete(peer);
     signer.connectionLost(peer);
@@ -411,6 +414,7 @@ export class CosignerCore {
     signer.reporter.forget(peer);
     log.peerReachable(peer);
     this.#components.sight.notes.repeat([peer]);
+    this.#components.served.tell([peer]);
     this.#step.flushNow();
     coordinator.refill.keepReady();
     requests.advanceAll();
@@ -446,7 +450,7 @@ export class CosignerCore {
     handOver.asked(asked.origin, request.arrivedMs);
     requests.add(request);
     if (asked.origin === undefined || this.#chains.has(request.message.chainId)) return;
-    const next = handOver.lacksChain(this.#peersInTurn(), request.arrivedMs);
+    const next = handOver.lacksChain(request.message.chainId, this.#peersInTurn(), request.arrivedMs);
     if (next !== undefined) this.#transfer(next);
   }
 

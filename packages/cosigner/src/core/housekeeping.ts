@@ -45,6 +45,7 @@ export interface HousekeepingDeps {
     | 'sight'
     | 'state'
     | 'lives'
+    | 'served'
   >;
   readonly chains: ReadonlyMap<string, CoreChain>;
   readonly connections: ReadonlyMap<string, Connection>;
@@ -120,7 +121,11 @@ export class Housekeeping {
     }
     log.compact();
     if (this.#expire.isDue(nowMs)) signer.nonces.pairs.expire(nowMs - NONCES_EXPIRE_MS);
-    if (waits) this.#tellWaiting();
+    if (waits) {
+      this.#tellWaiting();
+      // The frame with the last change may have been lost.
+      this.#deps.components.served.tell(this.#deps.connections.keys());
+    }
     return true;
   }
 

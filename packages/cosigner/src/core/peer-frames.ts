@@ -33,7 +33,17 @@ export interface PeerFramesDeps {
   readonly emit: CoreDeps['emit'];
   readonly components: Pick<
     Components,
-    'fence' | 'requests' | 'forwarding' | 'coordinator' | 'signer' | 'sight' | 'log' | 'outbox' | 'features' | 'copies'
+    | 'fence'
+    | 'requests'
+    | 'forwarding'
+    | 'coordinator'
+    | 'signer'
+    | 'sight'
+    | 'log'
+    | 'outbox'
+    | 'features'
+    | 'copies'
+    | 'served'
   >;
   isConnected(peer: string): boolean;
   isConnection(connection: Connection): boolean;
@@ -60,7 +70,7 @@ export class PeerFrames {
   take(connection: Connection, bytes: Uint8Array): void {
     this.takeRest();
     const { options, components } = this.#deps;
-    const { fence, requests, coordinator, features, copies } = components;
+    const { fence, requests, coordinator, features, copies, served } = components;
     const member = options.members.find(({ name }) => name === connection.peer);
     if (member === undefined) return;
     this.#guard(connection, () => {
@@ -75,6 +85,7 @@ export class PeerFrames {
       }
       assertBounded(frame);
       features.heard(member.identifier, frame.features);
+      if (frame.served !== undefined) served.heard(member.name, frame.served.chainIds);
       if (!fence.take(connection, frame)) return;
       const answersBefore = requests.answered;
       for (const reply of frame.shareReplies) coordinator.sessions.shareReplied(member, reply);
@@ -163,6 +174,7 @@ function assertBounded(frame: Frame): void {
   for (const list of [...lists, forwardRequests, forwardReplies, forwardWithdrawn, askedHeights]) assertShort(list);
   assertShort(frame.shareCopies?.copies ?? []);
   assertShort(frame.lives?.chains ?? []);
+  assertShort(frame.served?.chainIds ?? []);
   assertShort(frame.pauses?.notes ?? []);
   assertShort(frame.stores?.positions ?? []);
   for (const { reached } of forwardRequests) assertShort(reached);

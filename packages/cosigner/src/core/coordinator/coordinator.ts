@@ -9,6 +9,7 @@
 import type { ParsedSignBytes } from '@quorumsign/sign-state';
 import type { IdleWork } from '../idle-work.js';
 import type { PeerLives } from '../lives/peer-lives.js';
+import type { PeerChains } from '../peer-chains.js';
 import type { PeerFeatures } from '../peer-features.js';
 import type { SignStateReplicator } from '../replication/sign-state-replicator.js';
 import type { Signer } from '../signer/signer.js';
@@ -34,6 +35,7 @@ export interface CoordinatorDeps {
   readonly idle: IdleWork;
   readonly features: PeerFeatures;
   readonly lives: PeerLives;
+  readonly served: PeerChains;
   readonly chains: ReadonlyMap<string, CoreChain>;
   /** Strict, as `parseSignBytes`. */
   parse(signBytes: Uint8Array): ParsedSignBytes;
@@ -68,6 +70,7 @@ export class Coordinator {
       options,
       deps,
       pool,
+      served: coordinator.served,
       isConnected,
       scopeOf: (chainId, signerSet) => this.refill.scopeOf(chainId, signerSet),
       refill: (scope, signerSet, isUrgent) => this.refill.used(scope, signerSet, isUrgent),

@@ -9,6 +9,7 @@
 
 import { Refusal, type ShareReply } from '../../gen/cosigner/cosigner.js';
 import { lazily } from '../lazily.js';
+import type { PeerChains } from '../peer-chains.js';
 import { ANY_CHAIN } from '../signer/commitment-batch.js';
 import type { CoreDeps, CoreMember, CoreOptions } from '../types.js';
 import { verifiedAggregate } from './aggregate.js';
@@ -18,12 +19,11 @@ import { Ranking } from './signer-ranking.js';
 import { signerSets } from './signer-sets.js';
 import { SESSIONS_PER_TASK_MAX, type SigningSession, type SigningTask } from './signing-task.js';
 
-const LACKED_AGAIN_MS = 1000;
-
 export interface SessionsDeps {
   readonly options: CoreOptions;
   readonly deps: CoreDeps;
   readonly pool: CommitmentPool;
+  readonly served: Pick<PeerChains, 'mayServe'>;
   isConnected(member: string): boolean;
   /** Which pool of a signer set serves a chain. */
   scopeOf(chainId: string, signerSet: readonly number[]): string;
@@ -132,19 +132,11 @@ export class Sessions {
       task.isAbandoned = !hasWaiters(task);
       if (task.isAbandoned || !this.#patience.isOver(task, now - lateMs)) continue;
       if (task.sessions.size === 0) {
-        if (this.#waitsForChain(task, now)) continue;
         task.excluded.clear();
         this.#blameForNonces(task, now);
       } else this.#hedge(task, now);
       this.#startSession(task);
     }
-  }
-
-  /** Too few members have the chain, as while it is added to one after another. Each try costs nonces. */
-  #waitsForChain({ chain, lastSessionMs, sessionsStarted }: SigningTask, now: number): boolean {
-    if (sessionsStarted === 0 || now - lastSessionMs >= LACKED_AGAIN_MS) return false;
-    const { members, threshold } = this.#deps.options;
-    return members.filter(({ name }) => !this.#ranking.isLacking(name, chain.chainId, now)).length < threshold;
   }
 
   /**
@@ -197,13 +189,13 @@ export class Sessions {
     task.waitsForNonces = false;
     if (task.isAbandoned) return;
     if (task.sessionsStarted >= SESSIONS_PER_TASK_MAX && deps.monotonicMs() - task.lastSessionMs < HEDGE_MS_MAX) return;
-    const willing = task.rules.willing().filter((name) => !task.excluded.has(name));
+    const willing = task.rules
+      .willing()
+      .filter((name) => !task.excluded.has(name) && this.#deps.served.mayServe(name, task.chain.chainId));
     // If the first session has failed, the asker may be why.
     const asker = task.sessionsStarted === 0 ? task.rules.asker : undefined;
     const ordered = this.#ranking.withAsker(this.preferred(willing), asker, deps.monotonicMs());
-    const candidates = this.#ranking
-      .forChain(ordered, task.chain.chainId, deps.monotonicMs())
-      .map((member) => member.identifier);
+    const candidates = ordered.map((member) => member.identifier);
     const running = [...task.sessions.values()].map((session) => session.signerSet.join());
     const all = signerSets(candidates, options.threshold);
     const sets = running.length === 0 ? all : all.filter((set) => !running.includes(set.join()));
@@ -271,8 +263,6 @@ export class Sessions {
   #refused(task: SigningTask, session: SigningSession, member: CoreMember, { refusal, refused }: ShareReply): void {
     this.#drop(task, session);
     task.rules.refused?.(member, refusal);
-    if (refusal === Refusal.UNKNOWN_CHAIN)
-      this.#ranking.lacks(member.name, task.chain.chainId, this.#deps.deps.monotonicMs());
     // A peer of an older version does not say whether it still has its nonces. So ask it for fresh
     // ones.
     const hasLostNonces = refusal === Refusal.UNSAID || refusal === Refusal.UNKNOWN_NONCES;

@@ -9,7 +9,7 @@ const BLAME_MS_MAX = 10_000;
 
 /** A difference in speed that may be chance. */
 const SLOWER_MS_MAX = 5;
-/** A member that was too slow for its own nodes, or lacked a chain, gets another chance after this time. */
+/** A member that was too slow for its own nodes gets another chance after this time. */
 const AGAIN_MS = 5000;
 
 export class Ranking {
@@ -18,8 +18,6 @@ export class Ranking {
   readonly #usualMs = new Map<string, number>();
   /** By member: since when it has been too slow to sign for its own nodes. */
   readonly #slowSinceMs = new Map<string, number>();
-  /** By member and chain: when it has said that it does not serve the chain. */
-  readonly #lackedMs = new Map<string, number>();
   /** The member that the next signer set has, whoever asks. */
   #measured: string | undefined;
 
@@ -50,21 +48,6 @@ export class Ranking {
 
   forget(name: string): void {
     this.#usualMs.delete(name);
-  }
-
-  lacks(name: string, chainId: string, nowMs: number): void {
-    this.#lackedMs.set(`${name} ${chainId}`, nowMs);
-  }
-
-  isLacking(name: string, chainId: string, nowMs: number): boolean {
-    return nowMs - (this.#lackedMs.get(`${name} ${chainId}`) ?? Number.NEGATIVE_INFINITY) < AGAIN_MS;
-  }
-
-  /** Members that lack the chain come last. Each try of one would cost a vote a round trip. */
-  forChain(sorted: readonly CoreMember[], chainId: string, nowMs: number): readonly CoreMember[] {
-    if (this.#lackedMs.size === 0) return sorted;
-    const lacks = ({ name }: CoreMember): number => Number(this.isLacking(name, chainId, nowMs));
-    return [...sorted].sort((a, b) => lacks(a) - lacks(b));
   }
 
   measureNext(name: string): void {

@@ -5,6 +5,7 @@ import type { Coordinator } from '../coordinator/coordinator.js';
 import type { Fence } from '../fence/fence.js';
 import type { OwnStore } from '../fence/own-store.js';
 import type { PeerLives } from '../lives/peer-lives.js';
+import type { PeerChains } from '../peer-chains.js';
 import type { ReplicatedState } from '../replication/replicated-state.js';
 import type { SignStateReplicator } from '../replication/sign-state-replicator.js';
 import { safetyMargin } from '../safety-margin.js';
@@ -33,6 +34,7 @@ interface CreateRequestsDeps {
   readonly fence: Pick<Fence, 'stores'>;
   readonly ownStore: Pick<OwnStore, 'releases'>;
   readonly lives: PeerLives;
+  readonly served: PeerChains;
   readonly outbox: Outbox;
   readonly connections: ReadonlyMap<string, Connection>;
   chain(chainId: string): CoreChain | undefined;
@@ -65,6 +67,7 @@ export function createRequests(given: CreateRequestsDeps): RequestComponents {
     heights,
     signs,
     lives: given.lives,
+    served: given.served,
     isHearing: () => given.ownStore.releases(deps.monotonicMs()) === 'soon',
     votes: coordinator.votes,
     whyPaused: (message) => given.sight.pauses.refusal(message),
@@ -112,6 +115,7 @@ export function createRequests(given: CreateRequestsDeps): RequestComponents {
       leadsMsMin: options.leadsMsMin,
       log,
       sessions: coordinator.sessions,
+      served: given.served,
       isBusy: () => !requests.isEmpty(),
       isAdmitted: (peer) => fence.stores().get(peer)?.admission === Admission.ADMITTED,
     },

@@ -8,6 +8,7 @@
  */
 
 import type { Sessions } from '../coordinator/sessions.js';
+import type { PeerChains } from '../peer-chains.js';
 import type { SignStateReplicator } from '../replication/sign-state-replicator.js';
 import type { Origin } from '../types.js';
 
@@ -31,6 +32,7 @@ export interface HandOverDeps {
   readonly leadsMsMin: number | undefined;
   readonly log: Pick<SignStateReplicator, 'isLeader' | 'term' | 'hasAll' | 'transferLeadership'>;
   readonly sessions: Pick<Sessions, 'measureAnew' | 'isQuick'>;
+  readonly served: Pick<PeerChains, 'mayServe' | 'shortage'>;
   /** Whether a node waits for an answer. */
   isBusy(): boolean;
   /** Whether the others have admitted a peer's store. Otherwise it does not stand for election. */
@@ -76,11 +78,14 @@ export class HandOver {
    * @param inTurn - the connected peers, beginning behind this member
    * @returns the member to hand over to now
    */
-  lacksChain(inTurn: readonly string[], nowMs: number): string | undefined {
-    const { isAdmitted, sessions, log } = this.#deps;
+  lacksChain(chainId: string, inTurn: readonly string[], nowMs: number): string | undefined {
+    const { isAdmitted, sessions, log, served } = this.#deps;
+    if (served.shortage(chainId) !== undefined) return undefined;
     for (const [peer, { atMs }] of this.#passedOn) if (nowMs - atMs >= ROUND_MS) this.#passedOn.delete(peer);
     if ([...this.#passedOn.values()].some(({ term }) => term === log.term)) return undefined;
-    const untried = inTurn.filter((peer) => isAdmitted(peer) && !this.#passedOn.has(peer));
+    const untried = inTurn.filter(
+      (peer) => isAdmitted(peer) && served.mayServe(peer, chainId) && !this.#passedOn.has(peer),
+    );
     const next = untried.find((peer) => sessions.isQuick(peer) !== false) ?? untried[0];
     if (next !== undefined) this.#passedOn.set(next, { atMs: nowMs, term: log.term });
     return next;

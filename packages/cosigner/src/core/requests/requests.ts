@@ -23,6 +23,7 @@ import type { VoteSigning } from '../coordinator/vote-signing.js';
 import { noSuchKey, withKey } from '../keys/chain-keys.js';
 import { exceededRound } from '../limits.js';
 import { mismatchProblem, type PeerLives } from '../lives/peer-lives.js';
+import type { PeerChains } from '../peer-chains.js';
 import type { ReplicatedState, VerifiedResult } from '../replication/replicated-state.js';
 import { type ChainHeights, heightProblem } from '../signer/chain-heights.js';
 import type { Connection, CoreChain, CoreDeps, CoreOptions, HeldRequest, Outcome } from '../types.js';
@@ -48,6 +49,7 @@ export interface RequestsDeps {
   readonly signs: HeightSigns;
   readonly votes: VoteSigning;
   readonly lives: PeerLives;
+  readonly served: PeerChains;
   /** Whether this cosigner has just started, and not heard all its peers yet. */
   isHearing(): boolean;
   whyPaused(message: ParsedSignBytes): string | undefined;
@@ -166,7 +168,7 @@ export class Requests {
       return;
     }
     const reason = this.#isRacing(request) ? this.#deps.signs.racingProblem(message) : this.#deps.whyNot();
-    this.settle(request, { kind: 'gave-up', reason });
+    this.settle(request, { kind: 'gave-up', reason: this.#deps.served.shortage(message.chainId) ?? reason });
   }
 
   get size(): number {
@@ -223,6 +225,8 @@ export class Requests {
     // If this cosigner has missed a reset, its old signatures must not refuse votes of the new chain.
     if (this.#outvoted(request) !== undefined) return;
     if (this.#answeredByResult(request, chain)) return;
+    // No other leader would help, and the search for one would cost the other chains votes.
+    if (this.#deps.served.shortage(chain.chainId) !== undefined) return;
     if (this.#deps.isLeader()) this.#lead(request, chain, hasTurn);
     else this.#follow(request);
   }

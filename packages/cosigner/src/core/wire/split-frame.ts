@@ -38,7 +38,12 @@ export function splitFrame(frame: Frame, bytesMax: number, sizeOf: (frame: Frame
 
 /** Each function puts one item of the frame into another frame. */
 function* piecesOf(frame: Frame): Generator<(into: Frame) => void> {
-  const { position, remembered, lives, stores, marks } = frame;
+  const { position, remembered, lives, stores, marks, served } = frame;
+  if (served !== undefined) {
+    yield (into) => {
+      into.served = served;
+    };
+  }
   if (stores !== undefined) {
     yield (into) => {
       into.stores = stores;

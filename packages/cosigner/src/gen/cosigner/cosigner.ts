@@ -123,8 +123,16 @@ export interface Frame {
   shareCopies?:
     | ShareCopies
     | undefined;
+  /** Sent on a new connection, at a change, and every few seconds. Missing: nothing has changed. */
+  served?:
+    | ServedChainIds
+    | undefined;
   /** Sent only around a second signer or a standby (ADR 27). */
   pauses?: PauseNotes | undefined;
+}
+
+export interface ServedChainIds {
+  chainIds: string[];
 }
 
 export interface PauseNotes {
@@ -894,6 +902,7 @@ function createBaseFrame(): Frame {
     stores: undefined,
     features: undefined,
     shareCopies: undefined,
+    served: undefined,
     pauses: undefined,
   };
 }
@@ -966,6 +975,9 @@ export const Frame: MessageFns<Frame> = {
     }
     if (message.shareCopies !== undefined) {
       ShareCopies.encode(message.shareCopies, writer.uint32(170).fork()).join();
+    }
+    if (message.served !== undefined) {
+      ServedChainIds.encode(message.served, writer.uint32(178).fork()).join();
     }
     if (message.pauses !== undefined) {
       PauseNotes.encode(message.pauses, writer.uint32(242).fork()).join();
@@ -1156,12 +1168,66 @@ export const Frame: MessageFns<Frame> = {
             message.shareCopies = ShareCopies.decode(reader, reader.uint32());
             continue;
           }
+          case 22: {
+            if (tag !== 178) {
+              break;
+            }
+
+            message.served = ServedChainIds.decode(reader, reader.uint32());
+            continue;
+          }
           case 30: {
             if (tag !== 242) {
               break;
             }
 
             message.pauses = PauseNotes.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseServedChainIds(): ServedChainIds {
+  return { chainIds: [] };
+}
+
+export const ServedChainIds: MessageFns<ServedChainIds> = {
+  encode(message: ServedChainIds, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.chainIds) {
+      writer.uint32(10).string(v!);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ServedChainIds {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseServedChainIds();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.chainIds.push(reader.string());
             continue;
           }
         }
