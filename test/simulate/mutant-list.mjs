@@ -13,6 +13,7 @@ import { NONCES_BUGS } from './bugs/nonces.mjs';
 import { PROPOSING_BUGS } from './bugs/proposing.mjs';
 import { RAFT_BUGS } from './bugs/raft.mjs';
 import { RECOVERY_BUGS } from './bugs/recovery.mjs';
+import { REMOVED_CHAIN_BUGS } from './bugs/removed-chains.mjs';
 import { RESET_BUGS } from './bugs/resets.mjs';
 import { SIGHT_BUGS } from './bugs/sight.mjs';
 import { STORE_BUGS } from './bugs/store.mjs';
@@ -30,6 +31,7 @@ export const MUTANTS = [
   ...RESET_BUGS,
   ...SIGHT_BUGS,
   ...NEXT_KEY_BUGS,
+  ...REMOVED_CHAIN_BUGS,
   ...RECOVERY_BUGS,
   ...RAFT_BUGS,
   ...STORE_BUGS,

@@ -4,7 +4,8 @@
 // story, and `--shrink` makes the plan smaller before. `--changes 1`, `--lost-disks 1` and
 // `--turns 1` say which share of the schedules has a change of epoch, lost disks, and a chain that
 // changes its speed. `--resets 1` says the same of `state reset`, `--recoveries 1` of disasters,
-// `--endpoints 1` of RPC endpoints and second signers, and `--rotations 1` of next keys.
+// `--endpoints 1` of RPC endpoints and second signers, `--rotations 1` of next keys, and
+// `--removals 1` of chains that are removed for a while.
 
 import { spawnSync } from 'node:child_process';
 import { availableParallelism } from 'node:os';
@@ -24,6 +25,7 @@ const { values } = parseArgs({
     turns: { type: 'string' },
     endpoints: { type: 'string' },
     rotations: { type: 'string' },
+    removals: { type: 'string' },
     resets: { type: 'string' },
     recoveries: { type: 'string' },
     explain: { type: 'boolean', default: false },
@@ -43,6 +45,7 @@ const options = /** @type {import('@quorumsign/simulator').PlanOptions} */ ({
   turns,
   endpoints: shareOf(values.endpoints),
   rotations: shareOf(values.rotations),
+  removals: shareOf(values.removals),
   resets: shareOf(values.resets),
   recoveries,
 });

@@ -167,6 +167,14 @@ export class CosignerProcess implements Endpoint {
     });
   }
 
+  /** A restart brings the chain back earlier. */
+  removeChainFor(chainId: string, forMs: number): void {
+    const policy = this.#options.policies.get(chainId);
+    if (policy === undefined) return;
+    this.#input((core) => core.removeChain(chainId));
+    this.#world.queue.after(forMs, () => this.#input((core) => core.setChain({ chainId, ...policy })));
+  }
+
   transferLeadership(to?: string): void {
     this.#input((core) => core.transferLeadership(to));
   }

@@ -14,6 +14,7 @@ import { LIES, type Lie } from './liar.js';
 import { withNextKeys } from './next-keys.js';
 import type { Fault, NodePlan, Plan } from './plan.js';
 import { Random } from './random.js';
+import { withRemovedChains } from './removed-chains.js';
 import { withReset } from './resets.js';
 
 export interface PlanOptions {
@@ -42,6 +43,8 @@ export interface PlanOptions {
   readonly endpoints?: number | undefined;
   /** How often the chains replace their keys, 0 to 1; default 0.1, and 0 beside `faults`. */
   readonly rotations?: number | undefined;
+  /** How often chains are removed for a while, 0 to 1; default 0.1, and 0 beside `faults`. */
+  readonly removals?: number | undefined;
   /** How often the keys pass to another epoch, 0 to 1; default 0.2. */
   readonly changes?: number;
   /** How often disks are lost, 0 to 1; default 1/6, or 0 if `faults` is given. */
@@ -141,17 +144,18 @@ export function drawPlan(seed: number, options: PlanOptions = {}): Plan {
   const steady = drawSteadyPlan(seed, options);
   const ofDisasters = new Random(seed).fork('recoveries');
   if (ofDisasters.chance(options.recoveries ?? 0)) return withDisasters(steady, ofDisasters);
-  const ofReset = new Random(seed).fork('reset');
-  const hasReset = ofReset.chance(options.resets ?? (options.faults === undefined ? 0.1 : 0));
-  const plan = hasReset ? withReset(steady, ofReset) : steady;
-  const random = new Random(seed).fork('turns');
-  const turning = random.chance(options.turns ?? 0.25) ? withTurns(plan, random) : plan;
-  const ofEndpoints = new Random(seed).fork('endpoints');
-  const hasEndpoints = ofEndpoints.chance(options.endpoints ?? (options.faults === undefined ? 0.1 : 0));
-  const seeing = hasEndpoints ? withEndpoints(turning, ofEndpoints) : turning;
-  const ofKeys = new Random(seed).fork('rotations');
-  const rotates = ofKeys.chance(options.rotations ?? (options.faults === undefined ? 0.1 : 0));
-  return rotates ? withNextKeys(seeing, ofKeys) : seeing;
+  const usual = options.faults === undefined ? 0.1 : 0;
+  const additions = [
+    ['reset', options.resets ?? usual, withReset],
+    ['turns', options.turns ?? 0.25, withTurns],
+    ['endpoints', options.endpoints ?? usual, withEndpoints],
+    ['rotations', options.rotations ?? usual, withNextKeys],
+    ['removals', options.removals ?? usual, withRemovedChains],
+  ] as const;
+  return additions.reduce((plan, [name, share, add]) => {
+    const random = new Random(seed).fork(name);
+    return random.chance(share) ? add(plan, random) : plan;
+  }, steady);
 }
 
 function drawSteadyPlan(seed: number, options: PlanOptions): Plan {

@@ -67,6 +67,9 @@ export function strike(fault: Fault, { queue, network, machines, machine }: Stru
     case 'transfer':
       for (const { process } of machines) if (process?.role === 'leader') process.transferLeadership();
       return;
+    case 'chain-removed':
+      machine(fault.name).process?.removeChainFor(fault.chainId, fault.forMs);
+      return;
     case 'disk-lost':
       machine(fault.name).loseDisk();
       return;

@@ -20,6 +20,7 @@ export type Fault = { readonly atMs: number } & (
   | { readonly kind: 'disk-full'; readonly name: string; readonly forMs: number }
   | { readonly kind: 'clock-jump'; readonly name: string; readonly byMs: number }
   | { readonly kind: 'transfer' }
+  | { readonly kind: 'chain-removed'; readonly name: string; readonly chainId: string; readonly forMs: number }
   /**
    * The volume is empty from now on. This can happen to any cosigner. The safety margin does not
    * count it.

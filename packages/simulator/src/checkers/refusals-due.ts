@@ -7,7 +7,7 @@
  *   variant of it that would answer the node.
  */
 
-import type { Plan } from '../plan.js';
+import { type Plan, struckBy } from '../plan.js';
 import { compareHrs, hrsLabel, type ReadSignBytes, readSignBytes } from '../read-sign-bytes.js';
 import { hex } from '../watched-frost.js';
 import { type Checker, Violation, type WorldEvent } from '../world-events.js';
@@ -23,11 +23,13 @@ export class RefusalsDue implements Checker {
   readonly #signed = new Map<string, ReadSignBytes[]>();
 
   readonly #first: AskedFirst;
+  readonly #removing: ReadonlySet<string>;
 
   constructor(plan: Plan, marks: DurableMarks) {
     this.#first = new AskedFirst(plan);
     this.#epochs = new EpochsSeen(plan);
     this.#marks = marks;
+    this.#removing = struckBy(plan, 'chain-removed');
   }
 
   observe(event: WorldEvent): void {
@@ -56,6 +58,8 @@ export class RefusalsDue implements Checker {
     const read = readSignBytes(message);
     // `second-signers.ts` checks that a pause is due.
     if (read === undefined || /a second signer has|was resumed above/.test(text)) return;
+    // A real node is disconnected when its chain is removed. `liveness.ts` checks that the chain comes back.
+    if (this.#removing.has(cosigner) && text.includes('has no key for chain')) return;
     const rulesOut = (other: ReadSignBytes) => {
       const order = compareHrs(other, read);
       return order > 0 || (order === 0 && other.content !== read.content);

@@ -1,0 +1,17 @@
+// Bugs around a chain that is removed and comes back.
+
+import { bug } from './bug.mjs';
+
+export const REMOVED_CHAIN_BUGS = [
+  bug(
+    'a cosigner that has once removed a chain is never asked for it again',
+    [
+      {
+        file: 'packages/cosigner/src/core/peer-chains.ts',
+        from: 'new Set(chainIds)',
+        to: 'new Set(chainIds.filter((each) => this.mayServe(peer, each)))',
+      },
+    ],
+    { removals: 1 },
+  ),
+];
