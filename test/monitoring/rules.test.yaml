@@ -236,7 +236,7 @@ tests:
         alertname: QuorumsignChainNotServed
         exp_alerts:
           - exp_labels: { severity: critical, job: q, instance: alpha, chain: c }
-            exp_annotations: { summary: "The cosigner at alpha does not serve c: quorumsign config reload says why" }
+            exp_annotations: { summary: "The cosigner at alpha does not serve c: quorumsign status says why" }
 
   - name: a second signer, which two cosigners report
     interval: 15s

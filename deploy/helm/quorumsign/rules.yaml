@@ -94,7 +94,7 @@ groups:
         expr: group by (namespace, job, instance, chain) (quorumsign_bad_chain{served="false"} == 1)
         for: 30s
         labels: { severity: critical }
-        annotations: { summary: "The cosigner at {{ $labels.instance }} does not serve {{ $labels.chain }}: quorumsign config reload says why" }
+        annotations: { summary: "The cosigner at {{ $labels.instance }} does not serve {{ $labels.chain }}: quorumsign status says why" }
       - alert: QuorumsignCosignerRefused
         expr: max by (namespace, job, peer) (max_over_time(quorumsign_peer_fenced{}[5m])) == 1
         labels: { severity: critical }

@@ -2,6 +2,7 @@
  * One view of the whole cluster, from what each cosigner says of itself. Pure. Any of them may lie.
  */
 
+import { badEntryLines } from './bad-entries.js';
 import type { Line } from './line.js';
 import { groupBy, someOf } from './names.js';
 import { RPC_WARNING } from './on-chain.js';
@@ -53,7 +54,7 @@ export interface ChainView extends SightView {
   readonly nodes: readonly Line[];
   /** How many of them use a cosigner. */
   readonly nodesServed?: number;
-  /** Set if any cosigner cannot use the chain's entry in its quorumsign.yaml. */
+  /** Set if any cosigner lacks or cannot use the chain's entry in its quorumsign.yaml. */
   readonly badEntry?: Line | undefined;
   /** Why the validator gets no signatures, and what to do. Undefined while it votes. */
   readonly silence?: Line | undefined;
@@ -132,21 +133,6 @@ function signedNote({ threshold }: StatusJson, others: readonly Answered[]): str
   const silent = others.flatMap(({ name, status }) => (status === undefined ? name : []));
   if (silent.length < threshold) return undefined;
   return `Signed heights are only from the cosigners that answer: ${silent.join(', ')} may have signed higher ones`;
-}
-
-/** By chain id. */
-function badEntryLines(reports: readonly Reported[]): Map<string, Line> {
-  const all = reports.flatMap(({ cosigner, badChains = [] }) => badChains.map((each) => ({ ...each, cosigner })));
-  const lines = [...groupBy(all, ({ chainId }) => chainId)].map(([chainId, bad]): [string, Line] => {
-    const alike = groupBy(bad, ({ served, problem }) => `${served} ${problem}`).values();
-    const words = [...alike].map((group) => {
-      const [{ served, problem }] = group;
-      const names = group.map(({ cosigner }) => cosigner).join(', ');
-      return `${served ? 'keeps its old settings' : 'NOT SERVED'} on ${names}: ${problem}`;
-    });
-    return [chainId, { name: 'bad entry', isFine: false, words: words.join('. ') }];
-  });
-  return new Map(lines);
 }
 
 /** The old key lasts until every cosigner has removed it. */

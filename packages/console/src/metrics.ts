@@ -139,7 +139,7 @@ function createCounters(registry: Registry) {
   return {
     results: new Counter({
       name: 'quorumsign_sign_results_total',
-      help: 'Requests by outcome: signed, denied by a rule, failed because no quorum answered in time',
+      help: 'Requests by outcome: signed, denied by a rule, failed because no quorum answered in time or the node gave up',
       labelNames: ['chain', 'result'],
       registers,
     }),

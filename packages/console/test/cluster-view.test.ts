@@ -130,3 +130,10 @@ describe('the view of the cluster', () => {
     expect(view.chains[0]?.nodes.map(({ isFine }) => isFine)).toEqual([true, true]);
   });
 });
+
+it('names the ready cosigners that have no entry for a chain', () => {
+  const lacking = (name, ready) => answer({ ...told(name), ready, chains: [] });
+  const entry = (others) => viewCluster(told('alpha'), others).chains[0].badEntry;
+  expect(entry([lacking('beta', true), lacking('gamma', false)]).words).toMatch(/^NOT SERVED on beta: no entry/);
+  expect(entry([answer(told('beta')), { name: 'gamma' }])).toBeUndefined();
+});

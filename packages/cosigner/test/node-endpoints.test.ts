@@ -169,10 +169,11 @@ describe('a reload', () => {
   it('names changed limits and floors, and new chains', () => {
     const limits = { ...DEFAULT_LIMITS, heightJump: 5 };
     const floor = floorMark(7n, 'one', 0);
-    const one = { ...chain('one', []), limits, floor };
+    const one = { ...chain('one', []), limits, floor, rawBytes: { celestia: ['compactBlock'] } };
     const changed = { ...config, chains: [one, chain('two', [])] };
     expect(chainChanges(config, changed)).toEqual([
       'limits of one changed',
+      'rawBytes of one changed',
       'floor of one: nothing at or below height 7 is signed',
       'chain two added',
     ]);

@@ -61,11 +61,12 @@ const SWITCHES = [
 /** Describes the changes to the chains in words. Changes of their nodes are not included. */
 export function chainChanges(before: CosignerConfig, after: CosignerConfig): string[] {
   const removed = goneChains(before, after).map((chainId) => `chain ${chainId} removed`);
-  const changed = after.chains.flatMap(({ chainId, limits, floor, ...more }) => {
+  const changed = after.chains.flatMap(({ chainId, floor, ...more }) => {
     const old = before.chains.find((each) => each.chainId === chainId);
     if (old === undefined) return [`chain ${chainId} added`];
     const changes = [];
-    if (JSON.stringify(limits) !== JSON.stringify(old.limits)) changes.push(`limits of ${chainId} changed`);
+    for (const key of ['limits', 'rawBytes'] as const)
+      if (JSON.stringify(more[key]) !== JSON.stringify(old[key])) changes.push(`${key} of ${chainId} changed`);
     for (const [key, name] of SWITCHES)
       if (Boolean(more[key]) !== Boolean(old[key]))
         changes.push(`${name} of ${chainId} is ${more[key] ? 'set' : 'gone'}`);

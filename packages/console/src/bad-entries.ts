@@ -1,0 +1,41 @@
+/** Which cosigners lack a chain's entry in their quorumsign.yaml, or cannot use it. Pure. */
+
+import type { Line } from './line.js';
+import { groupBy } from './names.js';
+import type { ConsoleBadChain } from './status.js';
+
+interface Entries {
+  readonly cosigner: string;
+  readonly ready: boolean;
+  readonly chains: readonly { readonly chainId: string }[];
+  readonly badChains?: readonly ConsoleBadChain[] | undefined;
+}
+
+/** By chain id. */
+export function badEntryLines(reports: readonly Entries[]): Map<string, Line> {
+  const chainIds = [...new Set(reports.flatMap(({ chains }) => chains.map(({ chainId }) => chainId)))];
+  const all = reports.flatMap((report) =>
+    [...(report.badChains ?? []), ...missingAt(report, chainIds)].map((each) => ({
+      ...each,
+      cosigner: report.cosigner,
+    })),
+  );
+  const lines = [...groupBy(all, ({ chainId }) => chainId)].map(([chainId, bad]): [string, Line] => {
+    const alike = groupBy(bad, ({ served, problem }) => `${served} ${problem}`).values();
+    const words = [...alike].map((group) => {
+      const [{ served, problem }] = group;
+      const names = group.map(({ cosigner }) => cosigner).join(', ');
+      return `${served ? 'keeps its old settings' : 'NOT SERVED'} on ${names}: ${problem}`;
+    });
+    return [chainId, { name: 'bad entry', isFine: false, words: words.join('. ') }];
+  });
+  return new Map(lines);
+}
+
+function missingAt({ ready, chains, badChains = [] }: Entries, chainIds: readonly string[]): ConsoleBadChain[] {
+  // It may still be waiting for its keys.
+  if (!ready) return [];
+  const listed = new Set([...chains, ...badChains].map(({ chainId }) => chainId));
+  const problem = 'no entry is loaded. Add it there, or remove it everywhere, and run quorumsign config reload';
+  return chainIds.flatMap((chainId) => (listed.has(chainId) ? [] : { chainId, served: false, problem }));
+}
