@@ -132,7 +132,7 @@ export class CosignerCore {
     }
     this.#chains.set(chain.chainId, chain);
     const { signer, coordinator, state, sight, served } = this.#components;
-    served.tell(this.#connections.keys());
+    if (before === undefined) served.tell(this.#connections.keys());
     if (before === undefined) sight.judge.added(chain.chainId);
     if (before?.next !== undefined && chain.next === undefined) state.verifyAgain(chain.chainId);
     if (floor !== undefined) signer.raise(floor);
