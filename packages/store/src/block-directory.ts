@@ -63,3 +63,8 @@ export interface BlockDirectory extends ReadableDirectory {
   /** Releases the lock. */
   close(): Promise<void>;
 }
+
+/** For bytes that outlive the file's. The `slice` of a Node `Buffer` is a view, and keeps it all in memory. */
+export function copyOf(bytes: Uint8Array): Uint8Array {
+  return Uint8Array.prototype.slice.call(bytes);
+}

@@ -8,7 +8,7 @@
  * alone cannot tell damage from a torn write.
  */
 import { chainSeed, isZero, parseBatch } from './batch.js';
-import { BLOCK_BYTES } from './block-directory.js';
+import { BLOCK_BYTES, copyOf } from './block-directory.js';
 import type { LogRecord } from './durable-log.js';
 import { StoreError } from './errors.js';
 import { SEGMENT_BYTES_MIN } from './limits.js';
@@ -115,7 +115,7 @@ export class ChainWalk {
         );
       }
       if (batch.snapshot) this.records = [];
-      for (const { type, payload } of batch.records) this.records.push({ type, payload: payload.slice() });
+      for (const { type, payload } of batch.records) this.records.push({ type, payload: copyOf(payload) });
       this.next += 1n;
       this.chain = batch.crc;
       offset += batch.paddedBytes;

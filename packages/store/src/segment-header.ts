@@ -19,7 +19,7 @@
  * its name only after a sync. So a broken header there is damage, and not an interrupted write.
  */
 import { FORMATS } from '@quorumsign/runtime';
-import { BLOCK_BYTES } from './block-directory.js';
+import { BLOCK_BYTES, copyOf } from './block-directory.js';
 import { crc32c } from './crc32c.js';
 import type { StoreIdentity } from './durable-log.js';
 import { StoreError } from './errors.js';
@@ -92,7 +92,7 @@ export function decodeSegmentHeader(bytes: Uint8Array): HeaderVerdict {
   const cosigner = decodeName(bytes, cluster.end);
   const header: SegmentHeader = {
     root: (view.getUint32(12, true) & FLAG_ROOT) !== 0,
-    storeId: bytes.slice(16, 16 + STORE_ID_BYTES),
+    storeId: copyOf(bytes.subarray(16, 16 + STORE_ID_BYTES)),
     sequence: Number(view.getBigUint64(32, true)),
     firstBatch: view.getBigUint64(40, true),
     segmentBytes: Number(view.getBigUint64(48, true)),

@@ -70,6 +70,13 @@ for (const [kind, makeHome] of Object.entries(homes)) {
       expect(texts(records)).toEqual(['first', ...[0, 1, 2].flatMap((run) => [`a${run}`, `b${run}`, `c${run}`])]);
     });
 
+    it('does not keep a whole segment in memory for one record', async () => {
+      const home = await makeHome();
+      await home.create([record('first')]);
+      const [{ payload }] = (await home.read()).records;
+      expect(payload.buffer.byteLength).toBe(payload.length);
+    });
+
     it('has a number of batches that never falls, and always the same store id', async () => {
       const home = await makeHome();
       await home.create([]);

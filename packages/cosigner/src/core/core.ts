@@ -132,8 +132,10 @@ export class CosignerCore {
     }
     this.#chains.set(chain.chainId, chain);
     const { signer, coordinator, state, sight, served } = this.#components;
-    if (before === undefined) served.tell(this.#connections.keys());
-    if (before === undefined) sight.judge.added(chain.chainId);
+    if (before === undefined) {
+      served.tell(this.#connections.keys());
+      sight.judge.added(chain.chainId);
+    }
     if (before?.next !== undefined && chain.next === undefined) state.verifyAgain(chain.chainId);
     if (floor !== undefined) signer.raise(floor);
     else if (before === undefined && chain.neverSigned === true) signer.addNeverSigned(chain.chainId);

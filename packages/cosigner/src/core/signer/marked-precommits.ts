@@ -6,7 +6,8 @@
  * or another signer has signed them.
  */
 
-import { equalBytes, type MarkRecord, type ParsedSignBytes } from '@quorumsign/sign-state';
+import type { MarkRecord, ParsedSignBytes } from '@quorumsign/sign-state';
+import { bytesKey } from '../bytes.js';
 
 /** For each chain. A live endpoint is never this many blocks behind. */
 export const PRECOMMITS_KEPT = 128;
@@ -14,7 +15,8 @@ export const PRECOMMITS_KEPT = 128;
 interface OfChain {
   /** All precommits above this height are in the list. */
   knownAbove: bigint;
-  readonly marked: { readonly height: bigint; readonly bytes: Uint8Array }[];
+  /** A fleet has tens of thousands, and a string takes far less memory than a `Uint8Array`. */
+  readonly marked: { readonly height: bigint; readonly key: string }[];
 }
 
 export class MarkedPrecommits {
@@ -28,8 +30,7 @@ export class MarkedPrecommits {
   marked({ chainId, height, step, bytes }: ParsedSignBytes): void {
     if (step !== 'precommit') return;
     const chain = this.#of(chainId);
-    // A copy, because a view would keep its whole frame in memory.
-    chain.marked.push({ height, bytes: Uint8Array.from(bytes) });
+    chain.marked.push({ height, key: bytesKey(bytes) });
     const dropped = chain.marked.length > PRECOMMITS_KEPT ? chain.marked.shift() : undefined;
     if (dropped !== undefined) this.raised({ chainId, height: dropped.height });
   }
@@ -42,7 +43,7 @@ export class MarkedPrecommits {
 
   hadPartIn({ chainId, height, bytes }: ParsedSignBytes): 'maybe' | 'no' | 'unknown' {
     const { marked, knownAbove } = this.#of(chainId);
-    if (marked.some((each) => each.height === height && equalBytes(each.bytes, bytes))) return 'maybe';
+    if (marked.some((each) => each.height === height && each.key === bytesKey(bytes))) return 'maybe';
     return height > knownAbove ? 'no' : 'unknown';
   }
 
