@@ -550,9 +550,8 @@ async function schedule(seed: number): Promise<void> {
   cluster.heal();
   for (const each of cluster.names) if (cluster.member(each).core === undefined) cluster.start(each);
   cluster.heal();
-  // A candidate that was cut off may depose the leader first.
-  cluster.run(300);
   cluster.run(6000, () => cluster.leader() !== undefined);
+  cluster.run(300);
   const last = cluster.ask(cluster.leader() as string, cluster.vote({ height: height + 1n }));
   if (last.kind !== 'signed') throw new Error(`a new height was not signed: ${JSON.stringify(last)}`);
   cluster.assertNoDoubleSign();

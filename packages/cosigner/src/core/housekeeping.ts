@@ -123,8 +123,7 @@ export class Housekeeping {
     if (this.#expire.isDue(nowMs)) signer.nonces.pairs.expire(nowMs - NONCES_EXPIRE_MS);
     if (waits) {
       this.#tellWaiting();
-      // The frame with the last change may have been lost.
-      this.#deps.components.served.tell(this.#deps.connections.keys());
+      this.#deps.components.served.remind(this.#deps.connections.keys());
     }
     return true;
   }

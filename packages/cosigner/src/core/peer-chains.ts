@@ -9,12 +9,13 @@ import type { Outbox } from './wire/outbox.js';
 export interface PeerChainsDeps {
   readonly options: Pick<CoreOptions, 'name' | 'members' | 'threshold'>;
   readonly chains: ReadonlyMap<string, CoreChain>;
-  readonly outbox: Pick<Outbox, 'frame'>;
+  readonly outbox: Pick<Outbox, 'frame' | 'has'>;
 }
 
 export class PeerChains {
   readonly #deps: PeerChainsDeps;
   readonly #byPeer = new Map<string, ReadonlySet<string>>();
+  readonly #toRemind = new Set<string>();
 
   constructor(deps: PeerChainsDeps) {
     this.#deps = deps;
@@ -23,6 +24,20 @@ export class PeerChains {
   tell(peers: Iterable<string>): void {
     const served = { chainIds: [...this.#deps.chains.keys()] };
     for (const peer of peers) this.#deps.outbox.frame(peer).served = served;
+  }
+
+  /** A stale list would hold votes back. So it is repeated, but only with frames that leave anyway. */
+  remind(peers: Iterable<string>): void {
+    for (const peer of peers) this.#toRemind.add(peer);
+  }
+
+  /** Call it before frames leave. */
+  addReminders(): void {
+    for (const peer of this.#toRemind) {
+      if (!this.#deps.outbox.has(peer)) continue;
+      this.#toRemind.delete(peer);
+      this.tell([peer]);
+    }
   }
 
   heard(peer: string, chainIds: readonly string[]): void {

@@ -23,7 +23,8 @@ export interface SessionsDeps {
   readonly options: CoreOptions;
   readonly deps: CoreDeps;
   readonly pool: CommitmentPool;
-  readonly served: Pick<PeerChains, 'mayServe'>;
+  /** Without it, every member serves every chain. */
+  readonly served?: Pick<PeerChains, 'mayServe'>;
   isConnected(member: string): boolean;
   /** Which pool of a signer set serves a chain. */
   scopeOf(chainId: string, signerSet: readonly number[]): string;
@@ -191,7 +192,7 @@ export class Sessions {
     if (task.sessionsStarted >= SESSIONS_PER_TASK_MAX && deps.monotonicMs() - task.lastSessionMs < HEDGE_MS_MAX) return;
     const willing = task.rules
       .willing()
-      .filter((name) => !task.excluded.has(name) && this.#deps.served.mayServe(name, task.chain.chainId));
+      .filter((name) => !task.excluded.has(name) && this.#deps.served?.mayServe(name, task.chain.chainId) !== false);
     // If the first session has failed, the asker may be why.
     const asker = task.sessionsStarted === 0 ? task.rules.asker : undefined;
     const ordered = this.#ranking.withAsker(this.preferred(willing), asker, deps.monotonicMs());
