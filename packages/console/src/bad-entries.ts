@@ -1,7 +1,7 @@
 /** Which cosigners lack a chain's entry in their quorumsign.yaml, or cannot use it. Pure. */
 
 import type { Line } from './line.js';
-import { groupBy } from './names.js';
+import { groupBy, someOf } from './names.js';
 import type { ConsoleBadChain } from './status.js';
 
 interface Entries {
@@ -13,13 +13,7 @@ interface Entries {
 
 /** By chain id. */
 export function badEntryLines(reports: readonly Entries[]): Map<string, Line> {
-  const chainIds = [...new Set(reports.flatMap(({ chains }) => chains.map(({ chainId }) => chainId)))];
-  const all = reports.flatMap((report) =>
-    [...(report.badChains ?? []), ...missingAt(report, chainIds)].map((each) => ({
-      ...each,
-      cosigner: report.cosigner,
-    })),
-  );
+  const all = badEntriesOf(reports);
   const lines = [...groupBy(all, ({ chainId }) => chainId)].map(([chainId, bad]): [string, Line] => {
     const alike = groupBy(bad, ({ served, problem }) => `${served} ${problem}`).values();
     const words = [...alike].map((group) => {
@@ -30,6 +24,24 @@ export function badEntryLines(reports: readonly Entries[]): Map<string, Line> {
     return [chainId, { name: 'bad entry', isFine: false, words: words.join('. ') }];
   });
   return new Map(lines);
+}
+
+/** For the verdict: a clause for each cosigner that leaves out chains. */
+export function unservedWords(reports: readonly Entries[]): string[] {
+  const unserved = badEntriesOf(reports).filter(({ served }) => !served);
+  return [...groupBy(unserved, ({ cosigner }) => cosigner)].map(
+    ([cosigner, bad]) => `${cosigner} does not serve ${someOf(bad.map(({ chainId }) => chainId))}: bad entry`,
+  );
+}
+
+function badEntriesOf(reports: readonly Entries[]): (ConsoleBadChain & Pick<Entries, 'cosigner'>)[] {
+  const chainIds = [...new Set(reports.flatMap(({ chains }) => chains.map(({ chainId }) => chainId)))];
+  return reports.flatMap((report) =>
+    [...(report.badChains ?? []), ...missingAt(report, chainIds)].map((each) => ({
+      ...each,
+      cosigner: report.cosigner,
+    })),
+  );
 }
 
 function missingAt({ ready, chains, badChains = [] }: Entries, chainIds: readonly string[]): ConsoleBadChain[] {

@@ -2,7 +2,7 @@
  * One view of the whole cluster, from what each cosigner says of itself. Pure. Any of them may lie.
  */
 
-import { badEntryLines } from './bad-entries.js';
+import { badEntryLines, unservedWords } from './bad-entries.js';
 import type { Line } from './line.js';
 import { groupBy, someOf } from './names.js';
 import { RPC_WARNING } from './on-chain.js';
@@ -99,7 +99,7 @@ export function viewCluster(own: StatusJson, others: readonly Answered[]): Clust
   const seenOf = (chainId: string): readonly Seen[] => seen.get(chainId) ?? [];
   const sights = new Map(own.chains.map(({ chainId }) => [chainId, viewSight(seenOf(chainId))]));
   const badEntries = badEntryLines(reports);
-  const unserved = (own.badChains ?? []).filter(({ chainId }) => !sights.has(chainId));
+  const unserved = [...badEntries.keys()].filter((chainId) => !sights.has(chainId));
   return {
     verdict: pauseVerdict(own, sights) ?? verdictOf(own, reports, { present, sights, seenOf }),
     canSign: reports.some(({ ready }) => ready),
@@ -112,7 +112,7 @@ export function viewCluster(own: StatusJson, others: readonly Answered[]): Clust
         keyWords: own.epoch === 0 ? 'no key yet' : noKeyYet(chain.chainId),
       })),
       // The other cosigners may serve these.
-      ...unserved.map(({ chainId }) => ({
+      ...unserved.map((chainId) => ({
         ...chainView(seenOf(chainId)[0] ?? { chainId, address: null }, seenOf(chainId), viewSight(seenOf(chainId))),
         keyWords: 'not served',
       })),
@@ -216,8 +216,7 @@ function verdictOf(own: StatusJson, reports: readonly Reported[], { present, sig
     const why = reached < threshold ? `${reached} of ${threshold} needed cosigners are here` : unready;
     return { name, isFine: false, words: `CANNOT SIGN: ${why}` };
   }
-  const unserved = (own.badChains ?? []).flatMap(({ chainId, served }) => (served ? [] : chainId));
-  const badWords = unserved.length === 0 ? [] : [`${cosigner} does not serve ${someOf(unserved)}: bad entry`];
+  const badWords = unservedWords(reports);
   if (chains.length === 0 && badWords[0] !== undefined) return { name, isFine: false, words: badWords[0] };
   if (chains.every(({ address }) => address === null))
     return { name, isFine: false, words: 'NO KEY yet, so nothing is signed' };

@@ -137,3 +137,12 @@ it('names the ready cosigners that have no entry for a chain', () => {
   expect(entry([lacking('beta', true), lacking('gamma', false)]).words).toMatch(/^NOT SERVED on beta: no entry/);
   expect(entry([answer(told('beta')), { name: 'gamma' }])).toBeUndefined();
 });
+
+it('a chain that one cosigner lacks is in the rows and the verdict of every cosigner', () => {
+  const [alpha, beta] = ['alpha', 'beta'].map((name) => told(name, { serves: true }));
+  const more = { ...beta, chains: [...beta.chains, { ...beta.chains[0], chainId: 'more-1' }] };
+  for (const { verdict, chains } of [viewCluster(alpha, [answer(more)]), viewCluster(more, [answer(alpha)])]) {
+    expect(verdict.words).toContain('but alpha does not serve more-1');
+    expect(chains.at(-1)).toMatchObject({ chainId: 'more-1', badEntry: { isFine: false } });
+  }
+});
