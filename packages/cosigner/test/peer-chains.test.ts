@@ -17,6 +17,7 @@ it.each([['c1 c2 c3'], ['c1 c3 c2'], ['c2 c1 c3'], ['c2 c3 c1']])(
   async (order) => {
     const { cluster, add } = await led();
     const served = new Map(cluster.names.map((name) => [name, CHAIN]));
+    const { term } = cluster.core('c1').status();
     let height = 0n;
     for (const [done, swapped] of order.split(' ').entries()) {
       add(swapped);
@@ -32,6 +33,7 @@ it.each([['c1 c2 c3'], ['c1 c3 c2'], ['c2 c1 c3'], ['c2 c3 c1']])(
         expect(due.map(({ outcome }) => outcome?.kind)).toEqual(due.map(() => 'signed'));
       }
     }
+    expect(cluster.core('c1').status().term - term).toBeLessThanOrEqual(4n);
     cluster.assertNoDoubleSign();
   },
 );
@@ -77,4 +79,27 @@ it('a peer that denies having a chain does not stop the others', async () => {
   };
   cluster.run(3500);
   expect(cluster.ask('c3', cluster.vote({ height: 1n })).kind).toBe('signed');
+});
+
+it("heartbeats do not put off a follower's frame for another follower", async () => {
+  const { cluster } = await led();
+  const told = new Set();
+  cluster.tamper = (_from, to, frame) => {
+    if (frame.served?.chainIds.length === 0) told.add(to);
+  };
+  cluster.input('c2', (core) => core.removeChain(CHAIN));
+  cluster.run(250);
+  expect([...told].sort()).toEqual(['c1', 'c3']);
+});
+
+it('a list that a full queue refuses costs no vote', async () => {
+  const { cluster, add } = await led();
+  add('c1');
+  cluster.isFull = (from) => from === 'c2';
+  add('c2');
+  cluster.run(110);
+  cluster.isFull = undefined;
+  const asked = cluster.begin('c1', cluster.vote({ height: 1n, chainId: NEW }));
+  cluster.run(250);
+  expect(asked.outcome?.kind).toBe('signed');
 });

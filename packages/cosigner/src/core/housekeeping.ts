@@ -94,10 +94,10 @@ export class Housekeeping {
     return this.#hasReported() ? leftMs : Math.min(leftMs, this.#tell.leftMs(nowMs));
   }
 
-  /** A frame leaves now, with all that waited for it. So the next pause begins. */
+  /** A frame leaves now, with all that waited for it. So the next pause begins, unless another peer's waits. */
   join(nowMs: number): void {
     this.#deps.components.fence.tick([...this.#deps.connections.keys()], false);
-    this.#all.restart(nowMs);
+    if (!this.#deps.components.outbox.hasWaiting) this.#all.restart(nowMs);
   }
 
   /** @returns whether it was time for it. All frames are to leave then */

@@ -59,6 +59,6 @@ export class PeerChains {
     const { members, threshold } = this.#deps.options;
     const lacking = members.filter(({ name }) => !this.mayServe(name, chainId)).map(({ name }) => name);
     if (members.length - lacking.length >= threshold) return undefined;
-    return `${chainId} needs ${threshold} cosigners, and is not served by ${lacking.join(' and ')}: add or fix its entry there, or remove it here`;
+    return `${chainId} needs ${threshold} cosigners, and is not served by ${lacking.join(' and ')}: give them its entry and key share, or remove it here`;
   }
 }

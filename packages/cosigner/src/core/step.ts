@@ -73,7 +73,7 @@ export class Step {
   /** A peer never got its frame, or only a part. So report the contents again from the start. */
   #notReached(peer: string): void {
     this.#components.signer.reporter.forget(peer);
-    this.#components.served.remind([peer]);
+    this.#components.served.tell([peer]);
     this.#components.log.peerUnreachable(peer);
   }
 

@@ -60,6 +60,12 @@ export class Outbox {
     return this.#urgent.size > 0;
   }
 
+  /** Whether a frame stays behind when the urgent ones leave. */
+  get hasWaiting(): boolean {
+    for (const peer of this.#frames.keys()) if (!this.#urgent.has(peer)) return true;
+    return false;
+  }
+
   /** Whether there is a frame for a peer that was not sent yet. */
   has(peer: string): boolean {
     return this.#frames.has(peer);
