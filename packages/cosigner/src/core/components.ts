@@ -75,7 +75,7 @@ export function createComponents(
   const features = new PeerFeatures(self.identifier, options.features);
   const outbox = new Outbox(hexToBytes(options.epoch.name), features.own);
   const lives = new PeerLives(options, restored.lives, () => connections.keys());
-  const served = new PeerChains({ options, chains, outbox });
+  const served = new PeerChains({ options, chains, outbox, isConnected });
   const common = { options, deps, self, own, outbox, features, lives, served, chains, chain, isConnection };
 
   const signer: Signer = new Signer(

@@ -10,6 +10,7 @@ export interface PeerChainsDeps {
   readonly options: Pick<CoreOptions, 'name' | 'members' | 'threshold'>;
   readonly chains: ReadonlyMap<string, CoreChain>;
   readonly outbox: Pick<Outbox, 'frame' | 'has'>;
+  isConnected(peer: string): boolean;
 }
 
 export class PeerChains {
@@ -23,7 +24,7 @@ export class PeerChains {
 
   tell(peers: Iterable<string>): void {
     const served = { chainIds: [...this.#deps.chains.keys()] };
-    for (const peer of peers) this.#deps.outbox.frame(peer).served = served;
+    for (const peer of peers) if (this.#deps.isConnected(peer)) this.#deps.outbox.frame(peer).served = served;
   }
 
   /** A stale list would hold votes back. So it is repeated, but only with frames that leave anyway. */
