@@ -4,7 +4,7 @@
  * core.
  */
 
-import { chainOfKeyId, equalBytes, type MarkRecord } from '@quorumsign/sign-state';
+import type { MarkRecord } from '@quorumsign/sign-state';
 import type { CosignerCore } from '../core/core.js';
 import { isSameEpoch } from '../core/epoch.js';
 import { droppedFor, PeerInputError } from '../core/errors.js';
@@ -28,6 +28,7 @@ import { Ceremony } from './ceremony/ceremony.js';
 import { aboutChange, decodeCeremony, encodeCeremony, epochOfFrame, isCeremony } from './ceremony/ceremony-frames.js';
 import { ChainPolicies } from './chain-policies.js';
 import { CurrentCore } from './current-core.js';
+import { EpochChains } from './epoch-chains.js';
 import type { ConfiguredChain, EpochedOptions, EpochedStatus } from './epoched-types.js';
 import { isOrphaned, KeyShareSets, keyIn } from './key-share-sets.js';
 import { statusOfNone } from './no-epoch.js';
@@ -37,7 +38,6 @@ import type { NamedChange } from './planning/epoch-change.js';
 import { planChange, type WantedChange } from './planning/plan-change.js';
 import { Proposals } from './planning/proposals.js';
 import { claimOf, judgeClaim, Refusals, type Standing, supersededMessage } from './store-seats.js';
-import { withoutKey } from './without-key.js';
 import { Writes } from './writes.js';
 
 const NO_LEADER = 'the next epoch begins at this moment';
@@ -53,6 +53,7 @@ export class EpochedCore {
   readonly #proposals: Proposals;
   readonly #writes: Writes;
   readonly #current: CurrentCore;
+  readonly #chains: EpochChains;
   readonly #refusals = new Refusals();
   #parties = '';
   #isSliceAsked = false;
@@ -79,6 +80,12 @@ export class EpochedCore {
       restored,
     );
     this.#ceremony = this.#newCeremony(restored.changes);
+    this.#chains = new EpochChains({
+      current: this.#current,
+      ceremony: this.#ceremony,
+      shareSets: this.#shareSets,
+      policies: this.#policies,
+    });
     this.#proposals = new Proposals({
       cluster: options.cluster,
       sha256: deps.sha256,
@@ -120,88 +127,34 @@ export class EpochedCore {
     this.#requests.withdraw(id);
   }
 
-  /**
-   * Adds a chain while running, or changes the limits and policies of one; its key and share stay
-   * what they are. A chain's next key is added in the same way, under its own id.
-   *
-   * @param floor - as of {@link CosignerCore.setChain}
-   * @returns why not; then nothing was changed
-   */
+  /** See {@link EpochChains.setChain}. */
   setChain(chain: ConfiguredChain, floor?: MarkRecord): string | undefined {
-    const { chainId, group, share, transcript } = chain;
-    const problem = this.floorProblem(floor);
-    if (problem !== undefined) return problem;
-    const { shareSet } = this.#current;
-    const known = shareSet?.chains.find((each) => each.chainId === chainId);
-    if (shareSet !== undefined && known === undefined) {
-      if (group === undefined || share === undefined) return `this cosigner has no key share of chain ${chainId}`;
-      // The change would leave this chain out. If the epoch has begun here, or this cosigner has
-      // withdrawn, that is over.
-      if (!this.#ceremony.isSettled && (this.#ceremony.named?.change.epoch ?? 0) > shareSet.epoch.number)
-        return `a change of epoch is under way; add ${chainId} when it is over (quorumsign members show)`;
-      // A withdrawal does not take the end out of the log.
-      if (this.#core?.hasEnd === true)
-        return `this epoch is about to end, and the next one would have no share of ${chainId}; start all members of the change, and add the chain when it is over (quorumsign members show)`;
-      this.#shareSets.keep({ ...shareSet, chains: [...shareSet.chains, { chainId, group, share, transcript }] });
-    }
-    if (known !== undefined && group !== undefined && !equalBytes(known.group.groupKey, group.groupKey))
-      return `chain ${chainId} already signs with another key; its key changes only by a restart`;
-    this.#policies.set(chain, floor);
-    const signed = this.signedChain(chainOfKeyId(chainId));
-    if (signed !== undefined) this.#core?.setChain({ ...signed, neverSigned: chain.neverSigned }, floor);
-    return undefined;
+    return this.#chains.setChain(chain, floor);
   }
 
-  /** As {@link CosignerCore.removeChain}. Its key shares stay, and a change of epoch passes them on. */
+  /** See {@link EpochChains.removeChain}. */
   removeChain(chainId: string): void {
-    this.#policies.remove(chainId);
-    this.#core?.removeChain(chainId);
+    this.#chains.removeChain(chainId);
   }
 
-  /**
-   * Destroys the shares of a removed chain in memory, so that no change passes them on. Its mark stays.
-   *
-   * @returns false while a change may need them; then nothing was changed
-   */
+  /** See {@link EpochChains.forgetChain}. */
   forgetChain(chainId: string): boolean {
-    const { shareSet } = this.#current;
-    if (shareSet === undefined || this.#ceremony.named !== undefined || this.#core?.hasEnd !== false) return false;
-    this.removeChain(chainId);
-    const gone = shareSet.chains.filter((each) => chainOfKeyId(each.chainId) === chainId);
-    this.#shareSets.keep({ ...shareSet, chains: shareSet.chains.filter((each) => !gone.includes(each)) });
-    for (const { share } of gone) share.destroy();
-    return true;
+    return this.#chains.forgetChain(chainId);
   }
 
-  /** A chain as it is signed for, with its next key. */
+  /** See {@link EpochChains.signedChain}. */
   signedChain(chainId: string): CoreChain | undefined {
-    const { shareSet } = this.#current;
-    return shareSet && this.#policies.chainOf(shareSet, chainId);
+    return this.#chains.signedChain(chainId);
   }
 
-  /** @param fromHeight - the first height of the chain's next key; undefined: not known */
+  /** See {@link EpochChains.setSwitch}. */
   setSwitch(chainId: string, fromHeight: bigint | undefined): void {
-    this.#policies.setSwitch(chainId, fromHeight);
-    const signed = this.signedChain(chainId);
-    if (signed !== undefined) this.#core?.setChain(signed);
+    this.#chains.setSwitch(chainId, fromHeight);
   }
 
-  /**
-   * Destroys the share of one of a chain's two keys in memory. The mark stays.
-   *
-   * @returns why not; then nothing was changed
-   */
+  /** See {@link EpochChains.removeKey}. */
   removeKey(chainId: string, key: Uint8Array): string | undefined {
-    const { shareSet } = this.#current;
-    const without = shareSet && withoutKey(shareSet, chainId, key);
-    if (without === undefined) return `this is not one of two keys of ${chainId}; see quorumsign keys show`;
-    // The change names both keys, and its dealers need their shares until every member has begun.
-    if (this.#ceremony.named !== undefined || this.#core?.hasEnd !== false)
-      return 'a change of the members or shares is not over; see quorumsign members show, and remove the key after it. If it was withdrawn, finish a quorumsign keys refresh first';
-    this.#shareSets.keep(without.left);
-    this.setSwitch(chainId, undefined);
-    without.removed.share.destroy();
-    return undefined;
+    return this.#chains.removeKey(chainId, key);
   }
 
   /** The height up to which this cosigner knows that a chain was signed, and its highest signature. */
