@@ -35,6 +35,8 @@ function asked(kind: string, { ms = 6, round = 0, isNil = false, step = 'precomm
 
 const missed = { inclusion: 'missed', round: 0 } as const;
 const signed = { inclusion: 'signed', round: 0 } as const;
+const decidedAt = (time) => ({ ...missed, lastPrecommitAt: `2026-01-01T${time}.000Z` });
+const slowProposal = [asked('signed', { step: 'proposal', ms: 20_000 }), asked('signed')];
 
 it.each<[BlockReport, HistoryEntry[], string | null, string]>([
   [{ ...signed, signature: OURS }, [asked('signed')], null, 'in the commit, signed by this cluster in 6 ms'],
@@ -58,6 +60,9 @@ it.each<[BlockReport, HistoryEntry[], string | null, string]>([
   [missed, [asked('refused')], 'cluster', 'the precommit was refused by the cluster: the reason'],
   [missed, [asked('given-up', { step: 'prevote' })], 'cluster', 'the prevote was not signed in time: the reason'],
   [missed, [asked('signed', { step: 'prevote', ms: 4000 })], 'cluster', 'the cluster took 4.0 s for the prevote'],
+  [decidedAt('11:59:50'), slowProposal, 'cluster', 'the cluster took 20.0 s for the proposal'],
+  [decidedAt('11:59:30'), slowProposal, 'node', 'It was behind'],
+  [decidedAt('12:00:10'), slowProposal, 'node', 'The node or its network lost the vote'],
   [missed, [asked('abandoned')], 'node', 'when the node left, after 6 ms'],
   [missed, [asked('signed', { step: 'prevote' })], 'node', 'no node asked for the precommit'],
   [missed, [], null, 'not in the commit: no node asked'],

@@ -66,8 +66,10 @@ function conclude(asked: readonly Request[], block: BlockReport, isWhole: boolea
           text: "today's key was not in the active set. The cluster may have had another key then",
         };
       return { fault: null, text: 'not in the active set, so no vote was due. See whether the validator is jailed' };
-    case 'missed':
-      return whyMissed(asked, block, isWhole);
+    case 'missed': {
+      const why = whyMissed(asked, block, isWhole);
+      return why.fault === 'node' ? (keptWaiting(asked, block) ?? why) : why;
+    }
     case 'signed':
     case 'nil':
       return whoSigned(asked, block, isWhole);
@@ -109,12 +111,7 @@ function whyMissed(asked: readonly Request[], block: BlockReport, isWhole: boole
   // A node does not get to its precommit while it waits for its prevote.
   const last = asked.at(-1);
   const lastVote = asked.filter(({ step, round }) => step === last?.step && round === last.round);
-  const lastSigned = lastVote.find(({ kind }) => kind === 'signed');
-  if (last !== undefined && lastSigned === undefined) return notSigned(lastVote);
-  if (lastSigned !== undefined && tookMs(lastSigned, lastVote) > LATE_MS) {
-    const took = duration(tookMs(lastSigned, lastVote));
-    return { fault: 'cluster', text: `not in the commit: the cluster took ${took} for the ${lastSigned.step}` };
-  }
+  if (last !== undefined && !lastVote.some(({ kind }) => kind === 'signed')) return notSigned(lastVote);
   const other = precommits.findLast(({ kind }) => kind === 'signed');
   if (other !== undefined) {
     const what = `signed${isForNil(other) ? ' for nil' : ''} in ${duration(tookMs(other, precommits))}`;
@@ -124,6 +121,21 @@ function whyMissed(asked: readonly Request[], block: BlockReport, isWhole: boole
   if (last !== undefined)
     return { fault: 'node', text: 'not in the commit: no node asked for the precommit. See the log of the node' };
   return { fault: null, text: `not in the commit: no node asked. ${whyUnasked(block, isWhole)}` };
+}
+
+/** A node that waits for one step is late for the next ones. That is not its fault. */
+function keptWaiting(asked: readonly Request[], { lastPrecommitAt }: BlockReport): Conclusion | undefined {
+  for (const signed of asked) {
+    const vote = asked.filter(({ step, round }) => step === signed.step && round === signed.round);
+    if (signed !== vote.find(({ kind }) => kind === 'signed')) continue;
+    const ms = tookMs(signed, vote);
+    const endMs = Date.parse(signed.at);
+    const decidedMs = lastPrecommitAt === undefined ? endMs : Date.parse(lastPrecommitAt);
+    // A wait explains nothing if it was over long before the block, or began long after it.
+    if (ms > LATE_MS && decidedMs > endMs - ms - LATE_MS && decidedMs < endMs + LATE_MS)
+      return { fault: 'cluster', text: `not in the commit: the cluster took ${duration(ms)} for the ${signed.step}` };
+  }
+  return undefined;
 }
 
 function whyUnasked({ heldBack }: BlockReport, isWhole: boolean): string {
