@@ -1,4 +1,6 @@
 import { expect, it } from 'vitest';
+import { PeerChains } from '../src/core/peer-chains.js';
+import { Outbox } from '../src/core/wire/outbox.js';
 import { CHAIN, CoreCluster } from './core-cluster.js';
 
 const NEW = 'new-1';
@@ -102,4 +104,21 @@ it('a list that a full queue refuses costs no vote', async () => {
   const asked = cluster.begin('c1', cluster.vote({ height: 1n, chainId: NEW }));
   cluster.run(250);
   expect(asked.outcome?.kind).toBe('signed');
+});
+
+it('raw bytes that too few serve say who lacks the chain', async () => {
+  const { cluster } = await led();
+  const rawBytes = { 'sign-bytes': ['a-prefix'] };
+  cluster.input('c2', (core) => core.setChain({ ...cluster.chains.get('c2'), rawBytes }));
+  for (const name of ['c1', 'c3']) cluster.input(name, (core) => core.removeChain(CHAIN));
+  expect(cluster.askRaw('c2', 'sign-bytes', Buffer.from('a-prefix 1'))).toEqual({
+    kind: 'gave-up',
+    reason: expect.stringContaining('not served by c1 and c3'),
+  });
+});
+
+it('no list waits for a peer that has gone', () => {
+  const outbox = new Outbox(new Uint8Array());
+  new PeerChains({ chains: new Map(), outbox, isConnected: (peer) => peer === 'c2' }).tell(['c2', 'c3']);
+  expect([outbox.has('c2'), outbox.has('c3')]).toEqual([true, false]);
 });

@@ -115,6 +115,7 @@ export class Coordinator {
       options,
       deps,
       sessions: this.sessions,
+      served: coordinator.served,
       chain: (chainId) => coordinator.chain(chainId),
       connected: () => [...coordinator.connected()],
       requestShare: (member, request, session) => shares.askRaw(member, request, session),

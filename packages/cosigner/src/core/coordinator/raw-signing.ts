@@ -13,6 +13,7 @@ import type { RawShareRequest } from '../../gen/cosigner/cosigner.js';
 import { bytesToHex } from '../bytes.js';
 import { ImpossibleError } from '../errors.js';
 import { noSuchKey, sentKey, withKey } from '../keys/chain-keys.js';
+import type { PeerChains } from '../peer-chains.js';
 import type { CoreChain, CoreDeps, CoreMember, CoreOptions, RawOutcome, RawRequest } from '../types.js';
 import type { Sessions } from './sessions.js';
 import { newTask, type SigningSession, type SigningTask, sentAnyChain } from './signing-task.js';
@@ -26,6 +27,7 @@ export interface RawSigningDeps {
   readonly options: CoreOptions;
   readonly deps: CoreDeps;
   readonly sessions: Sessions;
+  readonly served: Pick<PeerChains, 'shortage'>;
   chain(chainId: string): CoreChain | undefined;
   connected(): readonly string[];
   requestShare(member: CoreMember, request: RawShareRequest, session: SigningSession): void;
@@ -106,7 +108,9 @@ export class RawSigning {
       const seen = this.#deps.connected().join(', ');
       this.#settle(id, {
         kind: 'gave-up',
-        reason: `no ${threshold} cosigners signed raw bytes within ${limitMs} ms; connected: ${seen}`,
+        reason:
+          this.#deps.served.shortage(task.chain.chainId) ??
+          `no ${threshold} cosigners signed raw bytes within ${limitMs} ms; connected: ${seen}`,
       });
       if (!this.hasWaiters(task)) this.#end(task);
     }
