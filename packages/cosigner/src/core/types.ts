@@ -60,8 +60,6 @@ export interface SharedChain extends Pick<CoreChain, 'chainId' | 'group' | 'shar
 }
 
 export interface CoreOptions {
-  /** The epoch before signed until a moment ago, so votes wait for this core. */
-  readonly takesOver?: boolean;
   /** Which key share set of the keys `chains` are of. */
   readonly epoch: Epoch;
   /** This cosigner's name; one of `members`. */

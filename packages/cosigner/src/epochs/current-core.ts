@@ -61,7 +61,7 @@ export class CurrentCore {
     this.#epoch = restored.epoch;
     if (this.#epoch.number > 0) {
       if (this.shareSet === undefined) throw new Error(noShares(this.#epoch, options.shareSets));
-      this.#core = this.#newCore(this.shareSet);
+      this.#core = this.#newCore(this.shareSet, []);
     }
     components.requests.use(this.#core);
   }
@@ -175,8 +175,7 @@ export class CurrentCore {
     requests.use(this.#core);
   }
 
-  /** @param results - of the epoch that has just ended; undefined: the process starts */
-  #newCore(shareSet: KeyShareSet, results?: readonly Result[]): CosignerCore {
+  #newCore(shareSet: KeyShareSet, results: readonly Result[]): CosignerCore {
     const { cluster: _, shareSets: __, policies: ___, ...options } = this.#options;
     const { policies, writes, shareSets } = this.#components;
     const { members, threshold, epoch } = shareSet;
@@ -195,7 +194,6 @@ export class CurrentCore {
         epoch,
         members,
         threshold,
-        takesOver: results !== undefined,
         chains: policies.chainsOf(shareSet),
         // A chain may have been added since.
         isValidEnd: (end) => isEndOf(shareSets.named(epoch.name), end, this.#deps),

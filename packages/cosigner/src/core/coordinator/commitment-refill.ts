@@ -21,11 +21,6 @@ const READY_PER_CHAIN = 0.5;
 const NONCES_OF_TASK = 2;
 /** Signer sets kept ready. */
 const SETS_READY_MAX = 4;
-/**
- * At the start of an epoch, votes wait for the first leader. Curve work for spare sets would hold up
- * the election and those votes. So for this long, only the sets that sign get commitments.
- */
-const SPARES_AFTER_MS = 500;
 
 export interface CommitmentRefillDeps {
   readonly options: CoreOptions;
@@ -51,11 +46,9 @@ export interface CommitmentRefillDeps {
 
 export class CommitmentRefill {
   readonly #deps: CommitmentRefillDeps;
-  readonly #sparesFromMs: number;
 
   constructor(deps: CommitmentRefillDeps) {
     this.#deps = deps;
-    this.#sparesFromMs = deps.deps.monotonicMs() + (deps.options.takesOver === true ? SPARES_AFTER_MS : 0);
   }
 
   /** For which chains the commitments of a set are, if one of them is to be signed. */
@@ -64,8 +57,8 @@ export class CommitmentRefill {
   }
 
   keepReady(): void {
-    const { features, chains, deps } = this.#deps;
-    if (chains.size === 0 || deps.monotonicMs() < this.#sparesFromMs) return;
+    const { features, chains } = this.#deps;
+    if (chains.size === 0) return;
     for (const set of this.#sets(SETS_READY_MAX)) {
       for (const scope of features.allHave(ANY_CHAIN_NONCES, set) ? [ANY_CHAIN] : chains.keys())
         this.#topUp(scope, set);

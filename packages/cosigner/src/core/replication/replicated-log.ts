@@ -174,13 +174,11 @@ export class ReplicatedLog implements SignStateReplicator {
     // At the start of a cluster or an epoch, the log has had no leader yet. Do not wait for an
     // election timeout then.
     const isNew = this.#soft.term === 0n && this.#raft.leader === undefined && this.#campaignAtMs === undefined;
-    const { members, name, takesOver } = this.#deps.options;
+    const { members, name } = this.#deps.options;
     const others = members.filter((member) => this.#deps.isConnected(member.name)).length;
     if (!isNew || !this.#deps.mayVote() || others < Math.floor(members.length / 2)) return;
     const rank = members.findIndex((member) => member.name === name);
-    // A pre-vote protects a leader from higher terms. No leader has a term below the first.
-    if (rank === 0 && takesOver === true) this.#raft.campaign(true);
-    else this.#campaignAtMs = this.#deps.deps.monotonicMs() + rank * CAMPAIGN_STAGGER_MS;
+    this.#campaignAtMs = this.#deps.deps.monotonicMs() + rank * CAMPAIGN_STAGGER_MS;
   }
 
   peerUnreachable(peer: string): void {
