@@ -124,18 +124,32 @@ function whyMissed(asked: readonly Request[], block: BlockReport, isWhole: boole
 }
 
 /** A node that waits for one step is late for the next ones. That is not its fault. */
-function keptWaiting(asked: readonly Request[], { lastPrecommitAt }: BlockReport): Conclusion | undefined {
-  for (const signed of asked) {
-    const vote = asked.filter(({ step, round }) => step === signed.step && round === signed.round);
-    if (signed !== vote.find(({ kind }) => kind === 'signed')) continue;
-    const ms = tookMs(signed, vote);
-    const endMs = Date.parse(signed.at);
-    const decidedMs = lastPrecommitAt === undefined ? endMs : Date.parse(lastPrecommitAt);
-    // A wait explains nothing if it was over long before the block, or began long after it.
-    if (ms > LATE_MS && decidedMs > endMs - ms - LATE_MS && decidedMs < endMs + LATE_MS)
-      return { fault: 'cluster', text: `not in the commit: the cluster took ${duration(ms)} for the ${signed.step}` };
+function keptWaiting(asked: readonly Request[], block: BlockReport): Conclusion | undefined {
+  // The time between two requests that were short is the node's own.
+  const waits = asked.filter(({ kind, ms }) => kind === 'given-up' || ms > LATE_MS);
+  for (const wait of waits) {
+    const isSame = ({ step, round }: Request): boolean => step === wait.step && round === wait.round;
+    const vote = asked.filter(isSame);
+    const signed = vote.find(({ kind }) => kind === 'signed');
+    const end = signed ?? vote.at(-1) ?? wait;
+    const ms = tookMs(end, waits.filter(isSame));
+    if (ms <= LATE_MS || !explainsMiss(end, ms, asked, block)) continue;
+    if (signed === undefined) return notSigned(vote);
+    return { fault: 'cluster', text: `not in the commit: the cluster took ${duration(ms)} for the ${wait.step}` };
   }
   return undefined;
+}
+
+/** Whether a wait of `ms` until `end` began before the block was decided, and the node did not catch up. */
+function explainsMiss(end: Request, ms: number, asked: readonly Request[], block: BlockReport): boolean {
+  const round = block.round ?? end.round;
+  if (block.lastPrecommitAt === undefined) return end.round === round;
+  const [endMs, decidedMs] = [Date.parse(end.at), Date.parse(block.lastPrecommitAt)];
+  const caughtUp = asked.some(
+    (each) =>
+      each.kind === 'signed' && each.step === 'precommit' && each.round === round && Date.parse(each.at) < decidedMs,
+  );
+  return endMs - ms < decidedMs && !caughtUp && (end.round === round || decidedMs < endMs);
 }
 
 function whyUnasked({ heldBack }: BlockReport, isWhole: boolean): string {
