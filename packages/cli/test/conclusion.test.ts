@@ -193,3 +193,22 @@ describe('the block of a height', () => {
     expect(await report).toEqual({ inclusion: null, problem: 'the RPC endpoints did not answer in time' });
   });
 });
+
+it('an outage says when a cosigner was stopped, if that was the last thing before its start', () => {
+  const event = (time, what) => ({
+    n: 1,
+    at: `2026-01-01T${time}Z`,
+    after: '',
+    kind: 'process',
+    what,
+    text: 'SIGTERM',
+  });
+  const [stop, start] = [event('11:59:00', 'stopped'), event('11:59:55', 'started')];
+  const reports = [
+    { cosigner: 'alpha', entries: [stop, start] },
+    { cosigner: 'beta', entries: [stop, event('11:59:10', 'started'), start] },
+  ];
+  expect(concludeHeight(12n, reports, decidedAt('11:59:30')).text).toContain(
+    'alpha (stopped at 2026-01-01T11:59:00Z: SIGTERM), beta started only after',
+  );
+});

@@ -48,9 +48,13 @@ function outageOf(
     entry.what === 'started' &&
     Date.parse(entry.at) > decidedMs &&
     Date.parse(entry.at) < askedMs;
-  const started = reports.filter(({ entries }) => entries.some(isStart)).map(({ cosigner }) => cosigner);
+  const started = reports.filter(({ entries }) => entries.some(isStart));
   if (2 * started.length <= reports.length) return undefined;
-  const text = `not in the commit: the cluster was down. ${started.join(', ')} started only after that block: see their logs`;
+  const names = started.map(({ cosigner, entries }) => {
+    const before = entries.slice(0, entries.findIndex(isStart)).findLast((entry) => entry.kind === 'process');
+    return before?.what === 'stopped' ? `${cosigner} (stopped at ${before.at}: ${before.text})` : cosigner;
+  });
+  const text = `not in the commit: the cluster was down. ${names.join(', ')} started only after that block: see their logs`;
   return { fault: 'cluster', text };
 }
 
