@@ -1,18 +1,18 @@
 /**
  * Reads where a key's former signer stopped: the state file of CometBFT (`privval/file.go`,
- * `FilePVLastSignState`) or of tmkms.
+ * `FilePVLastSignState`), of tmkms or of Horcrux 3.
  *
  * Only sign bytes prove which message was the last one. Programs count steps differently: a
  * precommit is step 3 in CometBFT and step 2 in tmkms. So a step without sign bytes is not trusted,
  * and the whole height counts as signed.
  *
- * tmkms does not sync its file. A crash of the machine may have undone the last write. So the
- * height of tmkms is raised by one.
+ * tmkms and Horcrux do not sync their files. A crash of the machine may have undone the last write.
+ * So their height is raised by one.
  *
  * Heights are strings. Files of v0.33 and older write the round as a string too.
  */
 
-import { compareHrs, type ParsedSignBytes, parseSignBytes } from '@quorumsign/sign-state';
+import { compareHrs, type Hrs, type ParsedSignBytes, parseSignBytes } from '@quorumsign/sign-state';
 import { z } from 'zod';
 import { base64Bytes } from './base64.js';
 import { takeApart } from './combined-files.js';
@@ -50,8 +50,11 @@ const cometbftSchema = fields({
  */
 const tmkmsSchema = fields({ height: decimal, round, step: wholeNumber(0, 2), block_id: z.unknown() });
 
+/** Horcrux counts steps as CometBFT does. It writes an empty text or null for what it lacks. */
+const horcruxSchema = z.looseObject({});
+
 export interface ValidatorState {
-  readonly writtenBy: 'CometBFT' | 'tmkms';
+  readonly writtenBy: 'CometBFT' | 'tmkms' | 'Horcrux';
   /** The height in the file; 0 if nothing was signed. */
   readonly height: bigint;
   /** Nothing at or below this height may be signed, except messages above `last`. 0: no floor. */
@@ -61,14 +64,22 @@ export interface ValidatorState {
    * signed.
    */
   readonly last: ParsedSignBytes | undefined;
+  /** The file's message and its signature of 64 bytes. The caller verifies it. */
+  readonly proof?: { readonly message: ParsedSignBytes; readonly signature: Uint8Array } | undefined;
+  /**
+   * Without `last`: where the file says that the signer stopped. It is true only after a clean stop.
+   * Undefined if the file names no signed step.
+   */
+  readonly exact?: Hrs | undefined;
 }
 
-/** Reads `priv_validator_state.json`, or the state file of tmkms. @throws KeystoreError */
+/** Reads `priv_validator_state.json`, or the state file of tmkms or Horcrux. @throws KeystoreError */
 export async function importValidatorState(file: string): Promise<ValidatorState> {
   const content = await readSavedFile(file, false, `${CHECK_THE_PATH}, or ${GIVE_A_HEIGHT}`);
   const found = formOf(content);
   if (found === 'tmkmsState') return fromTmkms(file, content);
   const value = readJson(file, content);
+  if (found === 'horcruxState') return fromHorcrux(file, value);
   if (found === 'oldKey') return checkState(file, takeApart(found, value).state);
   if (found !== undefined && found !== 'state')
     throw wrongForm(file, { expected: 'state', found, remedy: GIVE_A_HEIGHT });
@@ -92,13 +103,39 @@ export function checkState(file: string, value: unknown): ValidatorState {
     const problem = 'its sign bytes are of another height, round or step than the file says';
     throw new KeystoreError({ code: 'KEY_FILE_MISMATCH', file, problem });
   }
-  return { writtenBy: 'CometBFT', height, floor: height, last };
+  const proof = last && read.signature && { message: last, signature: read.signature };
+  const exact = last === undefined ? exactAt(height, read.round, step) : undefined;
+  return { writtenBy: 'CometBFT', height, floor: height, last, proof, exact };
 }
 
 function fromTmkms(file: string, content: Uint8Array): ValidatorState {
-  const height = checkedHeight(file, parseJson(file, content, tmkmsSchema));
+  const read = parseJson(file, content, tmkmsSchema);
+  const height = checkedHeight(file, read);
+  const exact = exactAt(height, read.round, STEPS[read.step + 1]);
+  return { writtenBy: 'tmkms', height, floor: unsyncedFloor(file, height), last: undefined, exact };
+}
+
+function fromHorcrux(file: string, value: unknown): ValidatorState {
+  // Only the name tells the two files apart. This one lacks what other shards signed without it.
+  if (file.endsWith('share_sign_state.json')) {
+    const problem = `this is the state of one Horcrux shard; give CHAIN_priv_validator_state.json, or ${GIVE_A_HEIGHT}`;
+    throw new KeystoreError({ code: 'KEY_FILE_MALFORMED', file, problem });
+  }
+  const read = checkFields(file, value, horcruxSchema);
+  const signed = read.signature && read.signbytes ? { signature: read.signature, signbytes: read.signbytes } : {};
+  const state = checkState(file, { height: read.height, round: read.round, step: read.step, ...signed });
+  const { height, last, proof } = state;
+  const exact = last === undefined ? state.exact : exactAt(height, last.round, last.step);
+  return { writtenBy: 'Horcrux', height, floor: unsyncedFloor(file, height), last: undefined, proof, exact };
+}
+
+function exactAt(height: bigint, round: string | number, step: Hrs['step'] | undefined): Hrs | undefined {
+  return height === 0n || step === undefined ? undefined : { height, round: Number(round), step };
+}
+
+function unsyncedFloor(file: string, height: bigint): bigint {
   if (height === INT64_MAX) throw outOfRange(file);
-  return { writtenBy: 'tmkms', height, floor: height === 0n ? 0n : height + 1n, last: undefined };
+  return height === 0n ? 0n : height + 1n;
 }
 
 function checkedHeight(file: string, read: { readonly height: string; readonly round: string | number }): bigint {

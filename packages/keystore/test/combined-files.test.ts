@@ -25,7 +25,7 @@ describe('a file with key and state in one', () => {
     const height = BigInt(files.old.last_height);
     const state = { writtenBy: 'CometBFT', height, floor: height, last: undefined };
     expect(await importValidatorKey(file)).toMatchObject({ address: files.old.address, state });
-    expect(await importValidatorState(file)).toEqual(state);
+    expect(await importValidatorState(file)).toMatchObject(state);
   });
 
   it('from gen-validator gives the key, and no state: the key may have signed since', async () => {

@@ -360,7 +360,7 @@ describe('the files of tmkms', () => {
     async (_name, state) => {
       const height = BigInt(state.height);
       const floor = height === 0n ? 0n : height + 1n;
-      expect(await importValidatorState(await write(state))).toEqual({
+      expect(await importValidatorState(await write(state))).toMatchObject({
         writtenBy: 'tmkms',
         height,
         floor,
@@ -419,9 +419,9 @@ describeVectors('the files of CometBFT', keyVectors, (vectors) => {
       last: undefined,
     });
     const { last, ...state } = await importValidatorState(await write(after_prevote));
-    expect(state).toEqual({ writtenBy, height, floor: height });
+    expect(state).toMatchObject({ writtenBy, height, floor: height });
     expect([last?.height, last?.round, last?.step]).toEqual([height, 2, 'prevote']);
-    expect(await importValidatorState(await write(old))).toEqual({
+    expect(await importValidatorState(await write(old))).toMatchObject({
       writtenBy,
       height: BigInt(old.height),
       floor: BigInt(old.height),
@@ -447,7 +447,6 @@ describeVectors('the files of CometBFT', keyVectors, (vectors) => {
 
   it.each<[string, unknown, RegExp]>([
     ['a key', vectors.ed25519.priv_validator_key_json, /but a validator's key/],
-    ['the state of Horcrux', { height: '5', round: '0', step: 0, nonce_public: '' }, /the state of Horcrux; .*--floor/],
     ['an empty file', '', /this file is empty; check the path, or give a height above the latest height/],
   ])('are refused with %s instead of a state, and the error names it', async (_name, content, message) => {
     await expect(importValidatorState(await write(content))).rejects.toThrow(message);

@@ -73,8 +73,8 @@ export function floorOfState(
 
 /** Why the floor is higher than the height in the file. */
 function wholeHeight(file: string, writtenBy: string, height: bigint): string {
-  if (writtenBy === 'tmkms') {
-    return `${file} is the state of tmkms, which does not sync it to disk: the floor is height ${height + 1n}, one above its ${height}`;
+  if (writtenBy !== 'CometBFT') {
+    return `${file} is the state of ${writtenBy}, which does not sync it to disk: the floor is height ${height + 1n}, one above its ${height}`;
   }
   return `${file} does not say what was signed at height ${height}: all of this height counts as signed`;
 }
