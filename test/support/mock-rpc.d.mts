@@ -17,6 +17,8 @@ export class MockChain {
   readonly address: string;
   /** Of the newest block. Set it to begin at another height. */
   height: number;
+  /** The validator's voting power. It begins at 10, which each of the others has. */
+  power: number;
   /**
    * Makes the next block, whose commit is of round 1. `seen`: what its seen commit says. `set`: any
    * text that changes `validators_hash`.

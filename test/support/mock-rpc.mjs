@@ -6,11 +6,13 @@ import { createServer } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 
 const FLAGS = { signed: 2, nil: 3 };
+const POWER = 10;
 const ABSENT = { block_id_flag: 1, validator_address: '', timestamp: '0001-01-01T00:00:00Z', signature: null };
 const sha256 = (data) => createHash('sha256').update(data).digest('hex').toUpperCase();
 
 export class MockChain {
   height = 0;
+  power = POWER;
   #blocks = new Map();
   #privateKey;
   #others;
@@ -59,9 +61,10 @@ export class MockChain {
     return { signed_header: { header, commit }, canonical: isCanonical };
   }
 
-  /** The validator is the last of the set, so it is on the last page. */
+  /** The validator is on the last page of the set, unless it has more power than the others. */
   addresses(height) {
-    return this.#blocks.get(height).inclusion === 'outside' ? this.#others : [...this.#others.slice(1), this.address];
+    if (this.#blocks.get(height).inclusion === 'outside') return this.#others;
+    return this.power > POWER ? [this.address, ...this.#others.slice(1)] : [...this.#others.slice(1), this.address];
   }
 
   /** CanonicalVote, written here a second time so that a fault of the product's encoder shows. */
@@ -135,7 +138,10 @@ export class MockEndpoint {
       const all = chain.addresses(height);
       const size = Math.min(100, Number(params.per_page ?? 30));
       const page = all.slice((Number(params.page ?? 1) - 1) * size).slice(0, size);
-      const validators = page.map((address) => ({ address, voting_power: '10' }));
+      const validators = page.map((address) => ({
+        address,
+        voting_power: `${address === chain.address ? chain.power : POWER}`,
+      }));
       return page.length === 0 ? undefined : { validators, count: `${page.length}`, total: `${all.length}` };
     }
     if (method !== 'commit') return undefined;

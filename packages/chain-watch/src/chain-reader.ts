@@ -6,10 +6,11 @@ import { Ledger, speakers } from './ledger.js';
 import type { News } from './news.js';
 import { ProblemLog } from './problem-log.js';
 import type { Asked } from './questions.js';
-import type { Finding, Reading } from './reading.js';
+import { type Finding, isUsable, type Reading } from './reading.js';
 import { Recent } from './recent.js';
 import { Source, type SourceDeps } from './source.js';
 import { ValidatorKeys } from './validator-keys.js';
+import { VotingPower } from './voting-power.js';
 
 const TOLD_MAX = 512;
 
@@ -24,6 +25,7 @@ export class ChainReader {
   readonly #told = new Recent<string, true>(TOLD_MAX);
   #logs = new Map<Source, ProblemLog>();
   #keys: ValidatorKeys;
+  #power: VotingPower;
   #serial = 0;
   #shown = '';
 
@@ -32,6 +34,7 @@ export class ChainReader {
     this.#chainId = chainId;
     this.#deps = deps;
     this.#keys = new ValidatorKeys(chainId, []);
+    this.#power = new VotingPower(clock);
     this.#ledger = new Ledger({
       clock,
       wallMs,
@@ -57,6 +60,7 @@ export class ChainReader {
     if (!isDeepStrictEqual(keys.addresses, this.#keys.addresses)) {
       const readsBack = !keys.addresses.some((address) => this.#keys.byAddress.has(address));
       this.#keys = keys;
+      this.#power = new VotingPower(this.#deps.clock);
       for (const each of kept) each?.[0].setKeys(keys, readsBack);
     }
     const deps: SourceDeps = {
@@ -90,13 +94,24 @@ export class ChainReader {
       const { state, height, problem, askedMs } = reading;
       return { name: source.endpoint.name, state, height, problem: problem?.text, readBy: source.readBy, askedMs };
     });
+    if (this.hasKeys && this.#power.isDue && sources.some(({ reading }) => isUsable(reading)))
+      void this.#power.read(this.askable());
+    const { isNeeded } = this.#power;
     const { blockMs } = this.#ledger;
     const hasLooked = sources.every((source) => source.hasLooked);
-    const text = [this.#serial, hasLooked, blockMs, ...shown.flatMap(Object.values)].join('\n');
+    const text = [this.#serial, hasLooked, blockMs, isNeeded, ...shown.flatMap(Object.values)].join('\n');
     if (text === this.#shown) return;
     this.#shown = text;
     const endpoints = shown.map(({ askedMs, ...rest }): EndpointView => ({ ...rest, ageMs: nowMs - askedMs }));
-    this.#deps.tell({ kind: 'endpoints', chainId: this.#chainId, serial: this.#serial, endpoints, blockMs, hasLooked });
+    this.#deps.tell({
+      kind: 'endpoints',
+      chainId: this.#chainId,
+      serial: this.#serial,
+      endpoints,
+      blockMs,
+      isNeeded,
+      hasLooked,
+    });
   }
 
   /** The endpoints for a single question. `all`: also stale ones beside live ones. */

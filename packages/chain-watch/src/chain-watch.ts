@@ -53,7 +53,7 @@ export interface EndpointView {
   readonly state: EndpointState;
   /**
    * The newest block whose commit was read from it, seen or canonical. A precommit of the validator
-   * in that commit was reported before this number rose.
+   * in that commit was reported before this number rose. It is kept while the endpoint is down.
    */
   readonly height: bigint | undefined;
   /**
@@ -76,6 +76,11 @@ export interface ChainView {
   readonly blocks: readonly Block[];
   /** Whether a key of the validator is in the active set; undefined: not known. */
   readonly isActive: boolean | undefined;
+  /**
+   * Whether the validator's keys have a third of the voting power or more, so that the chain halts
+   * without them; undefined: not known. It is kept while the endpoints are down.
+   */
+  readonly isNeeded?: boolean | undefined;
 }
 
 /** These must not throw. */

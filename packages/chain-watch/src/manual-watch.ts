@@ -63,6 +63,10 @@ export class ManualChainWatch implements ChainWatch {
     this.#change(chainId, { blockMs });
   }
 
+  showNeeded(chainId: string, isNeeded: boolean): void {
+    this.#change(chainId, { isNeeded });
+  }
+
   showPrecommit(seen: SeenPrecommit): void {
     this.#events.precommit?.(seen);
   }

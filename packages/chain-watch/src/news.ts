@@ -14,5 +14,6 @@ export type News =
       readonly serial: number;
       readonly endpoints: readonly EndpointView[];
       readonly blockMs: number | undefined;
+      readonly isNeeded?: boolean | undefined;
       readonly hasLooked: boolean;
     };

@@ -63,7 +63,7 @@ async function readInclusion(reader: EndpointReader, height: bigint): Promise<In
   return commit.precommits.every(({ isNil }) => isNil) ? 'nil' : 'signed';
 }
 
-function firstAnswer<T>(
+export function firstAnswer<T>(
   asked: readonly Asked[],
   clock: Clock,
   ask: (each: Asked) => Promise<T>,

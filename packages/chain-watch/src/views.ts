@@ -18,6 +18,7 @@ interface Chain {
   atMs: number;
   blockMs: number | undefined;
   blocks: readonly Block[];
+  isNeeded?: boolean | undefined;
   hasLooked: boolean;
   hasNewBlock: boolean;
   readonly told: Recent<string, true>;
@@ -55,11 +56,11 @@ export class Views {
   view(chainId: string): ChainView | undefined {
     const chain = this.#chains.get(chainId);
     if (chain === undefined) return undefined;
-    const { blockMs, blocks } = chain;
+    const { blockMs, blocks, isNeeded } = chain;
     const sinceMs = this.#clock.nowMs() - chain.atMs;
     const endpoints = chain.endpoints.map((each) => ({ ...each, ageMs: each.ageMs + sinceMs }));
     const last = blocks.at(-1);
-    return { chainId, endpoints, blockMs, blocks, isActive: last && last.inclusion !== 'outside' };
+    return { chainId, endpoints, blockMs, blocks, isActive: last && last.inclusion !== 'outside', isNeeded };
   }
 
   /** @param waitedMs - how long the news were on their way */
@@ -91,6 +92,7 @@ export class Views {
       case 'endpoints':
         if (news.serial !== this.#serial) return;
         chain.blockMs = news.blockMs ?? chain.blockMs;
+        chain.isNeeded = news.isNeeded ?? chain.isNeeded;
         chain.hasLooked = news.hasLooked;
         this.#show(news.chainId, chain, news.endpoints, waitedMs);
     }

@@ -65,7 +65,9 @@ describe('the verdicts', () => {
     const world = new World({ validators: 180 });
     const alpha = await world.start();
     const pages = () =>
-      world.endpoint().calls.flatMap(({ method, params }) => (method === 'validators' ? params.page : []));
+      world
+        .endpoint()
+        .calls.flatMap(({ method, params }) => (method === 'validators' && params.height ? params.page : []));
     await world.run(2, 'missed');
     for (const set of ['x', 'x', 'y']) world.chain.add('missed', { set });
     await world.run(4, 'outside');

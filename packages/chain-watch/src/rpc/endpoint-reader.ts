@@ -5,7 +5,7 @@ import { EndpointError } from '../problem.js';
 import type { Absence, Finding } from '../reading.js';
 import { Recent } from '../recent.js';
 import type { ValidatorKeys } from '../validator-keys.js';
-import { commitResult, parseResult, precommitsIn, statusResult, validatorsResult } from './results.js';
+import { commitResult, parseResult, powersResult, precommitsIn, statusResult, validatorsResult } from './results.js';
 import type { RpcClient } from './rpc-client.js';
 
 /** CometBFT gives no more on one page. */
@@ -93,6 +93,23 @@ export class EndpointReader {
       this.#isMember.delete(validatorsHash);
       throw error;
     }
+  }
+
+  /** Of the newest set. It is sorted by power, so the first page settles it for most validators. */
+  async hasThirdOfPower(): Promise<boolean> {
+    let own = 0n;
+    let all = 0n;
+    for (let page = 1; page <= PAGES_MAX; page++) {
+      const result = await this.client.call('validators', { page: String(page), per_page: String(PAGE_SIZE) });
+      const { total, validators } = parseResult(powersResult, 'validators', result);
+      for (const { address, voting_power: power } of validators) {
+        all += power;
+        if (this.#keys.byAddress.has(address)) own += power;
+      }
+      if (own === 0n || 3n * own < all) return false;
+      if (page * PAGE_SIZE >= total) return true;
+    }
+    throw new EndpointError('too-large', `its set has more than ${PAGES_MAX * PAGE_SIZE} validators`);
   }
 
   async #readMembership(height: bigint): Promise<boolean> {

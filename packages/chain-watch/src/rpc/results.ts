@@ -54,6 +54,15 @@ export const validatorsResult = z.object({
   validators: z.array(z.object({ address: z.string() })).min(1),
 });
 
+const power = z
+  .string()
+  .regex(/^[0-9]{1,19}$/)
+  .transform(BigInt);
+
+export const powersResult = validatorsResult.extend({
+  validators: z.array(z.object({ address: z.string(), voting_power: power })).min(1),
+});
+
 const ownEntry = z.object({ block_id_flag: z.int(), timestamp, signature: z.string().max(128) });
 
 /** @throws EndpointError `malformed` */
