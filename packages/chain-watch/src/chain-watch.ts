@@ -105,6 +105,19 @@ export type RpcAnswer = { readonly result: unknown; readonly endpoint: string } 
 /** The newest block that the endpoint has stored. */
 export type Tip = { readonly height: bigint; readonly endpoint: string } | { readonly problem: string };
 
+/** One endpoint's commit. Only `isSigned: true` is proven. */
+export type CommitAnswer =
+  | {
+      readonly height: bigint;
+      /** The time in the header, since 1970. It may be in the future. */
+      readonly timeMs: number;
+      readonly isCanonical: boolean;
+      /** It has a precommit of one of the validator's keys, for the block or nil. */
+      readonly isSigned: boolean;
+    }
+  /** `retryMs`: do not ask this endpoint again sooner. */
+  | { readonly problem: string; readonly retryMs?: number | undefined };
+
 export interface ChainWatch {
   /** Replaces what is watched. Chains and endpoints that stay the same go on undisturbed. */
   set(chains: readonly WatchedChain[]): void;
@@ -125,6 +138,8 @@ export interface ChainWatch {
   request(chainId: string, method: string, params: RpcParams): Promise<RpcAnswer>;
   /** Asks for the newest block right now, in the same way. */
   readTip(chainId: string): Promise<Tip>;
+  /** Asks the endpoint of this name, whoever polls it. Without `height`: its newest commit. It never rejects. */
+  readCommit(chainId: string, endpoint: string, height?: bigint): Promise<CommitAnswer>;
   /** Leaves no thread, timer or socket behind. */
   stop(): Promise<void>;
 }

@@ -3,6 +3,7 @@ export type {
   ChainView,
   ChainWatch,
   ChainWatchEvents,
+  CommitAnswer,
   Endpoint,
   EndpointState,
   EndpointView,

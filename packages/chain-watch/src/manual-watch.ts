@@ -5,6 +5,7 @@ import type {
   ChainView,
   ChainWatch,
   ChainWatchEvents,
+  CommitAnswer,
   EndpointView,
   Inclusion,
   RpcAnswer,
@@ -91,6 +92,10 @@ export class ManualChainWatch implements ChainWatch {
     return live?.height === undefined
       ? { problem: 'no RPC endpoint answers' }
       : { height: live.height, endpoint: live.name };
+  }
+
+  async readCommit(): Promise<CommitAnswer> {
+    return { problem: 'it does not answer' };
   }
 
   async stop(): Promise<void> {}

@@ -1,7 +1,7 @@
 /** Single questions of an operator or of a key rotation, beside the polling. None of them rejects. */
 
 import type { Clock } from '@quorumsign/runtime';
-import type { Block, Inclusion, RpcAnswer, RpcParams, Tip } from './chain-watch.js';
+import type { Block, CommitAnswer, Inclusion, RpcAnswer, RpcParams, Tip } from './chain-watch.js';
 import { absenceOf } from './ledger.js';
 import { asEndpointError, EndpointError } from './problem.js';
 import type { EndpointReader } from './rpc/endpoint-reader.js';
@@ -13,6 +13,8 @@ const RESULT_BYTES_MAX = 16 * 1024 * 1024;
 /** The thread that signs has to take the result in. */
 const MEMBER_CHARACTERS_MAX = 128 * 1024;
 const RESULT_CHARACTERS_MAX = 512 * 1024;
+/** After a failure that names no time. */
+const RETRY_MS = 1000;
 const NOBODY = 'no RPC endpoint of this chain is usable';
 
 export interface Asked {
@@ -32,6 +34,16 @@ export function readTip(asked: readonly Asked[], clock: Clock): Promise<Tip> {
     height: (await reader.commit()).height,
     endpoint: name,
   }));
+}
+
+export async function readCommit(reader: EndpointReader, wanted: bigint | undefined): Promise<CommitAnswer> {
+  try {
+    const { height, headerMs, isCanonical, precommits } = await reader.commit(wanted);
+    return { height, timeMs: headerMs, isCanonical, isSigned: precommits.length > 0 };
+  } catch (error) {
+    const { problem, retryMs, isPassing } = asEndpointError(error);
+    return { problem: problem.text, retryMs: retryMs ?? (isPassing ? RETRY_MS : undefined) };
+  }
 }
 
 /** Asks all, because one signature beats any number of endpoints that lack it. */

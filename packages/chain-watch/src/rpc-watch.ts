@@ -9,6 +9,7 @@ import type {
   ChainView,
   ChainWatch,
   ChainWatchEvents,
+  CommitAnswer,
   RpcAnswer,
   RpcParams,
   Tip,
@@ -108,6 +109,10 @@ export class RpcWatch implements ChainWatch {
 
   readTip(chainId: string): Promise<Tip> {
     return this.#call<Tip>({ name: 'read-tip', chainId });
+  }
+
+  readCommit(chainId: string, endpoint: string, height?: bigint): Promise<CommitAnswer> {
+    return this.#call<CommitAnswer>({ name: 'read-commit', chainId, endpoint, height });
   }
 
   async stop(): Promise<void> {

@@ -5,8 +5,8 @@
 
 import { randomUUID } from 'node:crypto';
 import { ChainReader, type ChainReaderDeps } from './chain-reader.js';
-import type { Block, RpcAnswer, RpcParams, Tip, WatchedChain } from './chain-watch.js';
-import { readBlock, readTip, request } from './questions.js';
+import type { Block, CommitAnswer, RpcAnswer, RpcParams, Tip, WatchedChain } from './chain-watch.js';
+import { readBlock, readCommit, readTip, request } from './questions.js';
 import { BLOCK_MS_DEFAULT } from './reading.js';
 import { type Answer, type Cursor, encodeAnswer } from './sharing/messages.js';
 import { PeerLink } from './sharing/peer-link.js';
@@ -79,6 +79,16 @@ export class Watcher {
     const chain = this.#chains.get(chainId);
     if (chain?.hasKeys === false) return { problem: `this cosigner has no key of ${chainId} yet` };
     return await readBlock(chain?.askable(true) ?? [], height);
+  }
+
+  async readCommit(chainId: string, endpoint: string, height?: bigint): Promise<CommitAnswer> {
+    const chain = this.#chains.get(chainId);
+    // Without a key, every commit would look unsigned.
+    if (chain?.hasKeys === false) return { problem: `this cosigner has no key of ${chainId} yet` };
+    const source = chain?.sources.find((each) => each.endpoint.name === endpoint);
+    return source === undefined
+      ? { problem: 'it is not in the configuration' }
+      : await readCommit(source.reader, height);
   }
 
   stop(): void {

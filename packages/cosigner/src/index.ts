@@ -5,6 +5,15 @@ export { type Epoch, recoveredEpoch } from './core/epoch.js';
 export { StoreContentError } from './core/errors.js';
 export { type ChainLimits, DEFAULT_LIMITS } from './core/limits.js';
 export { type Lives, lifeOf } from './core/lives/chain-lives.js';
+export {
+  type DatedHeight,
+  judgeQuietBlocks,
+  type QuietBlocksVerdict,
+  type QuietCommit,
+  type QuietEndpoint,
+  type QuietEvidence,
+  type QuietWaitCode,
+} from './core/permission/quiet-blocks.js';
 export { loggedIn } from './core/replication/entry-data.js';
 export { safetyMargin } from './core/safety-margin.js';
 export { judgeQuiet } from './core/sight/quiet.js';

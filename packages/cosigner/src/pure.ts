@@ -9,6 +9,15 @@ export { type Epoch, FIRST_EPOCH, NO_EPOCH, recoveredEpoch } from './core/epoch.
 export { StoreContentError } from './core/errors.js';
 export { storeName } from './core/fence/own-position.js';
 export { type ChainLimits, DEFAULT_LIMITS } from './core/limits.js';
+export {
+  type DatedHeight,
+  judgeQuietBlocks,
+  type QuietBlocksVerdict,
+  type QuietCommit,
+  type QuietEndpoint,
+  type QuietEvidence,
+  type QuietWaitCode,
+} from './core/permission/quiet-blocks.js';
 export { loggedIn } from './core/replication/entry-data.js';
 export type { Testimony } from './core/sight/witnesses.js';
 export { beginBudget } from './core/signer/height-budget.js';

@@ -20,6 +20,7 @@ export interface NodeStatus {
 }
 
 export interface Commit extends Finding {
+  readonly headerMs: number;
   /** The header's time, but not later than now. */
   readonly timeMs: number;
   /** The header's time is in the future. Tendermint 0.34 adds `time_iota_ms` to it, however fast blocks are. */
@@ -75,7 +76,16 @@ export class EndpointReader {
     const headerMs = Number(time.seconds) * 1000 + time.nanos / 1e6;
     const timeMs = Math.min(headerMs, this.#wallMs());
     const isCanonical = canonical && wanted !== undefined;
-    return { height, isCanonical, precommits, absence: undefined, timeMs, isAhead: timeMs < headerMs, validatorsHash };
+    return {
+      height,
+      isCanonical,
+      precommits,
+      absence: undefined,
+      headerMs,
+      timeMs,
+      isAhead: timeMs < headerMs,
+      validatorsHash,
+    };
   }
 
   /** Asks for the validator set only if the commit does not tell, and that set is not known. */

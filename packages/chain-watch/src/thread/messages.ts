@@ -10,6 +10,12 @@ export type Call =
   | { readonly name: 'request'; readonly chainId: string; readonly method: string; readonly params: RpcParams }
   | { readonly name: 'read-tip'; readonly chainId: string }
   | { readonly name: 'read-block'; readonly chainId: string; readonly height: bigint }
+  | {
+      readonly name: 'read-commit';
+      readonly chainId: string;
+      readonly endpoint: string;
+      readonly height: bigint | undefined;
+    }
   | { readonly name: 'answer'; readonly since: Cursor };
 
 export type ToThread =

@@ -85,6 +85,8 @@ async function perform(call: Call): Promise<unknown> {
       return await watcher.readTip(call.chainId);
     case 'read-block':
       return await watcher.readBlock(call.chainId, call.height);
+    case 'read-commit':
+      return await watcher.readCommit(call.chainId, call.endpoint, call.height);
     case 'answer':
       return watcher.answer(call.since);
   }

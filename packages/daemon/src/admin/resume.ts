@@ -14,7 +14,7 @@ export const resumedSchema = z.object({ floor: z.string(), wasPaused: z.boolean(
 
 export interface ResumeDeps {
   readonly cosigner: Pick<Cosigner, 'status' | 'sight'>;
-  readonly watch: Pick<ChainWatch, 'view'>;
+  readonly watch: Pick<ChainWatch, 'view' | 'readCommit'>;
   readonly clock: Clock;
   now(): Date;
   /** The operator has ended the command, and may start the other signer again. */

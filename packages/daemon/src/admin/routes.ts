@@ -19,7 +19,7 @@ export interface RouteDeps extends Omit<ResumeDeps, 'signal'> {
   readonly cosigner: Cosigner;
   readonly shares: HomeShares;
   readonly reloader: Reloader;
-  readonly watch: BlockDeps['watch'];
+  readonly watch: BlockDeps['watch'] & ResumeDeps['watch'];
   status(): ConsoleStatus;
   /** What the other cosigners say of themselves. */
   others(): Promise<readonly Other[]>;

@@ -1,27 +1,36 @@
-/** Waits until a chain has passed all that a stopped signer can have signed (`judgeQuiet`). */
+/** Waits until a chain has passed all that a stopped signer can have signed (`judgeQuietBlocks`). */
 
-import type { ChainView, ChainWatch } from '@quorumsign/chain-watch';
-import { judgeQuiet, type Testimony, witnessedHeights } from '@quorumsign/cosigner';
-import type { Clock } from '@quorumsign/runtime';
-import { testimonyOf } from './testimony.js';
+import type { ChainView } from '@quorumsign/chain-watch';
+import { type DatedHeight, judgeQuietBlocks, type QuietEvidence, type QuietWaitCode } from '@quorumsign/cosigner';
+import { CommitTrail, type TrailDeps } from './commit-trail.js';
 
-const LOOK_MS = 20;
-const BLOCK_MS_FASTEST = 100;
-/** For clocks that differ. */
-const HEIGHTS_SLACK = 20n;
-/** The wait lasts this many usual blocks, within the limits below. */
+const LOOK_MS = 50;
+/** Each endpoint gets this long for a first answer, so that the fastest does not decide alone. */
+const FIRST_ANSWER_MS = 3000;
+/** The wait lasts this many usual blocks beside the quiet ones, within the limits below. */
 const BLOCKS_MAX = 10;
 /** Enough for a node to restart, if it is the only endpoint. */
 export const QUIET_WAIT_MS_MIN = 60_000;
 export const QUIET_WAIT_MS_MAX = 600_000;
+/** A wrong clock seldom fixes itself, and the validator misses blocks meanwhile. */
+const WRONG_CLOCK_MS_MAX = 10_000;
 
-export interface QuietDeps {
-  readonly watch: Pick<ChainWatch, 'view'>;
-  readonly clock: Clock;
-  now(): Date;
+const LACKS: Readonly<Record<QuietWaitCode, string>> = {
+  'clocks-differ': 'the clocks of the cosigners differ, so old blocks cannot be told from new ones',
+  'future-blocks': "blocks are dated in the future: this machine's clock is behind, or the chain's is ahead",
+  'no-fresh-endpoint': 'no endpoint shows new blocks at a height that fits the last signature',
+  'heights-differ': 'the endpoints show new blocks at very different heights',
+  'too-few-blocks': 'not all endpoints show enough new blocks without a signature of the key',
+};
+
+export interface QuietDeps extends TrailDeps {
   /** The highest precommit of the key that the chain has shown. `timeMs`: since 1970, by its signer. */
-  lastSigned(): { readonly height: bigint; readonly timeMs: number } | undefined;
-  /** The shortest wait for a first live endpoint; default {@link QUIET_WAIT_MS_MIN}. */
+  lastSigned(): DatedHeight | undefined;
+  /** The largest difference among the members' clocks; undefined: not known. */
+  clocksApartMs?(): number | undefined;
+  /** Called once before a floor is returned, if endpoints with old blocks were not waited for. */
+  lagging?(names: readonly string[]): void;
+  /** The shortest wait for a first fresh endpoint; default {@link QUIET_WAIT_MS_MIN}. */
   readonly liveMsMax?: number;
   /** Ends the wait. */
   readonly signal?: AbortSignal | undefined;
@@ -36,45 +45,63 @@ export interface NoQuiet {
 export async function awaitQuiet(chainId: string, deps: QuietDeps): Promise<bigint | NoQuiet> {
   const { watch, clock, signal, liveMsMax = QUIET_WAIT_MS_MIN } = deps;
   const startMs = clock.nowMs();
-  let reach: bigint | undefined;
+  const signedBefore = deps.lastSigned()?.height;
+  let trails: CommitTrail[] = [];
+  let blocks = 0;
+  let clocksRightMs = 0;
   while (signal?.aborted !== true) {
     const view = watch.view(chainId);
     if (view === undefined) return { problem: `${chainId} has no rpc in quorumsign.yaml` };
-    const last = deps.lastSigned();
-    const now = witnessedHeights(believable(testimonyOf(view), last, deps.now()));
-    reach ??= now?.reach;
-    const verdict = reach === undefined ? undefined : judgeQuiet(reach, last?.height ?? 0n, now);
-    if (verdict?.kind === 'quiet') return verdict.floor;
-    if (verdict?.kind === 'still-signs') {
+    trails = view.endpoints.map(
+      ({ name }) => trails.find((each) => each.name === name) ?? new CommitTrail({ chainId, name }, deps),
+    );
+    const waitedMs = clock.nowMs() - startMs;
+    const evidence = evidenceOf(view, trails, { waitedMs, signedBefore }, deps);
+    const verdict = judgeQuietBlocks(evidence);
+    const haveAnswered = waitedMs >= FIRST_ANSWER_MS || trails.every(({ shown, problem }) => shown ?? problem);
+    if (verdict.kind === 'waits') {
+      if (verdict.code !== 'clocks-differ' && verdict.code !== 'future-blocks') clocksRightMs = waitedMs;
+      blocks = verdict.blocks ?? blocks;
+      const msMax = Math.max(blocks === 0 ? liveMsMax : QUIET_WAIT_MS_MIN, (BLOCKS_MAX + blocks) * (view.blockMs ?? 0));
+      if (waitedMs >= Math.min(QUIET_WAIT_MS_MAX, msMax, clocksRightMs + WRONG_CLOCK_MS_MAX)) {
+        const endpoints = trails.map((each) => `${each.name}: ${trailText(each, verdict.lagging, evidence.nowMs)}`);
+        return { problem: `${chainId}: ${LACKS[verdict.code]} (${endpoints.join('; ')})` };
+      }
+    } else if (haveAnswered && verdict.kind === 'quiet') {
+      if (verdict.lagging.length > 0) deps.lagging?.(verdict.lagging);
+      return verdict.floor;
+    } else if (haveAnswered && verdict.kind === 'still-signs') {
       const problem = `something still signs with the key of ${chainId}: it has just signed height ${verdict.height}`;
       return { problem, stillSigns: true };
     }
-    const leastMs = reach === undefined ? liveMsMax : QUIET_WAIT_MS_MIN;
-    if (clock.nowMs() - startMs >= Math.min(QUIET_WAIT_MS_MAX, Math.max(leastMs, BLOCKS_MAX * (view.blockMs ?? 0)))) {
-      const lack =
-        now === undefined
-          ? 'no endpoint shows new blocks at a height that fits the last signature'
-          : `not all endpoints reach height ${verdict?.floor}`;
-      return { problem: `${chainId}: ${lack} (${endpointsText(view)})` };
-    }
+    for (const trail of trails) void trail.look();
     await new Promise<void>((resolve) => clock.setTimer(LOOK_MS, resolve));
   }
   return { problem: 'the command was ended' };
 }
 
-/**
- * A floor never falls, so one lying endpoint must not set it. The last signature is proven. Since then
- * the chain has hardly made more than twice its usual blocks.
- */
-function believable({ readings, blockMs }: Testimony, last: ReturnType<QuietDeps['lastSigned']>, now: Date): Testimony {
-  if (last === undefined) return { readings, blockMs };
-  const made = (2 * Math.max(0, now.getTime() - last.timeMs)) / Math.max(BLOCK_MS_FASTEST, blockMs ?? 0);
-  const highest = last.height + HEIGHTS_SLACK + BigInt(Math.ceil(made));
-  return { readings: readings.filter(({ height }) => height <= highest), blockMs };
+function evidenceOf(
+  { blockMs, blocks }: ChainView,
+  trails: readonly CommitTrail[],
+  { waitedMs, signedBefore }: { readonly waitedMs: number; readonly signedBefore: bigint | undefined },
+  deps: QuietDeps,
+): QuietEvidence {
+  const nowMs = deps.now().getTime();
+  // The word moves with a clock that is set during the wait.
+  const wordMs = nowMs - waitedMs;
+  const last = deps.lastSigned();
+  // A signature that was known at the word is older than the word, whatever its node's clock says.
+  const lastSigned = last && last.height === signedBefore ? { ...last, timeMs: Math.min(last.timeMs, wordMs) } : last;
+  const history = blocks
+    .filter(({ inclusion }) => inclusion !== 'outside')
+    .map(({ height, inclusion }) => ({ height, isSigned: inclusion !== 'missed' }));
+  const endpoints = trails.flatMap(({ shown }) => shown ?? []);
+  return { wordMs, nowMs, blockMs, endpoints, lastSigned, history, clocksApartMs: deps.clocksApartMs?.() };
 }
 
-function endpointsText({ endpoints }: ChainView): string {
-  return endpoints
-    .map(({ name, state, height, problem }) => `${name}: ${problem ?? `${state} at ${height ?? 'no height'}`}`)
-    .join('; ');
+function trailText({ name, shown, problem }: CommitTrail, lagging: readonly string[], nowMs: number): string {
+  if (problem !== undefined || shown === undefined) return problem ?? 'no answer yet';
+  const { height, timeMs } = shown.tip;
+  const age = `${Math.round(Math.abs(nowMs - timeMs) / 1000)} s ${timeMs > nowMs ? 'ahead' : 'ago'}`;
+  return `${lagging.includes(name) ? 'lagging ' : ''}at height ${height}, dated ${age}`;
 }

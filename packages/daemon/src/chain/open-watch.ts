@@ -85,6 +85,7 @@ export async function openChainWatch(
     blockAt: (chainId, height) => watch.blockAt(chainId, height),
     request: (chainId, method, params) => watch.request(chainId, method, params),
     readTip: (chainId) => watch.readTip(chainId),
+    readCommit: (chainId, endpoint, height) => watch.readCommit(chainId, endpoint, height),
     answer: (question) => watch.answer(question),
     refreshKeys,
     watchAhead: (chains) => {

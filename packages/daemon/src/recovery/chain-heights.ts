@@ -17,7 +17,7 @@ const SIGNED_MAX = 256;
 
 export interface ReadHeight {
   readonly chainId: string;
-  /** Every live endpoint has passed it, without a signature of the key. Or why there is none. */
+  /** The chain has reached it, after blocks without a signature of the key. Or why there is none. */
   readonly found: bigint | NoQuiet;
 }
 
