@@ -94,7 +94,6 @@ try {
   for (const name of cluster.names) configure(name, (text) => text.replace('backup: []', `backup: [${backup}]`));
   cluster.startFlags = lock;
   await cluster.startAll();
-  assert.match(cluster.log('alpha'), /does not start with more than 32 chains/);
   await refreshShares(cluster);
   await cluster.until(() => cluster.names.every(hasOneEpoch), 'the old shares to go');
   const voting = vote();

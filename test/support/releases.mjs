@@ -10,12 +10,12 @@ import { cacheFolder, installOnce, run } from './programs.mjs';
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
 /**
- * The oldest first, so the last one is the previous release. Both call themselves 0.1.0, so the
- * commit is their name.
+ * The oldest first, so the last one is the previous release. The first two both call themselves
+ * 0.1.0, so the commit is a release's name. The third is 0.2.0.
  *
  * @type {readonly string[]}
  */
-export const RELEASES = ['3d3ecd5', '23270f7'];
+export const RELEASES = ['3d3ecd5', '23270f7', '5b62f30d'];
 
 /**
  * Builds a commit with the dependencies of its own lock file. The first call needs git, the
@@ -46,6 +46,6 @@ function build(commit, folder) {
   run(root, 'git', 'archive', '--output', archive, commit);
   run(folder, 'tar', '-xf', archive);
   run(folder, 'npm', 'ci', '--no-audit', '--no-fund', '--include=dev');
-  // Not `npm run build`: in these commits it runs turbo with its telemetry on.
+  // Not `npm run build`: in the first commits it runs turbo with its telemetry on.
   run(folder, join(folder, 'node_modules', '.bin', 'tsc'), '-b', 'packages/cli');
 }

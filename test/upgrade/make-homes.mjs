@@ -1,4 +1,4 @@
-// Lets each released commit write the homes that `packages/cli/test/released-homes.test.ts` opens:
+// Lets each released commit write the homes that `packages/cli/test/released-*.test.ts` open:
 // `node test/upgrade/make-homes.mjs [COMMIT…]`, after `npm run build`. It needs the git history.
 // The keys are new in each run, so run it only for a new release.
 
@@ -9,10 +9,10 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { Cluster, HEIGHT_JUMP, root } from '../support/cluster.mjs';
 import { changeMembers, proposeChange } from '../support/members.mjs';
 import { buildRelease, RELEASES } from '../support/releases.mjs';
-import { blockOf, testNode } from '../support/validator.mjs';
-import { packHome } from './pack-home.mjs';
+import { testNode } from '../support/validator.mjs';
+import { CHAIN_STATES, makeChainState } from './chain-states.mjs';
+import { describeHomes, PASSPHRASE, signHeight } from './describe-homes.mjs';
 
-const PASSPHRASE = 'correct horse battery';
 const [MAIN, SIDE] = ['main-1', 'side-1'];
 const FLOOR = 100n;
 const cheapScrypt = fileURLToPath(new URL('cheap-scrypt.mjs', import.meta.url));
@@ -54,6 +54,8 @@ const WITH_EPOCHS = [
   ...['first-epoch', 'later-epoch', 'mid-change'].flatMap((story) => [`${story} plain`, `${story} encrypted`]),
   'change-approved encrypted',
 ];
+/** From 0.2.0 on. Each story is told once, because every cluster costs time in the tests. */
+const WITH_STATES = ['first-epoch plain', 'later-epoch encrypted', 'mid-change plain', 'change-approved encrypted'];
 
 for (const commit of process.argv.length > 2 ? process.argv.slice(2) : RELEASES) {
   const { folder, reason } = buildRelease(commit);
@@ -67,10 +69,17 @@ for (const commit of process.argv.length > 2 ? process.argv.slice(2) : RELEASES)
     console.log(`${commit}: ${name}`);
   };
   const hasEpochs = commit !== RELEASES[0];
-  for (const [story, lock] of (hasEpochs ? WITH_EPOCHS : WITHOUT_EPOCHS).map((each) => each.split(' ')))
+  const stories = [WITHOUT_EPOCHS, WITH_EPOCHS][RELEASES.indexOf(commit)] ?? WITH_STATES;
+  const hasStates = stories === WITH_STATES;
+  if (hasStates) {
+    mkdirSync(join(out, 'states'));
+    for (const state of Object.keys(CHAIN_STATES))
+      write(`states/${state}`, await makeChainState([process.execPath, cheapScrypt, folder], state));
+  }
+  for (const [story, lock] of stories.map((each) => each.split(' ')))
     write(`${story}-${lock}`, await makeHomes(folder, story, lock === 'encrypted'));
   if (hasEpochs) {
-    const file = join(folder, 'packages', 'cli', 'dist', 'config', 'json-schema.js');
+    const file = join(folder, 'packages', hasStates ? 'home' : 'cli', 'dist', 'config', 'json-schema.js');
     write('settings', { settings: settingsOf((await import(pathToFileURL(file).href)).configJsonSchema()) });
   }
 }
@@ -101,10 +110,7 @@ async function makeHomes(release, story, isEncrypted) {
     await cluster.startAll();
     for (const chainId of [MAIN, SIDE, MAIN, SIDE]) await vote(chainId);
     await STORIES[story]({ cluster, lock, vote });
-    await Promise.all(cluster.names.map((name) => cluster.kill(name)));
-    const homes = {};
-    for (const name of cluster.names) homes[name] = await describeHome(cluster, name);
-    return { madeAt: new Date().toISOString(), passphrase: isEncrypted ? PASSPHRASE : null, lastVotes, homes };
+    return await describeHomes(cluster, { isEncrypted, lastVotes });
   } finally {
     await cluster?.stop();
     for (const node of Object.values(nodes)) await node.stop();
@@ -130,31 +136,6 @@ async function addSide(cluster, lock, address) {
   }
 }
 
-/** @param {import('@quorumsign/privval').TestNode} node @param {bigint} height @returns the precommit */
-async function signHeight(node, height) {
-  const seconds = Math.floor(Date.now() / 1000);
-  const blockId = blockOf(height);
-  let signature;
-  for (const type of /** @type {const} */ (['prevote', 'precommit'])) {
-    const timestamp = { seconds: BigInt(seconds), nanos: 0 };
-    const answer = await node.signVote({ type, height, round: 0, blockId, timestamp });
-    if (answer.kind !== 'signed') throw new Error(`The ${type} at ${height} was refused: ${answer.description}`);
-    signature = answer.signature;
-  }
-  const [hash, partSetHash] = [blockId.hash, blockId.partSetHash].map(hex);
-  const publicKey = hex(await node.getPublicKey());
-  return { height: String(height), seconds, hash, partSetHash, signature: hex(signature), publicKey };
-}
-
-/** The files of a home, and what the release itself reads in them. @param {Cluster} cluster @param {string} name */
-async function describeHome(cluster, name) {
-  const { chains: marks, position } = JSON.parse(await cluster.must(name, 'state', 'show', '-o', 'json'));
-  // A newcomer has no key yet.
-  const shown = await cluster.runBeside(name, 'keys', 'show', '-o', 'json');
-  const keys = shown.status === 0 ? JSON.parse(shown.stdout) : null;
-  return { keys, marks, batches: position.batches, files: packHome(cluster.home(name)) };
-}
-
 /** The dotted paths of all keys in a JSON schema. @returns {string[]} */
 function settingsOf(schema, path = '') {
   if (typeof schema !== 'object' || schema === null) return [];
@@ -162,9 +143,4 @@ function settingsOf(schema, path = '') {
     if (keyword !== 'properties') return keyword === 'default' ? [] : settingsOf(value, path);
     return Object.entries(value).flatMap(([key, inner]) => [path + key, ...settingsOf(inner, `${path}${key}.`)]);
   });
-}
-
-/** @param {Uint8Array} bytes */
-function hex(bytes) {
-  return Buffer.from(bytes).toString('hex');
 }

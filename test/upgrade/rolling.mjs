@@ -1,6 +1,6 @@
 // Upgrades from the real released commits to this tree, under votes: `npm run test:upgrade`.
-// `-- --quick` leaves out the real chain. `--only TEXT` runs the checks with that text in their
-// title, and `--keep` leaves homes and logs.
+// `-- --quick` takes only the previous release, and no real chain. `--only TEXT` runs the checks
+// with that text in their title, and `--keep` leaves homes and logs.
 
 import { parseArgs } from 'node:util';
 import { install } from '../support/chain/nodes.mjs';
@@ -22,7 +22,7 @@ const { quick, only, keep } = parseArgs({
 }).values;
 const counts = { passed: 0, failed: 0, skipped: 0 };
 
-const releases = RELEASES.flatMap((commit) => {
+const releases = (quick ? RELEASES.slice(-1) : RELEASES).flatMap((commit) => {
   const { program: older, folder, reason } = buildRelease(commit);
   if (older === undefined) skip(`upgrades from ${commit}`, reason);
   return older === undefined ? [] : [{ commit, older, folder, keep }];

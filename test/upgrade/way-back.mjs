@@ -1,7 +1,7 @@
-// The previous release runs on homes that this release has made and changed with its new commands.
-// Only a new setting keeps it from starting, and `config check` has said so.
+// The previous release runs on homes that this release has made and changed, after `config check`
+// has named nothing that is in the way.
 
-import { equal, match } from 'node:assert/strict';
+import { deepEqual } from 'node:assert/strict';
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster, HEIGHT_JUMP } from '../support/cluster.mjs';
@@ -25,7 +25,8 @@ export async function wayBack({ older, keep }) {
     side.vote();
     const between = () => side.blocks(cluster, BLOCKS_BETWEEN);
     await between();
-    await assertNewSettingRefused(cluster, older);
+    for (const name of NAMES)
+      deepEqual(JSON.parse(await cluster.must(name, 'config', 'check', '-o', 'json')).goingBack, []);
     await roll(cluster, { program: older, order: NAMES, between });
     await refreshShares(cluster);
     await between();
@@ -59,20 +60,6 @@ async function rescue(cluster, side) {
     await cluster.must(name, 'keys', 'rescue', '--chain-id', chainId);
     await cluster.must(name, 'config', 'reload');
   }
-}
-
-/** @param {Cluster} cluster @param {string} older */
-async function assertNewSettingRefused(cluster, older) {
-  const [name] = NAMES;
-  const setting = '    silenceAfter: 2h\n';
-  const own = cluster.program;
-  configure(cluster, name, (text) => text.replace('    extensions:', `${setting}$&`));
-  match(await cluster.must(name, 'config', 'check'), /does not start with silenceAfter/);
-  cluster.useProgram(older);
-  match((await cluster.runBeside(name, 'config', 'check')).stderr, /silenceAfter/);
-  cluster.useProgram(own);
-  configure(cluster, name, (text) => text.replace(setting, ''));
-  equal(JSON.parse(await cluster.must(name, 'config', 'check', '-o', 'json')).goingBack.length, 0);
 }
 
 /** @param {Cluster} cluster @param {string} name @param {(text: string) => string} change */

@@ -114,7 +114,7 @@ describe('--chains', () => {
   });
 });
 
-it('the step past 32 chains says once that there is no way back', () => {
-  expect([chainCountNotes(32), chainCountNotes(34, 33)]).toEqual([[], []]);
-  expect(chainCountNotes(33, 32)).toEqual([expect.stringContaining('cannot go back')]);
+it('only the step past the chains of the previous release says once that there is no way back', () => {
+  expect([chainCountNotes(256), chainCountNotes(258, 257)]).toEqual([[], []]);
+  expect(chainCountNotes(257, 256)).toEqual([expect.stringContaining('cannot go back')]);
 });

@@ -1,7 +1,7 @@
 /** The operator is told of whatever keeps the previous release from starting on a home. */
 
-import { loadConfig } from '@quorumsign/home';
-import { afterEach, expect, it } from 'vitest';
+import { type Config, loadConfig } from '@quorumsign/home';
+import { afterEach, expect, it, onTestFinished } from 'vitest';
 import { settingsOf } from '../../../test/support/advice.js';
 import { configJsonSchema } from '../../home/src/config/json-schema.js';
 import { chainCountNotes, NEW_SETTINGS, newSettingNotes } from '../../home/src/going-back.js';
@@ -19,11 +19,15 @@ it('knows every setting that the previous release would refuse', () => {
 });
 
 it('config check, config reload and start say when a new setting is in the way', async () => {
+  // A known setting stands in, so that this holds also for a release that adds none.
+  const standIn = ({ chains }: Config) => (chains[0]?.silenceAfter === undefined ? [] : ['silenceAfter of main-1']);
+  Object.assign(NEW_SETTINGS, { standIn });
+  onTestFinished(() => void Reflect.deleteProperty(NEW_SETTINGS, 'standIn'));
   const own = await RunningCluster.create();
   cluster = own;
   const json = async (command: string) => JSON.parse(await own.must('alpha', 'config', command, '-o', 'json'));
   const note =
-    'This matters only if you downgrade: release 0.1.0 does not start with silenceAfter of main-1 in quorumsign.yaml';
+    'This matters only if you downgrade: release 0.2.0 does not start with silenceAfter of main-1 in quorumsign.yaml';
   own.launch('alpha');
   await own.logs('alpha', '"msg":"started"');
   expect((await json('check')).goingBack).toEqual([]);
@@ -38,9 +42,9 @@ it('config check, config reload and start say when a new setting is in the way',
   await own.logs('alpha', '"msg":"started"');
 });
 
-it('notes on going back say that they matter only for a downgrade', async () => {
+it('says nothing of what only releases before the previous one refuse', async () => {
   cluster = await RunningCluster.create();
   await cluster.configure('alpha', (text) => `${text}backup: { required: true }\n`);
   const notes = [...newSettingNotes(await loadConfig(cluster.home('alpha'))), ...chainCountNotes(33)];
-  expect(notes).toEqual(Array(2).fill(expect.stringMatching(/^This matters only if you downgrade/)));
+  expect(notes).toEqual([]);
 });

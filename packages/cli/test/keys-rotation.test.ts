@@ -50,9 +50,7 @@ it('a rotation, with a restart before and after the switch; removing the old key
   const old = await vote(1n);
   await refusesNext('gamma: add "nextKey: generate" to side-1');
   await cluster.listSide(['gamma'], 'floor: "0", nextKey: generate,');
-  expect(await cluster.must('gamma', 'config', 'reload')).toContain(
-    'release 0.1.0 does not start with nextKey of side-1',
-  );
+  await cluster.must('gamma', 'config', 'reload');
   const next = await eventually(() => json('alpha', 'keys', 'next', ...SIDE));
   expect(await eventually(() => cluster.must('alpha', 'keys', 'next', ...SIDE))).toContain(
     `rotate-cons-pub-key '{"@type":"/cosmos.crypto.ed25519.PubKey","key":"${next.publicKey}"}'`,

@@ -39,10 +39,9 @@ async function said(redis: string, ...command: string[]): Promise<{ code: number
   return { code, text: context.out + context.err };
 }
 
-it('a good pair only gets the note about the previous release', async () => {
+it('a good pair gets no finding', async () => {
   const { code, text } = await said(pair('good.pem', 'good.key'), 'config', 'check');
   expect(code).toBe(0);
-  expect(text).toContain('does not start with certificateFile and keyFile of audit.redis');
   expect(text).not.toContain('Redis');
 });
 

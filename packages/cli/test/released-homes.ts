@@ -41,14 +41,18 @@ const releasedSchema = z.object({
     }),
   ),
   homes: z.record(z.string(), homeSchema),
+  /** The last block that has a vote of a second signer. */
+  chainHeight: z.coerce.bigint().optional(),
+  /** By cosigner: a backup of its home, in base64. */
+  backups: z.record(z.string(), z.string()).optional(),
 });
 export type Released = z.infer<typeof releasedSchema>;
 
-/** Each cluster of the test data, as its commit and its name. */
+/** Each cluster of the test data, as its commit and its name. Not those in `states/`. */
 export function listReleased(): [string, string][] {
   return readdirSync(DATA).flatMap((commit) =>
     readdirSync(join(DATA, commit))
-      .filter((file) => file !== SETTINGS)
+      .filter((file) => file.endsWith('.json') && file !== SETTINGS)
       .map((file): [string, string] => [commit, file.replace(/\.json$/, '')]),
   );
 }
@@ -103,6 +107,8 @@ export async function moveHere(
     const config = parse(await readFile(file, 'utf8'));
     for (const member of config.cosigners) member.address = addresses[member.name];
     for (const chain of config.chains) chain.nodes = chain.chainId in nodes ? [{ address: nodes[chain.chainId] }] : [];
+    // Every endpoint is down, so what a cosigner knows comes from its home.
+    for (const chain of config.chains) if (chain.rpc) chain.rpc = [`http://127.0.0.1:${await freePort()}`];
     const here = { peers: addresses, peer: { listen: addresses[name] }, http: { listen: '127.0.0.1:0' } };
     await writeFile(file, stringify({ ...config, ...here }));
   }

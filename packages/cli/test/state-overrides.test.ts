@@ -47,12 +47,13 @@ async function signAt(height: bigint): Promise<void> {
 }
 
 describe('state reset', () => {
-  it('forgets the mark of one chain in the store that is there, and says first that 0.1.0 cannot open it', async () => {
+  it('forgets the mark of one chain in the store that is there, and names the risk', async () => {
     const { storeId } = (await readStore(store())).position;
     expect(await state('reset', 'one', '-o', 'json')).toBe(0);
     expect((await restored()).marks).toMatchObject([{ chainId: 'two', height: 77n }]);
     expect((await readStore(store())).position.storeId).toBe(storeId);
-    expect(context.err).toMatch(/!! After this reset, release 0.1.0 .* cannot open this store.*\n.*signs twice/);
+    expect(context.err).toContain('signs twice');
+    expect(context.err).not.toContain('0.1.0');
     expect(JSON.parse(context.out.slice(context.out.lastIndexOf('{')))).toMatchObject({
       chainId: 'one',
       cosigner: 'alpha',
