@@ -309,3 +309,17 @@ describe('backup restore', () => {
     expect(await lab.backups('alpha')).toEqual([file]);
   });
 });
+
+it('keys init, backup, verify and doctor warn while only a passphrase opens the backup', async () => {
+  const { cluster, path, pass, key, setUp } = await makeLab();
+  expect(await cluster.must('alpha', 'keys', 'init', '--out', path('init.json'), ...pass)).toContain('elsewhere');
+  const warned = async (flags: readonly string[]): Promise<boolean[]> => {
+    const made = await cluster.command('alpha', 'backup', '--out', path('alpha'), ...pass, '-o', 'json');
+    const verified = await cluster.command('alpha', 'backup', 'verify', JSON.parse(made.out).file, ...flags);
+    const { out } = await cluster.command('alpha', 'doctor');
+    return [made.err, verified.err, out].map((text) => text.includes('Only a passphrase opens'));
+  };
+  expect(await warned(pass)).toEqual([true, true, true]);
+  await setUp('alpha');
+  expect(await warned([...key, ...pass])).toEqual([false, false, false]);
+});

@@ -1,10 +1,10 @@
-export { backupDirectoryWarnings, certificateProblem, NO_BACKUP_KEY } from './backup/advice.js';
+export { backupDirectoryWarnings, certificateProblem, NO_BACKUP_KEY, ONLY_PASSPHRASE } from './backup/advice.js';
 export { isOfEpoch } from './backup/contents.js';
 export { isOpenedBy, sendBackup, writeBackup } from './backup/create.js';
 export { listBackups, readIfWhole } from './backup/directory.js';
 export { BackupError, type BackupErrorDetail } from './backup/errors.js';
 export { type OpenedBackup, openBackup } from './backup/open.js';
-export { hasBackupOf, isBackupRequired, stampOfBackupRecord } from './backup/record.js';
+export { hasBackupOf, isBackupRequired, lastBackupNeedsPassphrase, stampOfBackupRecord } from './backup/record.js';
 export { assertRestorable, type Relock, restoreBackup } from './backup/restore.js';
 export { type Snapshot, takeSnapshot } from './backup/snapshot.js';
 export { type BadChain, BadChains, forChain } from './bad-chains.js';

@@ -98,6 +98,11 @@ export async function hasBackupOf(home: string, config: Config, epoch: EpochName
   return stored !== undefined && (await readIfWhole(stored)) !== undefined;
 }
 
+/** Whether there is a last backup, and no backup key opens it. @throws NewerFormatError */
+export async function lastBackupNeedsPassphrase(home: string): Promise<boolean> {
+  return (await readRecord(home))?.recipients.length === 0;
+}
+
 function isInDirectory(file: string | null, { backup }: Config): boolean {
   return backup?.directory === undefined || (file !== null && dirname(file) === resolve(backup.directory));
 }

@@ -8,6 +8,7 @@ import {
   findPassphrase,
   isOfEpoch,
   isOpenedBy,
+  ONLY_PASSPHRASE,
   passphraseCommandOf,
   readCurrentEpoch,
   type Snapshot,
@@ -53,6 +54,7 @@ export async function backupCreate(flags: BackupFlags, options: GlobalOptions, c
     ),
     ...(made.unrecorded === undefined ? [] : [made.unrecorded]),
     ...otherEpochs.map((number) => `The home has key shares of epoch ${number} too, and so has the backup`),
+    ...('passphrase' in seal ? [ONLY_PASSPHRASE] : []),
   ];
   for (const warning of warnings) context.stderr.write(`!! ${withoutControls(warning)}\n`);
   const opens = 'recipients' in seal ? 'backup key' : 'passphrase';

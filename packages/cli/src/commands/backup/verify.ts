@@ -6,6 +6,7 @@ import {
   HomeError,
   isOfEpoch,
   loadUsableConfig,
+  ONLY_PASSPHRASE,
   type OpenedBackup,
   openBackup,
   type PassphraseCommand,
@@ -29,7 +30,8 @@ export async function backupVerify(
   options: GlobalOptions,
   context: CommandContext,
 ): Promise<void> {
-  const { backup } = await openWith(file, flags, options, context);
+  const { backup, needsPassphrase } = await openWith(file, flags, options, context);
+  if (needsPassphrase) context.stderr.write(`!! ${ONLY_PASSPHRASE}\n`);
   const { json, lines, errors } = describeBackup(backup);
   const text = [...lines, ...(errors === 0 ? ['The backup is good'] : [])].join('\n');
   printAnswer(context, options, { json: { ok: errors === 0, ...json }, text });
@@ -41,7 +43,7 @@ export async function openWith(
   { identity, passphraseFile }: OpenFlags,
   options: GlobalOptions,
   context: CommandContext,
-): Promise<{ backup: OpenedBackup; backupKey: HomeKey | undefined }> {
+): Promise<{ backup: OpenedBackup; backupKey: HomeKey | undefined; needsPassphrase: boolean }> {
   const file = given === '-' ? STANDARD_INPUT : given;
   if ([file, identity, passphraseFile].filter((each) => each === STANDARD_INPUT).length > 1)
     throw usageError('Only one of the backup, its key and its passphrase can come from standard input');
@@ -57,10 +59,8 @@ export async function openWith(
     asked ??= find();
     return asked;
   };
-  return {
-    backup: await openBackup(file, { identity: backupKey?.identity, passphrase }, await loadFrost()),
-    backupKey,
-  };
+  const backup = await openBackup(file, { identity: backupKey?.identity, passphrase }, await loadFrost());
+  return { backup, backupKey, needsPassphrase: (await asked) !== undefined };
 }
 
 /** Never the command in the backup. These commands also run where there is no home, or a broken one. */

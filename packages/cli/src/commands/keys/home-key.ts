@@ -30,7 +30,8 @@ export async function keysInit(flags: InitFlags, options: GlobalOptions, context
     text: [
       `home key  ${homeKey}`,
       `Give ${out} to cluster create or members admit: --home-key NAME=FILE. Check that it prints this key, then delete the file.`,
-      'Keep the passphrase on this machine. Nobody else needs it.',
+      'No other cosigner needs the passphrase. But without a backup key, only this passphrase opens your backups.',
+      'Keep a copy of it elsewhere, or set up a backup key: see docs/operation/backing-up.md',
     ].join('\n'),
   });
 }
