@@ -768,9 +768,23 @@ export const MUTANTS = [
   },
   {
     rule: 'no key is lost: a height alone does not remove the old key',
-    file: 'packages/daemon/src/rotation/commands.ts',
+    file: 'packages/daemon/src/rotation/check-removal.ts',
     from: 'if (signsWithNext || withoutVotes) return undefined;',
     to: 'if (isSwitched || signsWithNext || withoutVotes) return undefined;',
-    tests: ['packages/daemon/test/switch-finder.test.ts'],
+    tests: ['packages/daemon/test/check-removal.test.ts'],
+  },
+  {
+    rule: 'no key is lost: the only key in the validator set is not removed',
+    file: 'packages/daemon/src/rotation/check-removal.ts',
+    from: 'has.old !== has.next',
+    to: 'has.old !== has.next && false',
+    tests: ['packages/daemon/test/check-removal.test.ts'],
+  },
+  {
+    rule: 'no key is lost: a spare replaces old files',
+    file: 'packages/keystore/src/stale-keys.ts',
+    from: "each.role !== 'aside' && counts(each)",
+    to: "each.role === 'aside' && counts(each)",
+    tests: ['packages/keystore/test/old-files.test.ts'],
   },
 ];

@@ -21,4 +21,6 @@ export { type Names, openNames } from './names.js';
 export { type ReadHeight, readChainHeights } from './recovery/chain-heights.js';
 export { type Meeting, openMeeting } from './recovery/meeting.js';
 export { inputOf, type MeetingMessage, type Proposal, proposalOf, reasonOf } from './recovery/messages.js';
+export { askForSets } from './rotation/ask-for-sets.js';
+export { checkRemoval } from './rotation/check-removal.js';
 export { type DaemonOptions, runCosigner } from './run-cosigner.js';

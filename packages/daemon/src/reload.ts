@@ -99,6 +99,8 @@ export function createReloader(options: ReloaderOptions, context: DaemonContext)
         problem:
           'cosigners or threshold changed: that is a change of epoch, see quorumsign members change; nothing was changed',
       });
+    const restored = await options.shares.restoreKeys();
+    for (const warning of restored) options.logger.warn({}, warning);
     const undo = from === undefined ? undefined : await copyAdded(from, config, bad);
     const { changes, kept } = await apply(config, bad).catch(async (error: unknown) => {
       await undo?.(error);
@@ -107,7 +109,7 @@ export function createReloader(options: ReloaderOptions, context: DaemonContext)
     for (const { chainId, error } of bad.all) await undo?.(error, chainId);
     if (changes.length > 0 || bad.all.length === 0) options.logger.info({ changes }, 'configuration reloaded');
     if (bad.all.length > 0) throw badEntriesError(bad.all, kept, changes);
-    return changes;
+    return [...restored, ...changes];
   };
   const apply = async (listed: Config, bad: BadChains): Promise<{ changes: string[]; kept: KeptChains }> => {
     const serving = loaded.chains.filter(({ chainId }) => !problems.isUnserved(chainId));
@@ -135,6 +137,7 @@ export function createReloader(options: ReloaderOptions, context: DaemonContext)
     const badIds = bad.all.map(({ chainId }) => chainId);
     const isGood = ({ chainId }: { readonly chainId: string }): boolean => !bad.has(chainId);
     const all = [
+      ...(await shares.keepSpares(opened, bad)),
       ...tlsChanges(loaded.tls, next.tls),
       ...backupChanges(opened.encrypted, config),
       ...changes,

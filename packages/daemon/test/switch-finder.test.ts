@@ -3,7 +3,6 @@ import type { Rotation } from '@quorumsign/cosigner';
 import { switchHeightOf } from '@quorumsign/home';
 import { addressOf } from '@quorumsign/keystore';
 import { describe, expect, it } from 'vitest';
-import { removalProblem } from '../src/rotation/commands.js';
 import { PAGES_MAX } from '../src/rotation/read-validators.js';
 import { SwitchFinder, WAIT_MS_MAX } from '../src/rotation/switch-finder.js';
 import { foundAt, givenAt, merged, newRecord, SERIALS_AHEAD_MAX } from '../src/rotation/switch-words.js';
@@ -189,17 +188,4 @@ describe('the words of two cosigners', () => {
     expect([merged(NONE, { ...early, key: 'other' }), withSerial(SERIALS_AHEAD_MAX + 1)]).toEqual([NONE, NONE]);
     expect(switchHeightOf(withSerial(SERIALS_AHEAD_MAX))).toBe(5n);
   });
-});
-
-it.each([
-  ['old', {}, true, /in use/],
-  ['old', { signsWithNext: true }, true, /in use/],
-  ['old', { fromHeight: 5n, isSwitched: true }, false, /--without-votes/],
-  ['old', { fromHeight: 5n, isSwitched: true }, true, /^allowed$/],
-  ['old', { fromHeight: 5n, isSwitched: true, signsWithNext: true }, false, /^allowed$/],
-  ['next', {}, false, /^allowed$/],
-  ['next', { fromHeight: 50n }, true, /counts from height 50/],
-  ['next', { signsWithNext: true }, true, /last vote/],
-] as const)('a height alone removes no key: %s, %o, without votes: %s', (key, known, withoutVotes, words) => {
-  expect(removalProblem({ ...ROTATION, ...known }, key, withoutVotes) ?? 'allowed').toMatch(words);
 });

@@ -121,6 +121,7 @@ export {
   switchRecordsSchema,
   writeSwitchRecords,
 } from './shares/next-keys.js';
+export { restoredText, staleFileWarnings } from './shares/stale-files.js';
 export { assertStopped } from './store/assert-stopped.js';
 export { checkStore } from './store/check-store.js';
 export { assertFirstEpoch, firstMarks } from './store/first-store.js';

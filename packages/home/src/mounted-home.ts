@@ -14,6 +14,7 @@ import {
   chainFileName,
   chainIdOf,
   type EpochName,
+  isKeyRemoved,
   KeystoreError,
   listDiskShares,
   listShares,
@@ -24,7 +25,7 @@ import {
   shareSetFolder,
 } from '@quorumsign/keystore';
 import { assertKnownVersion, versionKey } from '@quorumsign/runtime';
-import { nextKeyId } from '@quorumsign/sign-state';
+import { chainOfKeyId, nextKeyId } from '@quorumsign/sign-state';
 import { hasStore } from '@quorumsign/store';
 import { z } from 'zod';
 import { type BadChains, forChain } from './bad-chains.js';
@@ -108,7 +109,8 @@ export async function beginMountedHome(
  */
 export async function copyFirstShares(from: string, home: string): Promise<boolean> {
   const { shares } = homePaths(home);
-  const mounted = await filesIn(homePaths(from).shares);
+  // A copy of a home that has run has its spares too. The start makes them again.
+  const mounted = (await filesIn(homePaths(from).shares)).filter((file) => !basename(file).startsWith('@'));
   const present = (await filesIn(shares)).map((file) => basename(file));
   const missing = mounted.filter((file) => !present.includes(basename(file)));
   if (present.length + missing.length > mounted.length) return false; // An operator has put others there.
@@ -162,6 +164,7 @@ export async function copyAddedShares(
       if (present.includes(keyId) || !(await isThere(join(mounted, `${chainFileName(keyId)}.json`)))) continue;
       // A next key may still be mounted when it has become the chain's key.
       if (keyId !== chainId && (await addressIn(mounted, keyId)) === (await addressIn(folder, chainId))) continue;
+      if (await isKeyRemoved(homePaths(home).shares, chainId, await addressIn(mounted, keyId))) continue;
       await forChain(bad, chainId, async () => {
         if ((await readGroup(mounted, keyId)).epoch === epoch.number)
           copied.push({ chainId, files: await copyShare(mounted, folder, keyId) });
@@ -189,6 +192,7 @@ export async function sharesOnlyMounted(from: string, home: string): Promise<str
   for (const file of (await filesIn(mounted)).filter(isShare)) {
     const chainId = chainIdOf(basename(file, extname(file)));
     const address = chainId === undefined ? undefined : await addressIn(mounted, chainId);
+    if (chainId !== undefined && (await isKeyRemoved(homePaths(home).shares, chainOfKeyId(chainId), address))) continue;
     if (address === undefined || !known.includes(address)) only.push(chainId ?? basename(file));
   }
   return only;

@@ -36,6 +36,7 @@ import { waitingText } from './shares/further-chains.js';
 import { assertNotLeftBehind, findUnrecovered, keptText } from './shares/keys-aside.js';
 import { type LoadedShares, loadShares, needsPassphrase } from './shares/load-shares.js';
 import { migrateHome } from './shares/migrate-home.js';
+import { restoredText, staleFileWarnings } from './shares/stale-files.js';
 
 export interface OpenHomeOptions {
   readonly home: string;
@@ -76,7 +77,8 @@ export async function openHome(options: OpenHomeOptions, context: HomeContext): 
   try {
     // The key may have been exported while this command waited for the store.
     await assertNotRetired(home);
-    await finishKeyRemovals(homePaths(home).shares);
+    for (const stale of await finishKeyRemovals(homePaths(home).shares)) logger.warn(restoredText(stale));
+    for (const warning of await staleFileWarnings(homePaths(home).shares)) logger.warn(warning);
     const { epoch, changes, marks } = foldRecords(store.recovered.records);
     if (epoch.number === 0 && changes.left > 0) {
       // The process may have ended before it had destroyed them.
@@ -115,6 +117,8 @@ export async function openHome(options: OpenHomeOptions, context: HomeContext): 
     for (const note of await firstReleaseNotes(home)) logger.warn(note);
     await migrateHome({ directory: homePaths(home).shares, passphrase, shares, logger });
     for (const note of newSettingNotes(config)) logger.info(note);
+    for (const set of shares.shareSets)
+      for (const warning of await shares.files.keepSpares(set.epoch, set.chains)) logger.warn(warning);
     const { waiting } = shares;
     if (waiting.length > 0) logger.warn(waitingText(waiting));
     for (const warning of shares.warnings) logger.warn(warning);

@@ -14,6 +14,7 @@ import {
 import { readKeyFile, updatePrivateFile } from './private-file.js';
 import { listShares, type ShareEntry } from './share-files.js';
 import { listEpochs, shareSetFolder } from './share-sets.js';
+import { findSpareFiles } from './spare-shares.js';
 
 export interface EncryptedShare {
   readonly file: string;
@@ -122,8 +123,10 @@ export async function writeShares(
   texts: ReadonlyMap<string, string>,
   keys: { readonly homeKey: HomeKey; readonly backup: readonly string[] },
 ): Promise<void> {
+  const spares = await findSpareFiles([...texts.keys()]);
   for (const [file, text] of texts) {
     const locked = await lockShare(text, keys);
-    if (locked !== undefined) await updatePrivateFile(file, locked);
+    if (locked === undefined) continue;
+    for (const each of [...(spares.get(file) ?? []), file]) await updatePrivateFile(each, locked);
   }
 }

@@ -15,6 +15,7 @@ export {
   SCRYPT_WORK_FACTOR,
 } from './home-key.js';
 export { type HorcruxShard, readHorcruxHeight, readHorcruxShard } from './horcrux-files.js';
+export { isKeyRemoved } from './key-records.js';
 export { findMissingHomeKey, type MissingHomeKey } from './missing-home-key.js';
 export { type PreparedHomeKey, placeHomeKey, prepareHomeKey, readPreparedHomeKey } from './prepared-home-key.js';
 export {
@@ -30,6 +31,7 @@ export {
 export { type PublicShard, readPublicShard, renderPublicShard } from './public-shard.js';
 export { finishKeyRemovals, removeKeyOfChain } from './remove-key.js';
 export { renderSignerState, renderTmkmsKey, type StateForm } from './render-signer-files.js';
+export { restoreKeys } from './restore-keys.js';
 export { replaceHomeKey, rotatePassphrase } from './rotate-passphrase.js';
 export { armorSealed, type Seal, sealFile, type Unsealed, type UnsealKeys, unsealFile } from './sealed-file.js';
 export {
@@ -68,6 +70,8 @@ export {
   shareSetFolder,
   writeShareSet,
 } from './share-sets.js';
+export { keepSpares, type OpenedKey } from './spare-shares.js';
 export { removeAllShares, removeShareSet, removeSpentShares } from './spent-shares.js';
+export { type StaleKey, staleFileSources, surveyKeys } from './stale-keys.js';
 export { addressOf, importValidatorKey, type ValidatorKey } from './validator-key.js';
 export { importValidatorState, type ValidatorState } from './validator-state.js';

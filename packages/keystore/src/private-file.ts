@@ -130,6 +130,11 @@ export async function readSavedFile(file: string, secret: boolean, remedy?: stri
  */
 export async function readPrivateFolder(folder: string): Promise<string[]> {
   await assertPrivateFolder(folder);
+  return await readFolder(folder);
+}
+
+/** The same whatever the folder's mode is: a wrong mode must not stop the backups of a running cosigner. */
+export async function readFolder(folder: string): Promise<string[]> {
   try {
     return (await readdir(folder)).sort();
   } catch (error) {
@@ -179,6 +184,14 @@ export async function replacePrivateFolder(folder: string, write: (building: str
     throw translate(folder, error);
   }
   await syncFolder(dirname(folder));
+}
+
+/** Gives a file or folder another name in the same folder. @throws KeystoreError */
+export async function renamePrivate(from: string, to: string): Promise<void> {
+  await rename(from, to).catch((error: unknown) => {
+    throw translate(from, error);
+  });
+  await syncFolder(dirname(to));
 }
 
 /** Removes files and folders for good. @throws KeystoreError `KEY_FILE_UNUSABLE` */

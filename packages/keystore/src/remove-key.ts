@@ -1,18 +1,23 @@
 /**
  * Destroys the shares of one of a chain's two keys, on an operator's word (ADR 28).
  *
- * If it is the old key, the files of the next key take the place of its files. That takes several
- * steps. An empty file `@<chain>@replacing` says that they have begun, and the next start goes on.
+ * One new file records the removal. `restore-keys.ts` then does the same as for old files that were
+ * copied in: the next key takes the place of the old one. After a crash the next start goes on.
  */
 
 import { join } from 'node:path';
 import { nextKeyId } from '@quorumsign/sign-state';
-import { addressIn, copyDiskShare, epochsOnDisk } from './disk-shares.js';
-import { readPrivateFolder, removePrivate, replacePrivateFile } from './private-file.js';
-import { chainFileName, chainIdOf, listShares } from './share-files.js';
+import { addressIn, copyDiskShare, epochsOnDisk, listDiskShares } from './disk-shares.js';
+import { KeystoreError } from './errors.js';
+import { recordPath } from './key-records.js';
+import { readPrivateFolder, removePrivate, replacePrivateFile, UNFINISHED } from './private-file.js';
+import { restoreKeys } from './restore-keys.js';
+import { chainFileName, chainIdOf, listShares, lookForShare } from './share-files.js';
 import { removeShareFiles, shareSetFolder } from './share-sets.js';
+import { makeSpare } from './spare-shares.js';
+import type { StaleKey } from './stale-keys.js';
 
-/** In the names of chains' files, `@` is encoded. */
+/** Release 0.2.0 has this empty file while the next key takes the place of the old one. */
 const REPLACING = /^@(.+)@replacing$/;
 
 /**
@@ -24,28 +29,42 @@ const REPLACING = /^@(.+)@replacing$/;
  * @throws KeystoreError
  */
 export async function removeKeyOfChain(directory: string, chainId: string, address: string): Promise<void> {
-  const next = nextKeyId(chainId);
-  // The latest folder last. While it has both keys, the operator can run the command again.
-  for (const epoch of (await epochsOnDisk(directory)).toSorted((a, b) => a.number - b.number)) {
+  await restoreKeys(directory);
+  const keyId = nextKeyId(chainId);
+  for (const epoch of await epochsOnDisk(directory)) {
     const folder = shareSetFolder(directory, epoch);
-    if ((await addressIn(folder, next)) === address) await removeShareFiles(folder, [next]);
-    else if ((await addressIn(folder, chainId)) === address) {
-      const hasNext = (await listShares(folder)).some((share) => share.chainId === next);
-      if (hasNext) await replacePrivateFile(markerOf(folder, chainId), '');
-      await (hasNext ? replaceByNext(folder, chainId) : removeShareFiles(folder, [chainId]));
-    }
+    const next = await addressIn(folder, keyId);
+    if (next !== undefined && next !== address && (await lookForShare(folder, keyId)) !== undefined)
+      await makeSpare({ folder, keyId }, next, 'next');
   }
+  await replacePrivateFile(recordPath(directory, { chainId, address, role: 'removed' }), '');
+  await restoreKeys(directory);
+  const left = (await listDiskShares(directory)).find(
+    (each) => [chainId, keyId].includes(each.chainId) && each.address === address,
+  );
+  if (left === undefined) return;
+  const problem = "this share is kept, because the files of the chain's other key are missing or damaged";
+  throw new KeystoreError({ code: 'KEY_FILE_MISMATCH', file: left.file, problem });
 }
 
-/** Finishes removals that a crash has interrupted. The caller holds the store's lock. @throws KeystoreError */
-export async function finishKeyRemovals(directory: string): Promise<void> {
+/**
+ * Finishes removals that a crash has interrupted, or that old files have undone. The caller holds the
+ * store's lock.
+ *
+ * @returns the files that were stale
+ * @throws KeystoreError
+ */
+export async function finishKeyRemovals(directory: string): Promise<StaleKey[]> {
   for (const epoch of await epochsOnDisk(directory)) {
     const folder = shareSetFolder(directory, epoch);
     for (const name of await readPrivateFolder(folder)) {
+      // A copy that a crash has left half made may have a share in it.
+      if (name.endsWith(UNFINISHED)) await removePrivate([join(folder, name)]);
       const chainId = chainIdOf(REPLACING.exec(name)?.[1] ?? '/');
       if (chainId !== undefined) await replaceByNext(folder, chainId);
     }
   }
+  return await restoreKeys(directory);
 }
 
 /** The share of the next key is removed only when its copy is whole. So this can always run again. */

@@ -8,6 +8,7 @@ import { encryptShares, openShares, readEncryptedShares, writeShares } from './e
 import { KeystoreError } from './errors.js';
 import { removeHeldShares } from './held-shares.js';
 import { generateHomeKey, type HomeKey, type HomeKeyOptions, hasPassphrase, relockHomeKey } from './home-key.js';
+import { restoreKeys } from './restore-keys.js';
 
 /**
  * The home may be in use. After a crash, either the old passphrase opens everything or the new one
@@ -21,6 +22,8 @@ export async function rotatePassphrase(
   newPassphrase: string,
 ): Promise<void> {
   const { directory } = options;
+  // A spare is encrypted anew only together with its share.
+  await restoreKeys(directory);
   // Shares that were copied into the home have the passphrase themselves. They get the key of the
   // home. Other shares are left alone: a running cosigner may destroy them at this moment.
   const locked = (await readEncryptedShares(directory, listDiskShares)).filter(({ content }) => hasPassphrase(content));
@@ -43,6 +46,7 @@ export async function replaceHomeKey(
   options: HomeKeyOptions & { readonly backup: readonly string[]; readonly backupKey: HomeKey },
 ): Promise<void> {
   const { directory, backup, backupKey } = options;
+  await restoreKeys(directory);
   const shares = await readEncryptedShares(directory, listDiskShares);
   if (shares.length === 0) throw inTheClear(directory);
   const texts = await openShares(shares, { homeKey: backupKey }, 'not encrypted to this backup key');

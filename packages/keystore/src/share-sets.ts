@@ -28,7 +28,7 @@ const VERSION = FORMATS.epoch.version;
 export const EPOCH_FILE = '@epoch.json';
 const FOLDER = /^([1-9][0-9]{0,9})-([0-9a-f]{16})$/;
 /** How the names of the files of one share end, the secret ones first. */
-const SHARE_FILES = ['age', 'share', 'json'];
+export const SHARE_FILES: readonly string[] = ['age', 'share', 'json'];
 
 const epochSchema = fields({
   version: z.literal(VERSION, `expected ${VERSION}`),

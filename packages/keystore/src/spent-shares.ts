@@ -11,7 +11,9 @@ import { join } from 'node:path';
 import { type DiskShare, epochsOnDisk, listDiskShares } from './disk-shares.js';
 import { removeHeldShares } from './held-shares.js';
 import { HOME_KEY_FILE } from './home-key.js';
+import { listKeyRecords } from './key-records.js';
 import { readPrivateFolder, removePrivate, UNFINISHED } from './private-file.js';
+import { restoreKeys } from './restore-keys.js';
 import {
   EPOCH_FILE,
   type EpochName,
@@ -19,6 +21,7 @@ import {
   removeUnfinishedShareSets,
   shareSetFolder,
 } from './share-sets.js';
+import { removeSpare } from './spare-shares.js';
 
 /**
  * A share whose key is not known is never spent.
@@ -43,6 +46,8 @@ export async function removeShareSet(
   chainIds: readonly string[],
   inUse?: readonly EpochName[],
 ): Promise<void> {
+  // Stale files would name the wrong keys as safe.
+  await restoreKeys(directory);
   const all = await listDiskShares(directory);
   const own = all.filter((share) => share.epoch.name === epoch.name);
   const safe = own.flatMap(({ chainId, address }) => (chainIds.includes(chainId) && address) || []);
@@ -52,6 +57,8 @@ export async function removeShareSet(
     ...all.filter((share) => isOver(share.epoch)),
     ...own.filter(({ chainId }) => !chainIds.includes(chainId)),
   ];
+  for (const each of await epochsOnDisk(directory))
+    if (each.name === epoch.name || isOver(each)) await removeSpentSpares(shareSetFolder(directory, each), safe);
   await removeSpent(others, safe);
   await removeSpent(
     own.filter(({ chainId }) => chainIds.includes(chainId)),
@@ -70,6 +77,8 @@ export async function removeShareSet(
  * @throws KeystoreError
  */
 export async function removeSpentShares(directory: string, safe: readonly string[]): Promise<DiskShare[]> {
+  await restoreKeys(directory);
+  for (const epoch of await epochsOnDisk(directory)) await removeSpentSpares(shareSetFolder(directory, epoch), safe);
   await removeSpent(await listDiskShares(directory), safe);
   for (const epoch of await epochsOnDisk(directory)) await closeFolder(directory, epoch);
   // These are of keys that were never finished, and copies that were never complete.
@@ -87,6 +96,11 @@ export async function removeSpentShares(directory: string, safe: readonly string
 export async function removeAllShares(directory: string): Promise<void> {
   const all = (await readPrivateFolder(directory)).filter((name) => name !== HOME_KEY_FILE);
   await removePrivate(all.map((name) => join(directory, name)));
+}
+
+async function removeSpentSpares(folder: string, safe: readonly string[]): Promise<void> {
+  for (const record of await listKeyRecords(folder))
+    if (record.role !== 'removed' && isSpent(record, safe)) await removeSpare(record);
 }
 
 async function removeSpent(shares: readonly DiskShare[], safe: readonly string[]): Promise<void> {

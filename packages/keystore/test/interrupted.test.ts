@@ -194,13 +194,12 @@ describe('a process that is killed', () => {
   });
 });
 
-describe('the removal of an old key', () => {
+describe('a removal of an old key that release 0.2.0 has begun', () => {
   const deal = () =>
     frost.deal({ secret: frost.randomSecret(random), threshold: 2, identifiers: [1, 4], epoch: 1, random });
 
   it('is finished by the next start, wherever it was interrupted, and never loses the next key', async () => {
     const [old, next] = [deal(), deal()];
-    const address = keystore.addressOf(old.group.groupKey);
     let isInterrupted = true;
     for (let step = 1; isInterrupted; step++) {
       expect(step).toBeLessThan(50);
@@ -211,11 +210,12 @@ describe('the removal of an old key', () => {
         [nextKeyId(chainId), next],
       ] as const)
         await writeShare({ directory, chainId: id }, group, shares[0] ?? expect.fail());
+      await writeFile(join(directory, '@one@replacing'), '');
       let removals = 0;
       hooks.rm = async (path) => {
         if (/(\.age|\.share|\.json|@replacing)$/.test(path) && ++removals === step) throw new Error('killed');
       };
-      isInterrupted = await keystore.removeKeyOfChain(directory, chainId, address).then(
+      isInterrupted = await keystore.finishKeyRemovals(directory).then(
         () => false,
         () => true,
       );

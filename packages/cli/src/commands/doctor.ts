@@ -28,6 +28,7 @@ import {
   leftBehindText,
   loadUsableConfig,
   readCurrentEpoch,
+  staleFileWarnings,
 } from '@quorumsign/home';
 import { type NodeAddress, parseNodeAddress } from '@quorumsign/privval/signer';
 import { checkLockLoads } from '@quorumsign/store';
@@ -66,7 +67,7 @@ export async function doctor(options: GlobalOptions, context: CommandContext): P
     ...gradeWarnings('certificates', await certificateWarnings(home, config, context.now()), 'valid for a while'),
     ...invalid.all.map(({ chainId, error }): Finding => ({ grade: 'bad', what: chainId, text: error.message })),
     ...(await gradeChains(home, config, context.now())),
-    ...(await gradeLeftBehind(home, config)),
+    ...(await gradeKeys(home, config)),
     ...(await gradeRedisFiles(home, config, context.now())),
     ...(await backupFindings(home, config)).map(
       ({ isFine, text }): Finding => ({ grade: isFine ? 'fine' : 'slow', what: 'backup', text }),
@@ -120,11 +121,16 @@ async function gradeChains(home: string, config: Config, now: Date): Promise<Fin
   return found.map(({ chainId, problem }) => ({ grade: 'bad', what: chainId, text: problem }));
 }
 
-/** Such a key blocks every change of the members, so its operator should know before a machine dies. */
-async function gradeLeftBehind(home: string, config: Config): Promise<Finding[]> {
+/** A key that was left behind blocks every change of the members. Its operator should know before a machine dies. */
+async function gradeKeys(home: string, config: Config): Promise<Finding[]> {
   const current = await expectedEpoch(home, config);
-  const shares = current === undefined ? [] : await findLeftBehind(homePaths(home).shares, current.epoch);
-  return shares.map((share) => ({ grade: 'slow', what: 'keys', text: leftBehindText(share) }));
+  if (current === undefined) return [];
+  const { shares } = homePaths(home);
+  const texts = [
+    ...(await staleFileWarnings(shares)),
+    ...(await findLeftBehind(shares, current.epoch)).map(leftBehindText),
+  ];
+  return texts.map((text) => ({ grade: 'slow', what: 'keys', text }));
 }
 
 /** @returns undefined if no cosigner runs in this home */

@@ -31,6 +31,7 @@ import {
   readNodeIdentity,
   safetyMarginWarning,
   splitByKey,
+  staleFileWarnings,
   writableWarnings,
 } from '@quorumsign/home';
 import { chainFileName, type FurtherChain, sharesWithoutBackup } from '@quorumsign/keystore';
@@ -103,6 +104,7 @@ export async function configCheck(options: GlobalOptions, context: CommandContex
   await attempt(async () => {
     if (current === undefined) return;
     warn((await findLeftBehind(paths.shares, current.epoch)).map(leftBehindText));
+    warn(await staleFileWarnings(paths.shares));
     await checkRoom(current.directory, config);
     further = await findFurtherChains(current.directory, config);
     const { keyed, keyless } = await splitByKey(current.directory, config);

@@ -90,6 +90,13 @@ export class ReloadShares {
     return { chains, epoch, keyless, further, encrypted };
   }
 
+  /** Protects the shares that the cosigner has taken over from old files. @returns warnings */
+  async keepSpares(opened: OpenedShares, bad: BadChains): Promise<string[]> {
+    const { cosigner, shares } = this.#options;
+    const taken = opened.chains.filter(({ chainId }) => !bad.has(chainId));
+    return taken.length === 0 ? [] : await shares.keepSpares(cosigner.epochStatus().epoch, taken);
+  }
+
   /**
    * Forgets the key of each chain that has neither an entry nor a share file, as a restart would.
    * Otherwise the next refresh would write its share again.

@@ -5,7 +5,10 @@ import { type HomeShares, loadUsableConfig, shellWord } from '@quorumsign/home';
 import { addressOf } from '@quorumsign/keystore';
 import type { Logger } from '@quorumsign/runtime';
 import { z } from 'zod';
+import type { DaemonContext } from '../context.js';
 import { DaemonError } from '../errors.js';
+import { askForSets } from './ask-for-sets.js';
+import { checkRemoval } from './check-removal.js';
 import type { SwitchHeights } from './switch-heights.js';
 
 const chainSchema = z.strictObject({ chainId: z.string() });
@@ -15,13 +18,19 @@ const switchSchema = chainSchema.extend({
     .regex(/^[1-9][0-9]{0,18}$/)
     .nullable(),
 });
-const removeSchema = chainSchema.extend({ address: z.string(), withoutVotes: z.boolean(), onlyCheck: z.boolean() });
+const removeSchema = chainSchema.extend({
+  address: z.string(),
+  withoutVotes: z.boolean(),
+  evenIfActive: z.string().optional(),
+  onlyCheck: z.boolean(),
+});
 
 export interface RotationCommandsDeps {
   readonly home: string;
   readonly cosigner: Pick<Cosigner, 'rotations' | 'status'>;
   readonly heights: SwitchHeights;
   readonly shares: Pick<HomeShares, 'removeKey'>;
+  readonly context: Pick<DaemonContext, 'environment' | 'now'>;
   readonly logger: Pick<Logger, 'info'>;
 }
 
@@ -38,26 +47,6 @@ export function rotationCommands(deps: RotationCommandsDeps): Record<string, (bo
     },
     '/keys/remove': (body) => remove(removeSchema.parse(body), deps),
   };
-}
-
-/**
- * Whether an operator may remove a key. An endpoint, a node or one cosigner may have made up the
- * height, so a height alone is not enough.
- *
- * @param withoutVotes - the operator knows that the next key has signed nothing
- * @returns why not
- */
-export function removalProblem(rotation: Rotation, key: 'old' | 'next', withoutVotes: boolean): string | undefined {
-  const { fromHeight, isSwitched, signsWithNext } = rotation;
-  if (key === 'next') {
-    if (signsWithNext) return 'the last vote was signed with this key';
-    if (fromHeight === undefined) return undefined;
-    return `this key counts from height ${fromHeight}. If that is wrong, first run quorumsign keys switch --height auto`;
-  }
-  if (!isSwitched)
-    return 'this key is in use, because the cluster has not switched to the next one; see quorumsign status';
-  if (signsWithNext || withoutVotes) return undefined;
-  return 'the last vote that this cosigner knows of is not of the next key. Wait for one. If the new validator is not in the active set, add --without-votes';
 }
 
 async function generateNext(chainId: string, deps: RotationCommandsDeps): Promise<Uint8Array> {
@@ -89,22 +78,29 @@ async function generateNext(chainId: string, deps: RotationCommandsDeps): Promis
 }
 
 async function remove(asked: z.output<typeof removeSchema>, deps: RotationCommandsDeps): Promise<object> {
-  const { chainId, address, withoutVotes, onlyCheck } = asked;
-  const { chains } = (await loadUsableConfig(deps.home)).config;
+  const { chainId, address, withoutVotes, evenIfActive, onlyCheck } = asked;
+  const { config, bad } = await loadUsableConfig(deps.home);
+  // An invalid entry would look like one without rpc.
+  if (bad.has(chainId))
+    throw refused(`the entry of ${chainId} is invalid. First fix what quorumsign config check names`);
   const rotation = rotationOf(chainId, deps);
   const [next, old] = [addressOf(rotation.nextKey), addressOf(rotation.oldKey)];
   if (address !== next && address !== old)
     throw refused(`${address} is no key of ${chainId}. Its old key is ${old}, and its next one ${next}`);
   const which = address === next ? 'next' : 'old';
-  const problem = removalProblem(rotation, which, withoutVotes);
-  if (problem !== undefined) throw refused(`${problem}. Nothing was changed`);
+  const { signedHeight } = rotation;
+  const answers = await askForSets({ home: deps.home, config, chainId, old, next, signedHeight }, deps.context);
+  // The cluster may have switched while the endpoints were asked.
+  const latest = { ...rotationOf(chainId, deps), signedHeight };
+  const verdict = checkRemoval({ key: which, address, withoutVotes, evenIfActive, rotation: latest, answers });
+  if ('problem' in verdict) throw refused(`${verdict.problem}. Nothing was changed`);
   // A start compares the keys of the two ids.
-  const tied = chains.find((each) => each.keyOf !== undefined && [each.chainId, each.keyOf].includes(chainId));
+  const tied = config.chains.find((each) => each.keyOf !== undefined && [each.chainId, each.keyOf].includes(chainId));
   if (which === 'old' && tied !== undefined)
     throw refused(
       `${tied.chainId} has keyOf: ${tied.keyOf}, and their keys would differ. Take keyOf out of quorumsign.yaml first; the chain keeps its share`,
     );
-  if (onlyCheck) return { removed: which };
+  if (onlyCheck) return { removed: which, warnings: verdict.warnings };
   rotationsOf(chainId, deps).remove(chainId, which === 'next' ? rotation.nextKey : rotation.oldKey);
   await deps.shares.removeKey(chainId, address).catch((error: unknown) => {
     throw refused(

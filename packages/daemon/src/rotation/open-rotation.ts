@@ -27,7 +27,10 @@ export interface OpenRotation {
   stop(): Promise<void>;
 }
 
-export function openRotation(options: OpenRotationOptions, context: Pick<DaemonContext, 'every'>): OpenRotation {
+export function openRotation(
+  options: OpenRotationOptions,
+  context: Pick<DaemonContext, 'every' | 'environment' | 'now'>,
+): OpenRotation {
   const { home, watch } = options;
   const heights = new SwitchHeights(options.stored, {
     ...options,
@@ -38,7 +41,7 @@ export function openRotation(options: OpenRotationOptions, context: Pick<DaemonC
   return {
     heights,
     finder: new SwitchFinder({ watch, heights, clock: systemClock }),
-    commands: rotationCommands({ ...options, heights }),
+    commands: rotationCommands({ ...options, heights, context }),
     start: () => {
       cancelTicks = context.every(SWITCH_TICK_MS, () => heights.tick());
     },

@@ -37,7 +37,7 @@ export interface ValidatorSet {
 export async function readValidators(
   watch: Requests,
   chainId: string,
-  wanted: string,
+  wanted: string | undefined,
 ): Promise<ValidatorSet | undefined> {
   const addresses = new Set<string>();
   let height: string | undefined;
@@ -49,7 +49,7 @@ export async function readValidators(
     if (read === undefined || read.block_height !== (height ?? read.block_height)) return undefined;
     height = read.block_height;
     for (const { address } of read.validators) addresses.add(address.toUpperCase());
-    if (addresses.has(wanted) || page * PER_PAGE >= Number(read.total))
+    if ((wanted !== undefined && addresses.has(wanted)) || page * PER_PAGE >= Number(read.total))
       return { height: BigInt(height), addresses, endpoint: answer.endpoint };
   }
   return undefined;

@@ -8,15 +8,17 @@
 
 import { createHash } from 'node:crypto';
 import { readdir, stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { KEYS_MAX } from '@quorumsign/cosigner';
 import {
   type CopiedShare,
   type EpochName,
   KEY_FILE_BYTES_MAX,
+  KeystoreError,
   listCopiedShares,
   readInput,
+  staleFileSources,
 } from '@quorumsign/keystore';
 import { asUtf8 } from '@quorumsign/runtime';
 import { hasShareAmong } from '../config/load-config.js';
@@ -80,12 +82,20 @@ async function readOnce(home: string, epoch: EpochName): Promise<Snapshot> {
   // A cosigner runs beside a bad entry, and must go on with its backups. They have every share.
   const { config, bad } = parseUsableConfig(String(asUtf8(Buffer.from(text))), configFile, hasShareAmong(sharePaths));
   const { inside, outside } = namedFiles(home, config);
-  const found = [...sharePaths, ...(await pathsBelow(home, IN_HOME.tls)), ...inside];
+  const sources = await sourcesIn(home);
+  const found = [
+    ...sharePaths,
+    ...[...sources.keys()].map((file) => relative(home, file)),
+    ...(await pathsBelow(home, IN_HOME.tls)),
+    ...inside,
+  ];
   const paths = [...new Set(found)].filter((path) => isBackupPath(path, inside)).sort();
   const files = new Map<string, Uint8Array>([[IN_HOME.config, text]]);
   let bytes = 0;
   for (const path of paths) {
-    const content = await readIfThere(join(home, path));
+    const file = join(home, path);
+    const source = sources.has(file) ? sources.get(file) : file;
+    const content = source === undefined ? undefined : await readIfThere(source);
     if (content !== undefined) files.set(path, content);
     bytes += content?.length ?? 0;
     // Half, so that the archive fits too, with its headers and as text.
@@ -99,6 +109,15 @@ async function readOnce(home: string, epoch: EpochName): Promise<Snapshot> {
   const leftOut = [...outside, ...inside.filter((path) => !files.has(path))];
   const invalidChains = bad.all.map(({ chainId }) => chainId);
   return { config, epoch, otherEpochs, files, shares, digest: hash.digest('hex'), leftOut, invalidChains };
+}
+
+/** A backup has the keys that a start would use, whatever old files were copied over them. */
+async function sourcesIn(home: string): Promise<Map<string, string | undefined>> {
+  return await staleFileSources(join(home, IN_HOME.shares)).catch((error: unknown) => {
+    // An epoch has just ended, so the next reading differs.
+    if (error instanceof KeystoreError && error.detail.code === 'KEY_FILE_MISSING') return new Map();
+    throw error;
+  });
 }
 
 /** The files in a folder of the home, and in the folders in it. Links are followed. */

@@ -16,6 +16,7 @@ import {
   listEpochs,
   listShares,
   readGroup,
+  restoreKeys,
   shareSetFolder,
 } from '@quorumsign/keystore';
 import type { PeerAddress } from '@quorumsign/peer';
@@ -26,6 +27,7 @@ import type { Config } from '../config/schema.js';
 import { HomeError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import { FIRST_EPOCH, membersOf } from '../shares/load-shares.js';
+import { restoredText } from '../shares/stale-files.js';
 import { fileProblem } from '../text-file.js';
 import { isGivenUp, type Reading, readOldStores } from './old-stores.js';
 
@@ -50,6 +52,7 @@ export async function readKnowledge({ home, config, reading }: RecoveringHome): 
   const { cluster, cosigner, threshold } = config;
   const paths = homePaths(home);
   const stores = await readOldStores(paths.store, reading);
+  for (const stale of await restoreKeys(paths.shares)) reading.warn(restoredText(stale));
   const first: EpochDescription = { cluster, epoch: FIRST_EPOCH, threshold, members: membersOf(config) };
   const epochs = [first, ...(await listEpochs(paths.shares))];
   const shareSets: KnownShares[] = [];

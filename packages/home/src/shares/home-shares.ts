@@ -16,20 +16,25 @@ import {
   hasHomeKey,
   holdShare,
   KeystoreError,
+  keepSpares,
   listAllShares,
   listDiskShares,
+  type OpenedKey,
   removeKeyOfChain,
   removeShareSet,
+  restoreKeys,
   shareSetFolder,
   sharesWithoutBackup,
   useHeldShare,
   writeFurtherShare,
   writeShareSet,
 } from '@quorumsign/keystore';
+import { chainOfKeyId } from '@quorumsign/sign-state';
 import { type BadChains, forChain } from '../bad-chains.js';
 import type { Config } from '../config/schema.js';
 import { HomeError } from '../errors.js';
 import { describeKeysAside, keptText } from './keys-aside.js';
+import { restoredText } from './stale-files.js';
 
 export interface HomeShares extends ShareFiles {
   /**
@@ -61,6 +66,10 @@ export interface HomeShares extends ShareFiles {
   writeFurther(chains: readonly FurtherChain[], options: FurtherOptions): Promise<void>;
   /** Destroys the files of one of a chain's two keys. @throws KeystoreError */
   removeKey(chainId: string, address: string): Promise<void>;
+  /** Undoes what old files have overwritten. @returns warnings. @throws KeystoreError */
+  restoreKeys(): Promise<string[]>;
+  /** Protects shares that were just opened from old files. @returns a warning if that fails */
+  keepSpares(epoch: Epoch, keys: readonly OpenedKey[]): Promise<string[]>;
 }
 
 export interface FurtherOptions {
@@ -107,17 +116,27 @@ export function createHomeShares(options: HomeSharesOptions): HomeShares {
       }),
     assertHasKey: () => void lock(),
     write: ({ epoch, threshold, chains }, members) =>
-      inTurn(async () => writeShareSet(lock(), { cluster, epoch, threshold, members }, chains)),
+      inTurn(async () => {
+        await writeShareSet(lock(), { cluster, epoch, threshold, members }, chains);
+        await keepSpares(directory, epoch, chains.filter(isNextKey));
+      }),
     hold: (key) => inTurn(async () => holdShare({ ...lock(), chainId: key.chainId }, key)),
-    use: (key, epoch) => inTurn(async () => useHeldShare({ ...lock(), chainId: key.chainId }, epoch, key)),
+    use: (key, epoch) =>
+      inTurn(async () => {
+        await restoreKeys(directory);
+        await useHeldShare({ ...lock(), chainId: key.chainId }, epoch, key);
+        await keepSpares(directory, epoch, [key].filter(isNextKey));
+      }),
+    restoreKeys: () => inTurn(async () => (await restoreKeys(directory)).map(restoredText)),
+    keepSpares: (epoch, keys) => inTurn(() => keepSpares(directory, epoch, keys)).then(() => [], noSpareWarnings),
     remove: (epoch, chainIds, inUse) => inTurn(() => removeShareSet(directory, epoch, chainIds, inUse)),
     removeKey: (chainId, address) => inTurn(() => removeKeyOfChain(directory, chainId, address)),
     keysAside: (epoch, chainIds) =>
-      inTurn(async () =>
-        epoch.number === 0
-          ? (await listDiskShares(directory)).map(keptText)
-          : describeKeysAside(directory, epoch, chainIds),
-      ),
+      inTurn(async () => {
+        await restoreKeys(directory);
+        if (epoch.number === 0) return (await listDiskShares(directory)).map(keptText);
+        return await describeKeysAside(directory, epoch, chainIds);
+      }),
     setBackupKeys: (keys, passphrase, bad) =>
       inTurn(async () => {
         const shares = await sharesWithoutBackup(directory, keys, bad && ((chainId, error) => bad.add(chainId, error)));
@@ -147,6 +166,17 @@ export function createHomeShares(options: HomeSharesOptions): HomeShares {
           await writeFurtherShare({ directory: folder, identifier, ...lock, ...chain }, frost);
       }),
   };
+}
+
+/** Any other new key is the first one under its file's name, so no old file can overwrite it. */
+function isNextKey({ chainId }: OpenedKey): boolean {
+  return chainOfKeyId(chainId) !== chainId;
+}
+
+/** A home that cannot be written still signs. */
+function noSpareWarnings(error: unknown): string[] {
+  if (!(error instanceof KeystoreError)) throw error;
+  return [`A key share has no spare, so old files could overwrite it. Fix this and restart: ${error.message}`];
 }
 
 /**

@@ -9,11 +9,13 @@ import {
   type DiskShare,
   type EpochName,
   epochOfFolder,
+  isKeyRemoved,
   listDiskShares,
   listEpochs,
   listShares,
   shareSetFolder,
 } from '@quorumsign/keystore';
+import { chainOfKeyId } from '@quorumsign/sign-state';
 import { HomeError } from '../errors.js';
 
 const KEEP = 'Keep those files on every machine, and their backups: they may be all that is left of the key';
@@ -36,7 +38,12 @@ async function leftBehindAmong(all: readonly DiskShare[], directory: string, epo
   // A later epoch may still begin, and needs its files then. A recovery has ended all that it knew.
   const isEarly = ({ epoch: { number, name } }: DiskShare) =>
     number > epoch.number && recoveredFrom.every((each) => each.name !== name);
-  return all.filter((share) => share.epoch.name !== epoch.name && !isEarly(share) && !hasKeyOf(current, share));
+  const left: DiskShare[] = [];
+  for (const share of all.filter(
+    (each) => each.epoch.name !== epoch.name && !isEarly(each) && !hasKeyOf(current, each),
+  ))
+    if (!(await isKeyRemoved(directory, chainOfKeyId(share.chainId), share.address))) left.push(share);
+  return left;
 }
 
 /**

@@ -151,6 +151,7 @@ function addRotation(keys: Command, { verb, option, globals }: CommandMaker, con
     .addOption(chain())
     .requiredOption('--address <hex>', 'address of the key that goes')
     .option('--without-votes', 'remove the old key although the next one has signed nothing')
+    .option('--even-if-active <address>', 'remove this key although the validator set has it, or cannot be read')
     .option('--stopped', 'remove the old key from a home whose cosigner cannot run, as recover advises')
     .action(async (flags: RemoveFlags, command: Command) => keysRemove(flags, globals(command), context));
 }

@@ -24,6 +24,7 @@ import {
   passphraseCommandOf,
   type Retirement,
   readRetirement,
+  restoredText,
   type StoppedSigner,
   unfinishedFolders,
   withStoppedSigner,
@@ -36,6 +37,7 @@ import {
   listDiskShares,
   listShares,
   removeSpentShares,
+  restoreKeys,
   syncFolder,
 } from '@quorumsign/keystore';
 import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../../context.js';
@@ -76,6 +78,7 @@ async function exportFrom(
     await assertNotRetired(home);
   }
   const current = await assertLast(signer);
+  for (const stale of await restoreKeys(shares)) context.stderr.write(`!! ${withoutControls(restoredText(stale))}\n`);
   await assertNoneLeftBehind(shares, current);
   const { chainIds, warnings } = await chooseChains(signer, current, flags.chainId);
   const out = resolve(flags.out);

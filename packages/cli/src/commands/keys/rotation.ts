@@ -3,7 +3,7 @@
 import { shellWord } from '@quorumsign/home';
 import { addressOf } from '@quorumsign/keystore';
 import { z } from 'zod';
-import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
+import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../../context.js';
 import { usageError } from '../../errors.js';
 import { ask } from '../admin.js';
 import { confirm } from '../confirm.js';
@@ -11,6 +11,8 @@ import { removeStopped } from './remove-stopped.js';
 
 /** A run that does not come to its end gives up before. */
 const GENERATE_MS_MAX = 60_000;
+/** The cosigner first asks the RPC endpoints, for up to 20 s. */
+const REMOVE_MS_MAX = 40_000;
 /** Heights are 64-bit integers with a sign. */
 const HEIGHT_MAX = 2n ** 63n - 1n;
 
@@ -75,6 +77,7 @@ export interface RemoveFlags {
   readonly chainId: string;
   readonly address: string;
   readonly withoutVotes?: boolean;
+  readonly evenIfActive?: string;
   readonly stopped?: boolean;
 }
 
@@ -84,10 +87,19 @@ export async function keysRemove(flags: RemoveFlags, options: GlobalOptions, con
   const address = flags.address.toUpperCase();
   if (!/^[0-9A-F]{40}$/.test(address))
     throw usageError('--address takes the 40 hexadecimal digits that quorumsign keys show prints');
-  if (flags.stopped === true) return await removeStopped(chainId, address, options, context);
+  const evenIfActive = flags.evenIfActive?.toUpperCase();
+  if (flags.stopped === true) return await removeStopped({ chainId, address, evenIfActive }, options, context);
   const request = (onlyCheck: boolean) =>
-    ask(options, { method: 'POST', path: '/keys/remove', body: { chainId, address, withoutVotes, onlyCheck } });
-  const { removed } = z.object({ removed: z.enum(['old', 'next']) }).parse(await request(true));
+    ask(options, {
+      method: 'POST',
+      path: '/keys/remove',
+      body: { chainId, address, withoutVotes, evenIfActive, onlyCheck },
+      timeoutMs: REMOVE_MS_MAX,
+    });
+  const { removed, warnings } = z
+    .object({ removed: z.enum(['old', 'next']), warnings: z.array(z.string()).default([]) })
+    .parse(await request(true));
+  for (const warning of warnings) context.stderr.write(`!! ${withoutControls(warning)}\n`);
   const check =
     removed === 'old' ? 'that the chain has your votes with the new key' : 'that no transaction has named it';
   await confirm(

@@ -19,9 +19,10 @@ import {
   readSwitchRecords,
   type SwitchRecord,
   splitByKey,
+  staleFileWarnings,
   switchHeightOf,
 } from '@quorumsign/home';
-import { addressOf, listDiskShares, readGroup } from '@quorumsign/keystore';
+import { addressOf, listDiskShares, readGroup, surveyKeys } from '@quorumsign/keystore';
 import { peerIdOf, secretConnectionIdOf, secretConnectionKeyOf } from '@quorumsign/privval/signer';
 import { chainOfKeyId } from '@quorumsign/sign-state';
 import { bech32 } from '@scure/base';
@@ -64,6 +65,9 @@ export async function keysShow(flags: KeysShowFlags, options: GlobalOptions, con
   const identifier = identifierIn(current, config);
   const further = await findFurtherChains(directory, config);
   const switches = await readSwitchRecords(options.home);
+  const survey = (await surveyKeys(homePaths(options.home).shares)).filter(
+    ({ folder, stale }) => folder === directory && stale.length > 0,
+  );
   const keys = [];
   const { keyed, keyless } = await splitByKey(directory, config);
   for (const { chainId } of keyless) context.stderr.write(`${chainId}: ${noKeyYet(chainId)}\n`);
@@ -71,7 +75,13 @@ export async function keysShow(flags: KeysShowFlags, options: GlobalOptions, con
     // Until its share is made, the public key is that of the other chain.
     const held = further.find((each) => each.chainId === chainId)?.keyOf ?? chainId;
     await checkChainName(directory, held);
-    const { groupKey, verificationShares, epoch, threshold } = await readGroup(directory, held);
+    const restored = survey.find((each) => each.chainId === chainId);
+    const { folder, keyId } = restored?.key ?? { folder: directory, keyId: held };
+    const { groupKey, verificationShares, epoch, threshold } = await readGroup(folder, keyId);
+    const next =
+      restored === undefined
+        ? await readNextKey(directory, chainId)
+        : restored.next && (await readGroup(restored.next.folder, restored.next.keyId)).groupKey;
     const share = verificationShares.get(identifier) ?? new Uint8Array();
     keys.push({
       chainId,
@@ -82,7 +92,7 @@ export async function keysShow(flags: KeysShowFlags, options: GlobalOptions, con
       threshold,
       identifier,
       shareFingerprint: createHash('sha256').update(share).digest('hex').slice(0, 16),
-      ...(await nextKeyOf(directory, chainId, switches)),
+      ...nextKeyOf(next, chainId, switches),
     });
   }
   const { shares } = homePaths(options.home);
@@ -93,6 +103,7 @@ export async function keysShow(flags: KeysShowFlags, options: GlobalOptions, con
       config.chains.every((each) => each.chainId !== chainOfKeyId(chainId)),
   );
   for (const note of [
+    ...(await staleFileWarnings(shares)),
     ...unlisted.map((share) => `This home also has a key share of ${keyName(share)}, which is not in quorumsign.yaml`),
     ...(await findLeftBehind(shares, current.epoch)).map(leftBehindText),
   ])
@@ -100,8 +111,7 @@ export async function keysShow(flags: KeysShowFlags, options: GlobalOptions, con
   printAnswer(context, options, { json: keys, text: keys.map(keyText).join('\n\n') });
 }
 
-async function nextKeyOf(directory: string, chainId: string, switches: readonly SwitchRecord[]) {
-  const key = await readNextKey(directory, chainId);
+function nextKeyOf(key: Uint8Array | undefined, chainId: string, switches: readonly SwitchRecord[]) {
   if (key === undefined) return {};
   const publicKey = Buffer.from(key).toString('base64');
   const record = switches.find((each) => each.chainId === chainId && each.key === publicKey);
