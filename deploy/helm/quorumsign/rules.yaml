@@ -29,6 +29,14 @@ groups:
         expr: group by (chain, validator) (quorumsign_paused{cause="second-signer"} == 1)
         labels: { severity: critical }
         annotations: { summary: "A second signer has the key of {{ $labels.chain }}, so the cluster has paused. Stop that signer: quorumsign status says more" }
+      - alert: QuorumsignChainHeld
+        expr: group by (chain, validator, cause) (quorumsign_paused{cause=~"wrong-key|recovery"} == 1)
+        labels: { severity: critical }
+        annotations: { summary: "A cosigner does not sign {{ $labels.chain }} ({{ $labels.cause }}): quorumsign status says what to do" }
+      - alert: QuorumsignPaused
+        expr: group by (chain, validator) (quorumsign_paused{cause="operator"} == 1)
+        labels: { severity: warning }
+        annotations: { summary: "An operator has paused {{ $labels.chain }}. The cluster signs nothing until quorumsign resume" }
       # Every cosigner reports the same blocks. So these take the highest value, and never the sum.
       - alert: QuorumsignMissingBlocks
         expr: max by (chain, validator) (quorumsign_blocks_missed_in_a_row{} and quorumsign:cosigner:seeing{}) >= 5
@@ -125,7 +133,7 @@ groups:
         expr: |
           max by (chain, node) (quorumsign_node_connected{}) == 0
           unless on (chain, node) (quorumsign_node_connected{node=~"grpc://.*"} and on (chain) quorumsign_node_connected{} == 1)
-          unless on (chain, node) (quorumsign_node_connected{} and on (job, instance, chain) quorumsign_paused{cause="standby"} == 1)
+          unless on (chain, node) (quorumsign_node_connected{} and on (job, instance, chain) quorumsign_paused{cause=~"standby|operator"} == 1)
         for: 2m
         labels: { severity: warning }
         annotations: { summary: "No cosigner serves {{ $labels.node }} of {{ $labels.chain }}" }

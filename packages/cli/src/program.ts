@@ -16,6 +16,7 @@ import { doctor } from './commands/doctor.js';
 import { auditVerify, explain, history } from './commands/history.js';
 import { addKeys } from './commands/keys/define.js';
 import { addMembers } from './commands/members/define.js';
+import { pause } from './commands/pause.js';
 import { addRecover } from './commands/recover/define.js';
 import { assertNotRemoved } from './commands/removed.js';
 import { type ResumeFlags, resume } from './commands/resume.js';
@@ -170,11 +171,19 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
     .action(async (flags: { neverSigned?: boolean }, command: Command) =>
       storeInit({ neverSigned: flags.neverSigned === true }, globals(command), context),
     );
+  verb(program, 'pause', 'stop signing a chain in the whole cluster, and print the state for another signer')
+    .argument('<chain-id>', 'the chain')
+    .action(async (chainId: string, _flags: unknown, command: Command) => pause(chainId, globals(command), context));
   // No environment variables: a floor that is left over from another day could cost the stake.
-  verb(program, 'resume', 'sign after a standby or a second signer; on one running cosigner, the other signer stopped')
+  verb(program, 'resume', 'sign after a standby or a pause; on one running cosigner, the other signer stopped')
     .argument('<chain-id>', 'the chain')
     .option('--state <file>', "the stopped signer's state; without it or --floor, the RPC endpoints give the floor")
     .option('--floor <height>', 'above all that the stopped signer has signed')
+    .option('--stopped-cleanly', 'tmkms or Horcrux was stopped in order, so take the exact step of its --state')
+    .option('--never-signed', 'the key has never signed on this chain')
+    .option('--replaces <height>', 'the mistyped floor that this one corrects')
+    .option('--accept-floor <height>', 'set this floor although the RPC endpoints speak against it')
+    .option('--address <hex>', "the address of the key, if it has replaced the chain's key on purpose")
     .action(async (chainId: string, flags: ResumeFlags, command: Command) =>
       resume(chainId, flags, globals(command), context),
     );

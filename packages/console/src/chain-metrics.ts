@@ -7,7 +7,7 @@ import { Counter, Gauge, type Registry } from 'prom-client';
 import { INCLUSIONS } from './on-chain.js';
 import { type ConsoleStatus, validatorAddress } from './status.js';
 
-const PAUSE_CAUSES = ['second-signer', 'standby'];
+const PAUSE_CAUSES = ['second-signer', 'standby', 'operator', 'recovery', 'wrong-key'];
 
 export function createChainMetrics(registry: Registry): (status: ConsoleStatus) => void {
   const options = (name: string, help: string, ...more: string[]) => ({

@@ -50,7 +50,9 @@ export interface ConsoleChain {
   readonly silence?: Silence | undefined;
   readonly progress?: Progress | undefined;
   /** Why the chain is not signed until an operator resumes it. */
-  readonly pause?: { readonly cause: 'second-signer' | 'standby'; readonly text: string } | undefined;
+  readonly pause?:
+    | { readonly cause: 'second-signer' | 'standby' | 'operator' | 'recovery' | 'wrong-key'; readonly text: string }
+    | undefined;
   /** Undefined without RPC endpoints. */
   readonly onChain?: OnChain | undefined;
 }

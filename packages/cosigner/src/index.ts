@@ -5,6 +5,10 @@ export { type Epoch, recoveredEpoch } from './core/epoch.js';
 export { StoreContentError } from './core/errors.js';
 export { type ChainLimits, DEFAULT_LIMITS } from './core/limits.js';
 export { type Lives, lifeOf } from './core/lives/chain-lives.js';
+export type { ChainEvidence, Claim, Evidence, GateRefusal, Grant } from './core/permission/claims.js';
+export { askGate } from './core/permission/gate.js';
+export { refusalText, warningText } from './core/permission/gate-words.js';
+export type { Order, OrderDone, OrderOutcome } from './core/permission/orders.js';
 export {
   type DatedHeight,
   judgeQuietBlocks,
@@ -17,7 +21,7 @@ export {
 export { loggedIn } from './core/replication/entry-data.js';
 export { safetyMargin } from './core/safety-margin.js';
 export { judgeQuiet } from './core/sight/quiet.js';
-export { type Testimony, witnessedHeights } from './core/sight/witnesses.js';
+export { chainEvidence, type Testimony, witnessedHeights } from './core/sight/witnesses.js';
 export { neverSignedBudget } from './core/signer/chain-heights.js';
 export {
   assertKnownRecords,

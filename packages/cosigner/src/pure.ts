@@ -9,6 +9,7 @@ export { type Epoch, FIRST_EPOCH, NO_EPOCH, recoveredEpoch } from './core/epoch.
 export { StoreContentError } from './core/errors.js';
 export { storeName } from './core/fence/own-position.js';
 export { type ChainLimits, DEFAULT_LIMITS } from './core/limits.js';
+export type { Order, OrderDone, OrderOutcome } from './core/permission/orders.js';
 export {
   type DatedHeight,
   judgeQuietBlocks,
@@ -21,8 +22,8 @@ export {
 export { loggedIn } from './core/replication/entry-data.js';
 export type { Testimony } from './core/sight/witnesses.js';
 export { beginBudget } from './core/signer/height-budget.js';
+export { RECORD_PAUSE } from './core/storage/chain-record.js';
 export { RECORD_LIVES } from './core/storage/lives-record.js';
-export { RECORD_PAUSE } from './core/storage/pause-record.js';
 export {
   admissionRecord,
   epochRecord,

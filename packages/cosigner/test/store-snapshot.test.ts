@@ -52,6 +52,7 @@ const FULL: records.RestoredStore = {
     ],
   ]),
   epoch: { number: 2, name: 'cd'.repeat(8) },
+  wasRecovered: true,
   begunMs: 1_700_000_000_000,
   changes: { ...records.NO_CHANGES, left: 1 },
 };
@@ -74,6 +75,6 @@ describe('a snapshot of the store', () => {
     const state = { ...FULL, epoch: FIRST_EPOCH, begunMs: 0, admission: Admission.RECOVERED, refusal: '' };
     cluster.member('a').disk.splice(0, Number.POSITIVE_INFINITY, ...records.dumpRecords(state));
     cluster.start('a');
-    expect(records.foldRecords(cluster.core('a').dump())).toEqual(state);
+    expect(records.foldRecords(cluster.core('a').dump())).toEqual({ ...state, pauses: expect.any(Map) });
   });
 });

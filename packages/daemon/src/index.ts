@@ -1,4 +1,5 @@
 export { type MembersJson, membersSchema, type PartyJson, proposalSchema } from './admin/members.js';
+export { pausedSchema } from './admin/pause.js';
 export { resumedSchema } from './admin/resume.js';
 export { QUIET_WAIT_MS_MAX } from './chain/await-quiet.js';
 export { type BlockReport, blockReportSchema } from './chain/block-question.js';

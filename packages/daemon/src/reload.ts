@@ -174,7 +174,11 @@ export function createReloader(options: ReloaderOptions, context: DaemonContext)
     }
     const { bad } = options;
     const kept = keptChains({ ...options, wanted: next.chains });
-    const taken = { ...next, chains: [...bad.without(next).chains, ...kept.kept] };
+    const taken = {
+      ...next,
+      chains: [...bad.without(next).chains, ...kept.kept],
+      unserved: bad.all.map(({ chainId }) => chainId),
+    };
     const blamed: string[] = [];
     try {
       const good = added.chains.filter(({ chainId }) => !bad.has(chainId));

@@ -123,7 +123,9 @@ export async function openHome(options: OpenHomeOptions, context: HomeContext): 
     if (waiting.length > 0) logger.warn(waitingText(waiting));
     for (const warning of shares.warnings) logger.warn(warning);
     const chains = loaded.cosigner.chains.filter(({ chainId }) => !waiting.includes(chainId) && !bad?.has(chainId));
-    return { ...loaded, cosigner: { ...loaded.cosigner, chains }, frost, shares, admittedBy, store };
+    const listed = [...config.chains, ...(bad?.all ?? [])].map(({ chainId }) => chainId);
+    const unserved = listed.filter((id) => !chains.some(({ chainId }) => chainId === id));
+    return { ...loaded, cosigner: { ...loaded.cosigner, chains, unserved }, frost, shares, admittedBy, store };
   } catch (error) {
     await undoAdded?.(error).catch(() => undefined);
     await store.close();

@@ -13,7 +13,7 @@ export const FORMATS = {
   storeRecord: { title: 'store record', version: 1 },
   mark: { title: 'high-water mark', version: 1 },
   reset: { title: 'reset record', version: 1 },
-  pause: { title: 'pause record', version: 1 },
+  pause: { title: 'pause record', version: 2 },
   logSnapshot: { title: 'log snapshot', version: 1 },
   configuration: { title: 'configuration', version: 1 },
   share: { title: 'key share', version: 1 },

@@ -13,7 +13,7 @@ export const SIGHT_BUGS = [
   ),
   bug(
     'a pause is not written',
-    [{ file: `${SIGHT}/pauses.ts`, from: 'this.#deps.batches.write([pauseRecord(chainId, record)]);', to: '' }],
+    [{ file: `${SIGHT}/../storage/chain-record.ts`, from: 'foreign && sentPrecommit(foreign)', to: 'undefined' }],
     ENDPOINTS,
   ),
   bug(
@@ -23,7 +23,7 @@ export const SIGHT_BUGS = [
   ),
   bug(
     'a paused cosigner gives shares',
-    [{ file: SIGNER, from: 'signer.whyPaused?.(chainId)', to: 'undefined' }],
+    [{ file: SIGNER, from: 'signer.whyPaused?.(message, key)', to: 'undefined' }],
     ENDPOINTS,
   ),
 ];

@@ -1,24 +1,26 @@
 /** `resume`: the operator says that no other signer has the key any more. The whole cluster signs again. */
 
-import { type Cluster, QUIET_WAIT_MS_MAX, resumedSchema } from '@quorumsign/daemon';
+import type { Claim } from '@quorumsign/cosigner';
+import { QUIET_WAIT_MS_MAX, resumedSchema } from '@quorumsign/daemon';
 import { importValidatorState } from '@quorumsign/keystore';
-import { systemClock } from '@quorumsign/runtime';
-import { encodeMarkRecord, floorMark, type MarkRecord } from '@quorumsign/sign-state';
+import { encodeMarkRecord, floorMark } from '@quorumsign/sign-state';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
 import { floorOfState, parseHeight } from '../create/floor.js';
-import { CliError, usageError } from '../errors.js';
-import { ask, readCluster } from './admin.js';
+import { usageError } from '../errors.js';
+import { ask } from './admin.js';
 import { confirm } from './confirm.js';
 
-/** The others follow at once, but their status may be a second old. */
-const LOOKS_MAX = 20;
-const LOOK_MS = 250;
 const IF_HALTED =
-  "None come if the chain needs this validator's vote. Then end this, and give the node's own --state FILE. A floor at the halted height keeps the chain halted, and --floor or the state of tmkms or Horcrux can give one: see docs/operation/moving-a-validator.md. Restart the node afterwards: it never repeats a refused vote";
+  "None come if the chain needs this validator's vote. Then end this, and give the old signer's --state FILE: see docs/operation/moving-a-validator.md";
 
 export interface ResumeFlags {
   readonly state?: string | undefined;
+  readonly stoppedCleanly?: boolean | undefined;
   readonly floor?: string | undefined;
+  readonly neverSigned?: boolean | undefined;
+  readonly replaces?: string | undefined;
+  readonly acceptFloor?: string | undefined;
+  readonly address?: string | undefined;
 }
 
 /** @throws CliError `USAGE`, `REFUSED`; ConsoleError `ADMIN_UNREACHABLE`; KeystoreError */
@@ -28,55 +30,73 @@ export async function resume(
   options: GlobalOptions,
   context: CommandContext,
 ): Promise<void> {
-  const given = await givenFloor(chainId, flags, context);
+  const { floor: given, proof } = await givenClaim(chainId, flags, context);
+  const { neverSigned, address } = flags;
+  const body = {
+    chainId,
+    floor: given && base64(encodeMarkRecord(given)),
+    proof: proof && { signBytes: base64(proof.message.bytes), signature: base64(proof.signature) },
+    replaces: heightOf(flags.replaces, '--replaces'),
+    accepts: heightOf(flags.acceptFloor, '--accept-floor'),
+    neverSigned,
+    address,
+  };
   await confirm(
     chainId,
     `The cluster will sign for ${chainId}. If another signer with this key still runs, or starts again, the validator can double sign and be slashed.`,
     options,
     context,
   );
-  if (given === undefined) context.stderr.write(`waiting for blocks without a signature of this key\n${IF_HALTED}\n`);
-  const body = { chainId, floor: given && Buffer.from(encodeMarkRecord(given)).toString('base64') };
-  const answer = await ask(options, { method: 'POST', path: '/resume', body, timeoutMs: QUIET_WAIT_MS_MAX + 10_000 });
-  const { floor, wasPaused } = resumedSchema.parse(answer);
-  const { others, threshold } = await whenFollowed(chainId, options);
-  const behind = holdingBack(chainId, others);
-  const rest = `${behind.join(' and ')} did not follow. Run the same command there`;
-  if (others.length + 1 - behind.length < threshold)
-    throw new CliError({ code: 'REFUSED', problem: `this cosigner has resumed ${chainId}, but ${rest}` });
-  const done = wasPaused ? `${chainId} is signed again, above height ${floor}` : `${chainId} was not paused here`;
+  if (given === undefined && !neverSigned)
+    context.stderr.write(`waiting for blocks without a signature of this key\n${IF_HALTED}\n`);
+  const answer = await ask(options, { method: 'POST', path: '/resume', body, timeoutMs: QUIET_WAIT_MS_MAX + 30_000 });
+  const { floor, wasPaused, missing = [], stillPaused = [], warnings = [] } = resumedSchema.parse(answer);
+  for (const warning of warnings) context.stderr.write(`warning: ${warning}\n`);
+  const away = missing.filter((name) => !stillPaused.includes(name));
+  const lines = [
+    wasPaused
+      ? `${chainId} is signed again, above height ${floor}`
+      : `${chainId} was not paused here. It is signed above height ${floor}`,
+    ...(stillPaused.length === 0 ? [] : [`${stillPaused.join(' and ')} did not follow. Run the same command there`]),
+    ...(away.length === 0
+      ? []
+      : [`Not stored on ${away.join(' and ')} yet. A cosigner that is away follows when it is back`]),
+  ];
   printAnswer(context, options, {
-    json: { chainId, floor, wasPaused, stillPaused: behind },
-    text: behind.length === 0 ? done : `${done}\n${rest}`,
+    json: { chainId, floor, wasPaused, stillPaused, missing, warnings },
+    text: lines.join('\n'),
   });
 }
 
-/** @returns undefined if the chain is to give it */
-async function givenFloor(
+async function givenClaim(
   chainId: string,
-  { state, floor }: ResumeFlags,
+  { state, floor, neverSigned, stoppedCleanly, replaces }: ResumeFlags,
   context: CommandContext,
-): Promise<MarkRecord | undefined> {
+): Promise<Pick<Claim, 'floor' | 'proof'>> {
   if (state !== undefined && floor !== undefined) throw usageError('give --state or --floor, not both');
-  if (floor !== undefined) return floorMark(parseHeight(floor), chainId, context.now().getTime());
-  if (state === undefined) return undefined;
-  const { mark, warning } = floorOfState(state, await importValidatorState(state), chainId, context.now());
+  if (neverSigned && (state ?? floor ?? replaces) !== undefined)
+    throw usageError('--never-signed does not go with --state, --floor or --replaces');
+  if (stoppedCleanly && state === undefined) throw usageError('--stopped-cleanly needs --state');
+  const timeMs = context.now().getTime();
+  if (floor !== undefined) {
+    const hint = '; for a key that never signed, --never-signed says so';
+    return { floor: floorMark(parseHeight(floor, { hint }), chainId, timeMs) };
+  }
+  if (state === undefined) return { floor: undefined };
+  const read = await importValidatorState(state);
+  const { proof, exact } = read;
+  if (stoppedCleanly && exact !== undefined)
+    return { floor: { ...exact, chainId, timeMs, signBytes: proof?.message }, proof };
+  const { mark, warning } = floorOfState(state, read, chainId, context.now());
   if (mark === undefined) throw usageError(warning ?? `${state} has no height`);
   if (warning !== undefined) context.stderr.write(`warning: ${warning}\n`);
-  return mark;
+  return { floor: mark, proof };
 }
 
-async function whenFollowed(chainId: string, options: GlobalOptions): Promise<Cluster> {
-  for (let looks = 1; ; looks++) {
-    const cluster = await readCluster(options);
-    if (looks === LOOKS_MAX || holdingBack(chainId, cluster.others).length === 0) return cluster;
-    await new Promise<void>((resolve) => systemClock.setTimer(LOOK_MS, resolve));
-  }
+function heightOf(text: string | undefined, flag: string): string | undefined {
+  return text === undefined ? undefined : parseHeight(text, { flag }).toString();
 }
 
-/** A cosigner that is away follows when it comes back. */
-function holdingBack(chainId: string, others: Cluster['others']): string[] {
-  return others
-    .filter(({ status }) => status?.chains.some((chain) => chain.chainId === chainId && chain.pause != null))
-    .map(({ name }) => name);
+function base64(bytes: Uint8Array): string {
+  return Buffer.from(bytes).toString('base64');
 }

@@ -9,6 +9,9 @@ import { MEMBERS_MAX } from 'raft-ts';
 /** Each of 256 chains may have a next key. A change of epoch passes all keys on. */
 export const KEYS_MAX: number = 2 * 256;
 
+/** A store never forgets a chain. A leader takes marks of twice as many, so lists may differ. */
+export const CHAIN_RECORDS_MAX: number = 512;
+
 /** A point with its tag and length. */
 const POINT_BYTES = 34;
 /** The id of a key and the number of its sharing, with tags and lengths. */

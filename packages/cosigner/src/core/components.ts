@@ -1,5 +1,5 @@
 /**
- * Connects the roles of the core: signer, sight, replication, fence, coordinator and requests. Each
+ * Connects the roles of the core: signer, permission, replication, fence, coordinator and requests. Each
  * role builds its own components, in its own folder.
  */
 
@@ -14,11 +14,11 @@ import { PeerLives } from './lives/peer-lives.js';
 import { ParsedMessages } from './parsed-messages.js';
 import { PeerChains } from './peer-chains.js';
 import { PeerFeatures } from './peer-features.js';
+import { Permission } from './permission/permission.js';
 import { ReplicatedLog } from './replication/replicated-log.js';
 import { ReplicatedState } from './replication/replicated-state.js';
 import type { SignStateReplicator } from './replication/sign-state-replicator.js';
 import { createRequests, type RequestComponents } from './requests/create-requests.js';
-import { Sight } from './sight/sight.js';
 import { Signer } from './signer/signer.js';
 import { Batches } from './storage/batches.js';
 import type { RestoredCore } from './storage/records.js';
@@ -49,7 +49,7 @@ export interface Components extends FenceComponents, RequestComponents {
   readonly lives: PeerLives;
   readonly served: PeerChains;
   readonly signer: Signer;
-  readonly sight: Sight;
+  readonly permission: Permission;
   readonly state: ReplicatedState;
   readonly log: SignStateReplicator;
   readonly coordinator: Coordinator;
@@ -85,7 +85,8 @@ export function createComponents(
       log: () => log,
       state: () => state,
       releases: () => ownStore.releases(deps.monotonicMs()),
-      whyPaused: (chainId) => sight.pauses.of(chainId)?.text,
+      whyPaused: (message, key) => permission.permits.refusal(message, key),
+      voted: (chainId) => permission.permits.voted(chainId),
       answerSelf: (reply) => coordinator.sessions.shareReplied(self, reply),
       copy: (released, shares) => requests.copies.released(released, shares),
       ...common,
@@ -110,7 +111,7 @@ export function createComponents(
       batches,
       connections,
       marks,
-      raise: (floor) => signer.raise(floor),
+      raise: (mark) => permission.permits.signed(mark),
       admitted,
       wasReset: (peer, chainId) => coordinator.reports.wasReset(peer, chainId),
       ...common,
@@ -118,9 +119,9 @@ export function createComponents(
     restored,
   );
   const isAdmitted = (): boolean => ownStore.releases(deps.monotonicMs()) === 'yes';
-  const sight: Sight = new Sight(
+  const permission: Permission = new Permission(
     { batches, signer, state, connections, isAdmitted, verify, ...common },
-    restored.pauses,
+    restored,
   );
   const log = new ReplicatedLog(
     { options, deps, state, batches, isConnected, mayVote: () => !ownStore.isJoining, post, changed },
@@ -143,7 +144,7 @@ export function createComponents(
   const requests = createRequests({
     coordinator,
     heights,
-    sight,
+    permission,
     state,
     log,
     fence,
@@ -161,7 +162,7 @@ export function createComponents(
     lives,
     served,
     signer,
-    sight,
+    permission,
     state,
     log,
     ownStore,

@@ -11,8 +11,8 @@ export function restorableOf({
   fence,
   ownStore,
   lives,
-  sight: { pauses },
-}: Pick<Components, 'log' | 'signer' | 'fence' | 'ownStore' | 'lives' | 'sight'>): RestoredCore {
+  permission: { permits },
+}: Pick<Components, 'log' | 'signer' | 'fence' | 'ownStore' | 'lives' | 'permission'>): RestoredCore {
   return {
     raft: log.restorable(),
     marks: marks.all(),
@@ -24,7 +24,7 @@ export function restorableOf({
     closedFor: closing.change,
     heights: heights.all(),
     ...(lives.all === undefined ? {} : { lives: lives.all }),
-    ...(pauses.all.size === 0 ? {} : { pauses: new Map(pauses.all) }),
+    ...(permits.all.size === 0 ? {} : { pauses: new Map(permits.all) }),
   };
 }
 
@@ -38,10 +38,10 @@ export function statusOf(
     ownStore,
     signs,
     lives,
-    sight,
+    permission: { permits, sight },
   }: Pick<
     Components,
-    'log' | 'requests' | 'signer' | 'coordinator' | 'fence' | 'ownStore' | 'signs' | 'lives' | 'sight'
+    'log' | 'requests' | 'signer' | 'coordinator' | 'fence' | 'ownStore' | 'signs' | 'lives' | 'permission'
   >,
   chainIds: Iterable<string>,
   connected: Iterable<string>,
@@ -65,7 +65,7 @@ export function statusOf(
       heightAlarm: signs.alarm(chainId),
       life: sentLife(lives.own(chainId)),
       mismatch: lives.mismatch(chainId),
-      pause: sight.pauses.of(chainId),
+      pause: permits.of(chainId),
       seen: sight.judge.highest(chainId),
     })),
   };

@@ -17,11 +17,12 @@ import { restorableOf, statusOf } from './core-status.js';
 import { Housekeeping } from './housekeeping.js';
 import { keysOf } from './keys/chain-keys.js';
 import { PeerFrames } from './peer-frames.js';
+import type { Order, OrderOutcome } from './permission/orders.js';
 import { encodeEnd } from './replication/entry-data.js';
 import type { VerifiedResult } from './replication/replicated-state.js';
 import { Strain } from './replication/strain.js';
 import { readRequest } from './requests/read-request.js';
-import type { Sight } from './sight/sight.js';
+import type { Testimony } from './sight/witnesses.js';
 import { Step } from './step.js';
 import type { RestoredCore } from './storage/records.js';
 import type {
@@ -39,6 +40,13 @@ import type {
 
 /** The next epoch reads them all before it signs. This leaves a whole round to each of 256 chains. */
 const RESULTS_CARRIED = 1536;
+
+interface SightInputs {
+  precommitSeen(signBytes: Uint8Array, signature: Uint8Array): void;
+  witnessed(chainId: string, testimony: Testimony): void;
+  /** @returns why not; undefined: the members are asked, and `stored` is called if t of them store it */
+  resume(floor: MarkRecord, stored?: () => void): string | undefined;
+}
 
 export class CosignerCore {
   readonly #options: CoreOptions;
@@ -95,6 +103,7 @@ export class CosignerCore {
       connections: this.#connections,
     });
     for (const result of results) this.#components.state.addUnverified(result);
+    this.#components.permission.loads.start();
   }
 
   /**
@@ -125,20 +134,22 @@ export class CosignerCore {
    *   disk before a share of the chain can leave
    * @throws Error if the chain exists with another key
    */
-  setChain(chain: CoreChain & { readonly neverSigned?: boolean | undefined }, floor?: MarkRecord): void {
+  setChain(chain: CoreChain, floor?: MarkRecord): void {
     const before = this.#chains.get(chain.chainId);
     if (before !== undefined && !keysOf(before).some((key) => equalBytes(key, chain.group.groupKey))) {
       throw new Error(`chain ${chain.chainId} already signs with another key; its key changes only by a restart`);
     }
     this.#chains.set(chain.chainId, chain);
-    const { signer, coordinator, state, sight, served } = this.#components;
+    const { signer, coordinator, state, permission, served } = this.#components;
     if (before === undefined) {
       served.tell(this.#connections.keys());
-      sight.judge.added(chain.chainId);
+      permission.sight.judge.added(chain.chainId);
     }
     if (before?.next !== undefined && chain.next === undefined) state.verifyAgain(chain.chainId);
-    if (floor !== undefined) signer.raise(floor);
-    else if (before === undefined && chain.neverSigned === true) signer.addNeverSigned(chain.chainId);
+    permission.loads.entry(chain, floor);
+    const isFree = permission.permits.of(chain.chainId) === undefined;
+    if (isFree && floor === undefined && before === undefined && chain.neverSigned === true)
+      signer.addNeverSigned(chain.chainId);
     coordinator.refill.keepReady();
     this.#step.end();
   }
@@ -148,22 +159,49 @@ export class CosignerCore {
    * memory and on disk, so that the chain can come back.
    */
   removeChain(chainId: string): void {
-    this.#chains.delete(chainId);
+    if (this.#chains.delete(chainId)) this.#components.permission.notes.tell(chainId);
     this.#components.served.tell(this.#connections.keys());
     this.#components.requests.advanceAll();
     this.#step.end();
   }
 
-  /**
-   * A mark never falls. So after a mistyped floor far above the chain, this cosigner could not sign
-   * until the chain is there.
-   *
-   * @returns why this cannot be where the chain is; undefined: it can
-   */
+  /** Call it after each load. @param chainIds - of all entries of quorumsign.yaml, also of invalid ones */
+  setListed(chainIds: readonly string[]): void {
+    this.#components.permission.loads.listed(chainIds);
+    this.#step.end();
+  }
+
+  /** @returns why the gate refuses an entry with this floor; undefined: it does not */
   floorProblem(floor: MarkRecord): string | undefined {
-    const { chainId, height } = floor;
-    if (this.#components.signer.heights.canBeAt(floor)) return undefined;
-    return `floor ${height} is above where ${chainId} can be by now, and up to it nothing could be signed any more. Correct it. If the chain is really there, leave the floor out, and run quorumsign state allow-jump ${chainId} --to ${height} on every cosigner`;
+    return this.#components.permission.loads.floorProblem(floor);
+  }
+
+  /** @returns why the store has no room for this chain; undefined: it has */
+  roomProblem(chainId: string): string | undefined {
+    return this.#components.permission.loads.roomProblem(chainId);
+  }
+
+  /**
+   * Something outside the store remembers a signature, which the caller has verified.
+   *
+   * @returns false if the chain cannot be there; then nothing was changed
+   */
+  remember(signed: MarkRecord): boolean {
+    if (!this.#components.signer.heights.canBeAt(signed)) return false;
+    this.#components.permission.permits.signed(signed);
+    this.#step.end();
+    return true;
+  }
+
+  /** An operator pauses or resumes a chain, for the whole cluster. @param answer - called once */
+  order(order: Order, answer: (outcome: OrderOutcome) => void): void {
+    this.#components.permission.order(order, answer);
+    this.#step.end();
+  }
+
+  /** This core gets no more input. Operators who wait for it are answered. */
+  abandon(): void {
+    this.#components.permission.abandon();
   }
 
   /**
@@ -183,8 +221,16 @@ export class CosignerCore {
    *
    * @param durable - called when everything that it has changed is on disk
    */
-  see<T>(input: (sight: Pick<Sight, 'precommitSeen' | 'witnessed' | 'resume'>) => T, durable?: () => void): T {
-    const result = input(this.#components.sight);
+  see<T>(input: (sight: SightInputs) => T, durable?: () => void): T {
+    const { permission } = this.#components;
+    const result = input({
+      precommitSeen: (signBytes, signature) => permission.sight.precommitSeen(signBytes, signature),
+      witnessed: (chainId, testimony) => {
+        permission.sight.witnesses.hear(chainId, testimony);
+        permission.follow(chainId);
+      },
+      resume: (floor, stored = () => {}) => permission.resume(floor, stored),
+    });
     if (durable !== undefined) this.#components.batches.waiting.callbacks.push(durable);
     this.#step.end();
     return result;
@@ -220,6 +266,7 @@ export class CosignerCore {
     signer.answers.retryEarly();
     requests.expire(now, ({ arrivedMs }) => leaderless.givesUpRequest(arrivedMs, now));
     coordinator.raw.expire(now);
+    this.#components.permission.commands.tick();
     if (leaderless.observe(log.hasLeader, now)) {
       this.#deps.emit({
         kind: 'disconnect-nodes',
@@ -232,9 +279,15 @@ export class CosignerCore {
 
   /** Time until `tick` must be called if there is no other input before, ms. */
   get quietMs(): number {
-    const { requests, coordinator, signer, log, state } = this.#components;
+    const { requests, coordinator, signer, log, state, permission } = this.#components;
     const now = this.#deps.monotonicMs();
-    if (!requests.isEmpty() || coordinator.raw.isBusy || signer.answers.hasEarly || state.hasEnd)
+    if (
+      !requests.isEmpty() ||
+      coordinator.raw.isBusy ||
+      signer.answers.hasEarly ||
+      state.hasEnd ||
+      permission.commands.isAwaited
+    )
       return this.#tickedMs + this.#options.tickMs - now;
     return Math.min(log.quietMs(now), this.#housekeeping.leftMs(now));
   }
@@ -257,6 +310,7 @@ export class CosignerCore {
     fence.disconnected(connection);
     outbox.drop(peer);
     served.forget(peer);
+    this.#components.permission.notes.forget(peer);
     if (wasOutside) return;
     this.#connections.delete(peer);
     signer.connectionLost(peer);
@@ -415,7 +469,7 @@ export class CosignerCore {
     this.#connections.set(peer, connection);
     signer.reporter.forget(peer);
     log.peerReachable(peer);
-    this.#components.sight.notes.repeat([peer]);
+    this.#components.permission.notes.greet(peer);
     this.#components.served.tell([peer]);
     this.#step.flushNow();
     coordinator.refill.keepReady();
@@ -438,7 +492,7 @@ export class CosignerCore {
   }
 
   #accept(asked: IncomingRequest): void {
-    const { parse, requests, handOver } = this.#components;
+    const { parse, requests, handOver, permission } = this.#components;
     const request = readRequest(asked, {
       parse,
       sha256: (bytes) => this.#deps.sha256(bytes),
@@ -450,6 +504,11 @@ export class CosignerCore {
       return;
     }
     handOver.asked(asked.origin, request.arrivedMs);
+    // A leader that alone holds a chain must not refuse what the others can sign.
+    const signers = this.leader === this.#options.name ? permission.signersBeside(request.message.chainId) : [];
+    const signer =
+      signers.length === 0 ? undefined : handOver.lacksChain(request.message.chainId, signers, request.arrivedMs);
+    if (signer !== undefined) this.#transfer(signer);
     requests.add(request);
     if (asked.origin === undefined || this.#chains.has(request.message.chainId)) return;
     const next = handOver.lacksChain(request.message.chainId, this.#peersInTurn(), request.arrivedMs);

@@ -42,7 +42,7 @@ export interface HousekeepingDeps {
     | 'coordinator'
     | 'handOver'
     | 'signs'
-    | 'sight'
+    | 'permission'
     | 'state'
     | 'lives'
     | 'served'
@@ -117,7 +117,7 @@ export class Housekeeping {
     fence.tick([...this.#deps.connections.keys()], tells);
     if (this.#passOn.isDue(nowMs)) {
       fence.passOn([...this.#deps.connections.keys()]);
-      this.#deps.components.sight.notes.repeat();
+      this.#deps.components.permission.notes.repeat();
     }
     log.compact();
     if (this.#expire.isDue(nowMs)) signer.nonces.pairs.expire(nowMs - NONCES_EXPIRE_MS);

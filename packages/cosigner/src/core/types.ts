@@ -30,8 +30,15 @@ export interface CoreChain {
   readonly limits: ChainLimits;
   /** Which bytes without height, round and step are signed, if any. */
   readonly rawBytes: RawBytesPolicy;
-  /** Another signer has the key. While the chain has no mark, nothing is signed. */
+  /** Another signer has the key. An entry that appears with this holds the chain. */
   readonly standBy?: boolean | undefined;
+  /**
+   * Whether the entry says that the key has never signed. With false, a new chain needs a floor.
+   * Undefined: there is no file, and the calling program vouches for the chain.
+   */
+  readonly neverSigned?: boolean | undefined;
+  /** As in {@link SharedChain}. */
+  readonly transcript?: Uint8Array | undefined;
   readonly next?: NextKey | undefined;
 }
 
@@ -240,6 +247,8 @@ export type CoreEvent =
   | { readonly kind: 'fenced'; readonly peer: string; readonly reason: string }
   /** `height`: of the second signer's precommit. */
   | { readonly kind: 'paused'; readonly chainId: string; readonly height: bigint; readonly text: string }
+  /** `entry-ignored`: a part of the chain's entry has no effect. */
+  | { readonly kind: 'held' | 'entry-ignored'; readonly chainId: string; readonly text: string }
   /** `height`: of the new floor. */
   | { readonly kind: 'resumed' | 'signed-before'; readonly chainId: string; readonly height: bigint }
   | { readonly kind: 'hedged'; readonly chainId: string; readonly label: string }
@@ -327,7 +336,7 @@ export interface CoreStatus {
 
 /** Why a chain is not signed until an operator resumes it. */
 export interface Pause {
-  readonly cause: 'second-signer' | 'standby';
+  readonly cause: 'second-signer' | 'standby' | 'operator' | 'recovery' | 'wrong-key';
   /** Of the second signer's precommit. */
   readonly height: bigint | undefined;
   /** What happened and what to do. */

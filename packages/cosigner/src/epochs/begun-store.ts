@@ -5,6 +5,7 @@ import { type Epoch, NO_EPOCH } from '../core/epoch.js';
 import { lifeOf } from '../core/lives/chain-lives.js';
 import { neverSignedBudget, timeOf } from '../core/signer/chain-heights.js';
 import { beginBudget } from '../core/signer/height-budget.js';
+import { afterMark } from '../core/storage/chain-record.js';
 import type { HeightBudget, RestoredStore } from '../core/storage/records.js';
 import { Admission, type ChangeRecord, type StorePosition } from '../gen/cosigner/cosigner.js';
 import type { NextEpoch } from './ceremony/ceremony-deps.js';
@@ -47,14 +48,19 @@ export function atEpoch(
     heights,
     changes: record,
     lives: lives.size === 0 ? undefined : lives,
-    pauses: old.pauses,
+    // From now on a floor may cover votes of the others, so nobody lowers it.
+    pauses: old.pauses && new Map([...old.pauses].map(([chainId, each]) => [chainId, afterMark(each)])),
+    wasRecovered: old.wasRecovered,
   };
   return restored;
 }
 
 /** The state of a store that leaves its epoch and is in none then. */
-export function atNoEpoch(changes: ChangeRecord, { marks, heights, lives, pauses }: RestoredStore): RestoredStore {
-  return { ...newEpoch(NO_EPOCH, new Map()), begunMs: 0, marks, heights, changes, lives, pauses };
+export function atNoEpoch(
+  changes: ChangeRecord,
+  { marks, heights, lives, pauses, wasRecovered }: RestoredStore,
+): RestoredStore {
+  return { ...newEpoch(NO_EPOCH, new Map()), begunMs: 0, marks, heights, changes, lives, pauses, wasRecovered };
 }
 
 function newEpoch(

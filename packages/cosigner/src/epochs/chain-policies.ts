@@ -9,6 +9,8 @@ import type { ChainPolicy, ConfiguredChain } from './epoched-types.js';
 import { keyIn } from './key-share-sets.js';
 
 export class ChainPolicies {
+  /** The ids of all entries at the last load, also of invalid ones. */
+  listed: readonly string[] | undefined;
   readonly #policies: Map<string, ChainPolicy>;
   readonly #floors = new Map<string, MarkRecord>();
   readonly #switches = new Map<string, bigint | undefined>();
@@ -17,9 +19,10 @@ export class ChainPolicies {
     this.#policies = new Map(policies);
   }
 
-  set({ chainId, limits, rawBytes, standBy }: ConfiguredChain, floor: MarkRecord | undefined): void {
-    this.#policies.set(chainId, { limits, rawBytes, standBy });
+  set({ chainId, limits, rawBytes, standBy, neverSigned }: ConfiguredChain, floor: MarkRecord | undefined): void {
+    this.#policies.set(chainId, { limits, rawBytes, standBy, neverSigned });
     if (floor !== undefined) this.#floors.set(chainId, floor);
+    else this.#floors.delete(chainId);
   }
 
   remove(chainId: string): void {

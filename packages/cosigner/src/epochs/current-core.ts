@@ -10,6 +10,7 @@ import { CosignerCore } from '../core/core.js';
 import { type Epoch, NO_EPOCH } from '../core/epoch.js';
 import { OwnPosition } from '../core/fence/own-position.js';
 import type { Lives } from '../core/lives/chain-lives.js';
+import { storedRecords } from '../core/storage/chain-record.js';
 import { livesRecords } from '../core/storage/lives-record.js';
 import {
   changeRecord,
@@ -127,12 +128,13 @@ export class CurrentCore {
     const { shareSet, record, marks, results } = next;
     this.#restored = atEpoch(next, { name: this.#options.name, wallMs: this.#deps.wallMs() }, this.state);
     this.#leave();
-    const { peerStores, heights, begunMs } = this.#restored;
+    const { peerStores, heights, begunMs, pauses, wasRecovered } = this.#restored;
     const records = [
       changeRecord(record),
-      epochRecord(shareSet.epoch, begunMs),
+      epochRecord(shareSet.epoch, begunMs, wasRecovered),
       ...livesRecords(next.lives),
       ...marks.map(markRecord),
+      ...storedRecords(pauses, this.#restored.marks),
       ...[...peerStores].map(([peer, store]) => peerStoreRecord(peer, store)),
       ...[...heights].map(([chainId, budget]) => heightBudgetRecord(chainId, budget)),
     ];
@@ -158,6 +160,7 @@ export class CurrentCore {
   }
 
   #leave(): void {
+    this.#core?.abandon();
     this.#core = undefined;
     this.#generation++;
     this.#components.requests.use(undefined);
@@ -171,6 +174,7 @@ export class CurrentCore {
     if (shareSet === undefined) throw new Error(noShares(this.#epoch, []));
     this.#core = this.#newCore(shareSet, results);
     for (const chain of policies.chainsOf(shareSet)) this.#core.setChain(chain, policies.floor(chain.chainId));
+    if (policies.listed !== undefined) this.#core.setListed(policies.listed);
     for (const connection of connections.values()) this.connected(connection);
     requests.use(this.#core);
   }

@@ -36,7 +36,7 @@ export class EpochChains {
    */
   setChain(chain: ConfiguredChain, floor?: MarkRecord): string | undefined {
     const { chainId, group, share, transcript } = chain;
-    const problem = floor && this.#core?.floorProblem(floor);
+    const problem = (floor && this.#core?.floorProblem(floor)) ?? this.#core?.roomProblem(chainOfKeyId(chainId));
     if (problem !== undefined) return problem;
     const { shareSet } = this.#deps.current;
     const known = shareSet?.chains.find((each) => each.chainId === chainId);
@@ -55,7 +55,7 @@ export class EpochChains {
       return `chain ${chainId} already signs with another key; its key changes only by a restart`;
     this.#deps.policies.set(chain, floor);
     const signed = this.signedChain(chainOfKeyId(chainId));
-    if (signed !== undefined) this.#core?.setChain({ ...signed, neverSigned: chain.neverSigned }, floor);
+    if (signed !== undefined) this.#core?.setChain(signed, floor);
     return undefined;
   }
 

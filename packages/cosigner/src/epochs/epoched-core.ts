@@ -10,6 +10,7 @@ import { isSameEpoch } from '../core/epoch.js';
 import { droppedFor, PeerInputError } from '../core/errors.js';
 import { fencedMessage } from '../core/fence/own-store.js';
 import { lifeOf, withoutResets } from '../core/lives/chain-lives.js';
+import { notServed, type Order, type OrderOutcome } from '../core/permission/orders.js';
 import type { Testimony } from '../core/sight/witnesses.js';
 import { changeRecord, dumpRecords, type RestoredStore } from '../core/storage/records.js';
 import type {
@@ -199,20 +200,33 @@ export class EpochedCore {
     this.#core?.see((sight) => sight.witnessed(chainId, testimony));
   }
 
+  /** See {@link CosignerCore.setListed}. */
+  setListed(chainIds: readonly string[]): void {
+    this.#policies.listed = chainIds;
+    this.#core?.setListed(chainIds);
+  }
+
+  /** See {@link CosignerCore.remember}. A newcomer gets its marks with its first epoch. */
+  remember(signed: MarkRecord): boolean {
+    return this.#core?.remember(signed) ?? true;
+  }
+
+  /** See {@link CosignerCore.order}. */
+  order(order: Order, answer: (outcome: OrderOutcome) => void): void {
+    const settle = (outcome: OrderOutcome): void => this.#answer(() => answer(outcome));
+    if (this.#core === undefined) settle(notServed(order.chainId));
+    else this.#core.order(order, settle);
+  }
+
   /**
-   * An operator ends the pause or the standby of a chain, for the whole cluster.
+   * A short form of {@link order}.
    *
-   * @returns undefined when it is on its way to the disk, else why not
+   * @param durable - called if t members store it
+   * @returns undefined when the members are asked, else why not
    */
   resume(floor: MarkRecord, durable: () => void): string | undefined {
     if (this.#core === undefined) return NO_LEADER;
-    const problem = this.#core.see((sight) => sight.resume(floor));
-    if (problem === undefined)
-      this.#core.see(
-        () => {},
-        () => this.#answer(durable),
-      );
-    return problem;
+    return this.#core.see((sight) => sight.resume(floor, () => this.#answer(durable)));
   }
 
   /** Time has passed. Call it when {@link quietMs} is over, or earlier. */

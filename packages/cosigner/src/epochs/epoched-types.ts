@@ -22,6 +22,8 @@ export interface ChainPolicy {
   readonly limits: ChainLimits;
   readonly rawBytes: RawBytesPolicy;
   readonly standBy?: boolean | undefined;
+  /** As in `CoreChain`. If it is true when a chain is added, its first height is not left out. */
+  readonly neverSigned?: boolean | undefined;
 }
 
 /**
@@ -30,8 +32,6 @@ export interface ChainPolicy {
  */
 export interface ConfiguredChain extends ChainPolicy, Partial<Omit<SharedChain, 'chainId'>> {
   readonly chainId: string;
-  /** Its key is known never to have signed, so its first height is not left out. */
-  readonly neverSigned?: boolean | undefined;
 }
 
 export interface EpochedStatus extends CoreStatus {

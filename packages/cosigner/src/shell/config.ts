@@ -40,9 +40,9 @@ export interface CosignerConfig {
      * store count.
      */
     readonly floor: MarkRecord | undefined;
-    /** The operator says that the key has never signed. */
+    /** The operator says that the key has never signed. With false, a new chain needs a floor. */
     readonly neverSigned?: boolean | undefined;
-    /** Another signer has the key. While the chain has no mark, nothing is signed. */
+    /** Another signer has the key. An entry that appears with this holds the chain. */
     readonly standBy?: boolean | undefined;
     readonly nodes: readonly NodeEndpoint[];
     /** Whether the cosigners may generate a key together, if the chain has none. */
@@ -50,6 +50,8 @@ export interface CosignerConfig {
     /** Whether they may generate its next key together. */
     readonly generatesNextKey?: boolean | undefined;
   }[];
+  /** The ids of further entries, which are invalid or have to wait. They have not disappeared. */
+  readonly unserved?: readonly string[] | undefined;
   /**
    * The interval between scheduled refreshes of the shares. It is undefined if there is no
    * schedule.

@@ -49,6 +49,12 @@ export class CoreEvents {
       case 'paused':
         logger.error({ chainId: event.chainId, height: String(event.height), reason: event.text }, 'a second signer');
         return;
+      case 'held':
+        logger.warn({ chainId: event.chainId, reason: event.text }, 'the chain is held');
+        return;
+      case 'entry-ignored':
+        logger.warn({ chainId: event.chainId, reason: event.text }, 'a setting of the chain has no effect');
+        return;
       case 'resumed':
         logger.info({ chainId: event.chainId, floor: String(event.height) }, 'signing resumes');
         return;

@@ -234,7 +234,10 @@ function createCore(
       name: cosigner,
       shareSets,
       policies: new Map(
-        chains.map(({ chainId, limits, rawBytes, standBy }) => [chainId, { limits, rawBytes, standBy }]),
+        chains.map(({ chainId, limits, rawBytes, standBy, neverSigned }) => [
+          chainId,
+          { limits, rawBytes, standBy, neverSigned },
+        ]),
       ),
       deadlineMs,
       tickMs: TICK_MS,

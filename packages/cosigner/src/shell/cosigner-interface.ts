@@ -4,6 +4,7 @@ import type { AddressBook } from '@quorumsign/dial';
 import type { Logger } from '@quorumsign/runtime';
 import type { MarkRecord } from '@quorumsign/sign-state';
 import type { DurableLog } from '@quorumsign/store';
+import type { Order, OrderOutcome } from '../core/permission/orders.js';
 import type { Testimony } from '../core/sight/witnesses.js';
 import type { KeyShareSet, SharedChain } from '../core/types.js';
 import type { EpochedStatus } from '../epochs/epoched-types.js';
@@ -86,6 +87,8 @@ export interface Cosigner {
    * @throws Error with the reason if that fails
    */
   generateKey(chainId: string): Promise<Uint8Array>;
+  /** An operator pauses or resumes a chain, for the whole cluster. It resolves within some seconds. */
+  order?(order: Order): Promise<OrderOutcome>;
   /** Takes what RPC endpoints show. It can be used before `start`. */
   readonly sight?: CosignerSight;
   /** The chains that have a next key. */
@@ -111,7 +114,7 @@ export interface CosignerSight {
   /**
    * An operator ends the pause or the standby of a chain, for the whole cluster.
    *
-   * @returns resolves when the floor is on disk
+   * @returns resolves when t members have the floor on disk
    * @throws Error with the reason if the cosigner refuses
    */
   resume(floor: MarkRecord): Promise<void>;

@@ -11,6 +11,7 @@ import type { Logger } from '@quorumsign/runtime';
 import { nextKeyId } from '@quorumsign/sign-state';
 import { type DurableLog, openStore } from '@quorumsign/store';
 import { mismatchProblem } from '../core/lives/peer-lives.js';
+import type { Order, OrderOutcome } from '../core/permission/orders.js';
 import { safetyMargin } from '../core/safety-margin.js';
 import { assertKnownRecords } from '../core/storage/records.js';
 import type { CoreEvent, KeyShareSet, SharedChain } from '../core/types.js';
@@ -76,7 +77,10 @@ class CosignerShell implements Cosigner {
   readonly sight: CosignerSight = {
     precommitSeen: (signBytes, signature) => this.#see((core) => core.precommitSeen(signBytes, signature)),
     witnessed: (chainId, testimony) => this.#see((core) => core.witnessed(chainId, testimony)),
-    resume: (floor) => this.#command((core, durable) => core.resume(floor, durable)),
+    resume: async (floor) => {
+      const outcome = await this.order({ kind: 'resume', chainId: floor.chainId, hold: undefined, claim: { floor } });
+      if (outcome.kind === 'refused') throw new Error(outcome.text);
+    },
   };
   readonly rotations: Rotations;
   readonly #chains: ServedChains;
@@ -96,6 +100,8 @@ class CosignerShell implements Cosigner {
   readonly #die: (reason: FatalReason) => void;
   #startedMs: number | undefined;
   #stopped = false;
+  /** What the core says of the entries while a reload is under way. */
+  #reloadNotes: string[] | undefined;
 
   constructor(config: CosignerConfig, deps: CosignerDeps, log: DurableLog, frost: Frost & KeyGenerator) {
     let die: (reason: FatalReason) => void = () => {};
@@ -280,16 +286,24 @@ class CosignerShell implements Cosigner {
     return this.#command((core, durable) => core.allowJump(chainId, height, durable));
   }
 
+  order(order: Order): Promise<OrderOutcome> {
+    return new Promise((resolve) => this.#core.input((core) => core.order(order, resolve)));
+  }
+
   async reload(
     config: CosignerConfig,
     added: readonly SharedChain[],
     blame?: (chainId: string) => void,
   ): Promise<string[]> {
     const before = this.#config;
-    const changes = await this.#chains.reload(config, added, blame);
+    const notes: string[] = [];
+    this.#reloadNotes = notes;
+    const changes = await this.#chains.reload(config, added, blame).finally(() => {
+      this.#reloadNotes = undefined;
+    });
     this.#refresh.set(config.refreshMs);
     if (config.refreshMs !== before.refreshMs) changes.push('the schedule of refreshes changed');
-    return [...changes, ...this.#peers.reload(config)];
+    return [...changes, ...notes, ...this.#peers.reload(config)];
   }
 
   forgetChain(chainId: string): boolean {
@@ -344,6 +358,8 @@ class CosignerShell implements Cosigner {
       case 'event':
         this.#events.tell(effect.event);
         if (effect.event.kind === 'epoch') this.#epochChanged(effect.event);
+        if (effect.event.kind === 'held' || effect.event.kind === 'entry-ignored')
+          this.#reloadNotes?.push(effect.event.text);
         break;
       case 'disconnect-nodes':
         this.#logger.warn({ reason: effect.reason }, 'disconnecting the nodes');
@@ -390,8 +406,8 @@ class CosignerShell implements Cosigner {
 
   /** The old signer may dial the same node. A node that has reconnected must find its way back to it. */
   #leaveToOldSigner(chainId: string, node: string): void {
-    if (this.#core.status().chains.find((each) => each.chainId === chainId)?.pause?.cause === 'standby')
-      this.#nodes.pass(chainId, node, 'this cluster stands by');
+    if (this.#core.status().chains.find((each) => each.chainId === chainId)?.pause !== undefined)
+      this.#nodes.pass(chainId, node, 'this cosigner holds the chain');
   }
 
   /** Endpoints go on answering while the cosigner stops, and its store closes. */

@@ -3,7 +3,7 @@
  * configuration, at the start and at each reload. One chain's change does not touch the others.
  */
 
-import { chainOfKeyId, compareHrs } from '@quorumsign/sign-state';
+import { chainOfKeyId } from '@quorumsign/sign-state';
 import type { SharedChain } from '../core/types.js';
 import type { CosignerConfig } from './config.js';
 import type { CoreHost } from './core-host.js';
@@ -34,6 +34,7 @@ export class ServedChains {
 
   /** Gives the core the floors. Call it before any peer or node connects. */
   start(): void {
+    this.#tellListed();
     for (const chain of this.#config.chains) {
       try {
         this.#begin(chain);
@@ -84,6 +85,7 @@ export class ServedChains {
     // Their nodes have gone first. A node takes a denial as final, and would not ask another cosigner.
     for (const chainId of goneChains(before, config)) this.#remove(chainId);
     for (const chain of config.chains) if (!fresh.some(({ chainId }) => chainId === chain.chainId)) this.set(chain);
+    this.#tellListed();
     return changes;
   }
 
@@ -135,13 +137,17 @@ export class ServedChains {
   /** What others remember of a chain counts also if the chain is served only after a reload. */
   #begin(chain: Chain & Partial<SharedChain>): void {
     this.set(chain);
-    const { chainId, floor } = chain;
+    const { chainId } = chain;
     const signed = this.#deps.signed?.get(chainId);
-    if (signed === undefined || (floor !== undefined && compareHrs(signed, floor) <= 0)) return;
+    if (signed === undefined || this.#deps.core.ask((core) => core.remember(signed), true)) return;
     // A chain may have begun again under the same id. The old messages are far above it.
-    const reason = this.#deps.core.ask((core) => core.setChain(chain, signed), undefined);
-    if (reason !== undefined)
-      this.#deps.logger.warn({ chainId, reason }, 'a message that others remember does not count');
+    const reason = `height ${signed.height} is above where ${chainId} can be by now`;
+    this.#deps.logger.warn({ chainId, reason }, 'a message that others remember does not count');
+  }
+
+  #tellListed(): void {
+    const { chains, unserved = [] } = this.#config;
+    this.#deps.core.input((core) => core.setListed([...chains.map(({ chainId }) => chainId), ...unserved]));
   }
 
   #leaveOut(chainId: string, error: unknown): void {

@@ -1,6 +1,7 @@
 import { encodeMarkRecord, floorMark } from '@quorumsign/sign-state';
 import { describe, expect, it } from 'vitest';
 import { PRECOMMITS_KEPT } from '../../src/core/signer/marked-precommits.js';
+import { NO_RECORD, storedRecord } from '../../src/core/storage/chain-record.js';
 import { livesRecord } from '../../src/core/storage/lives-record.js';
 import { foldRecords } from '../../src/core/storage/records.js';
 import { emptyFrame } from '../../src/core/wire/split-frame.js';
@@ -74,9 +75,10 @@ describe('a second signer', () => {
 
   it('gets no share from a paused cosigner, even for a leader that is not paused', () => {
     const cluster = paused(FOUR, 3);
-    cluster.mute.add('a');
-    cluster.resume('a', 5n);
-    cluster.mute.delete('a');
+    cluster.kill('a');
+    const resumed = floorMark(5n, CHAIN, START_MS);
+    cluster.member('a').disk.push(storedRecord(CHAIN, { ...NO_RECORD, hold: undefined, resumed }, true));
+    cluster.restart(['a']);
     cluster.lead('a');
     expect(cluster.pauses()).toEqual(['-', ...all(PAUSED)]);
     expect(cluster.answer('a', cluster.precommit(6n)).kind).not.toBe('signed');
@@ -243,11 +245,11 @@ describe('resume', () => {
   it('of one cosigner in four counts only where the endpoints show the chain quiet', () => {
     const cluster = paused(FOUR, 3);
     cluster.resume('a', 5n);
-    expect(cluster.pauses()).toEqual(['-', ...all(PAUSED)]);
+    expect(cluster.pauses()).toEqual(all(PAUSED, 4));
     cluster.show(cluster.foreign(4n), ['b']);
     cluster.witness(5n, ['b']);
     cluster.witness(50n, ['c']);
-    expect(cluster.pauses()).toEqual(['-', ...all(PAUSED)]);
+    expect(cluster.pauses()).toEqual(all(PAUSED, 4));
     cluster.witness(5n, ['d']);
     cluster.run(50);
     expect(cluster.pauses()).toEqual(all('-', 4));

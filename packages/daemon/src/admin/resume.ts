@@ -1,53 +1,131 @@
-/** `POST /resume`: ends the pause or the standby of a chain, with a floor from the operator or the chain. */
+/** `POST /resume`: ends the hold of a chain, with a floor from the operator or the chain. The gate decides. */
 
-import type { ChainWatch } from '@quorumsign/chain-watch';
-import type { Cosigner } from '@quorumsign/cosigner';
-import type { Clock } from '@quorumsign/runtime';
-import { decodeMarkRecord, floorMark, type MarkRecord } from '@quorumsign/sign-state';
+import type { ChainView } from '@quorumsign/chain-watch';
+import { type ChainEvidence, type Claim, warningText } from '@quorumsign/cosigner';
+import { addressOf } from '@quorumsign/keystore';
+import { decodeMarkRecord, floorMark, parseSignBytes } from '@quorumsign/sign-state';
 import { z } from 'zod';
 import { awaitQuiet, type QuietDeps } from '../chain/await-quiet.js';
+import type { Other } from '../cluster/others.js';
+import { carryOut, type OrderDeps } from './carry-out.js';
 
-/** `floor`: a mark's record. Without it the chain gives the floor. */
-const bodySchema = z.strictObject({ chainId: z.string(), floor: z.base64().optional() });
+const bytes = z.base64().transform((text) => Uint8Array.from(Buffer.from(text, 'base64')));
+const height = z
+  .string()
+  .regex(/^[1-9][0-9]{0,18}$/)
+  .transform(BigInt);
 
-export const resumedSchema = z.object({ floor: z.string(), wasPaused: z.boolean() });
+/** `floor`: a mark's record. Without it or `neverSigned`, the chain gives the floor. */
+const bodySchema = z.strictObject({
+  chainId: z.string(),
+  floor: bytes.optional(),
+  proof: z.strictObject({ signBytes: bytes, signature: bytes }).optional(),
+  neverSigned: z.boolean().optional(),
+  replaces: height.optional(),
+  accepts: height.optional(),
+  address: z.string().optional(),
+});
 
-export interface ResumeDeps {
-  readonly cosigner: Pick<Cosigner, 'status' | 'sight'>;
-  readonly watch: Pick<ChainWatch, 'view' | 'readCommit'>;
-  readonly clock: Clock;
-  now(): Date;
+export const resumedSchema = z.object({
+  floor: z.string(),
+  wasPaused: z.boolean(),
+  /** Members that have not stored it, and those of them that are there and hold the chain. */
+  missing: z.array(z.string()).optional(),
+  stillPaused: z.array(z.string()).optional(),
+  warnings: z.array(z.string()).optional(),
+});
+
+export interface ResumeDeps extends OrderDeps, Pick<QuietDeps, 'watch' | 'clock' | 'now'> {
+  /** What the other cosigners say of themselves. */
+  others(): Promise<readonly Other[]>;
   /** The operator has ended the command, and may start the other signer again. */
   readonly signal: AbortSignal;
 }
 
-/** @throws Error with the reason; then nothing was changed */
+/** How often the wait looks whether the same command on another cosigner was faster. */
+const LOOK_MS = 100;
+
+/** @throws Error with the reason */
 export async function resume(body: unknown, deps: ResumeDeps): Promise<z.output<typeof resumedSchema>> {
-  const { chainId, floor: given } = bodySchema.parse(body);
-  const { cosigner } = deps;
-  const chainNow = () => cosigner.status().chains.find((each) => each.chainId === chainId);
-  const chain = chainNow();
-  if (chain === undefined || cosigner.sight === undefined) {
-    const known = cosigner.status().chains.map((each) => each.chainId);
-    throw new Error(`${chainId} is no chain of quorumsign.yaml (${known.join(', ')})`);
-  }
-  if (chain.pause === undefined) return { floor: String(chain.mark?.height ?? 0n), wasPaused: false };
-  const floor =
-    given === undefined
-      ? await floorFromChain(chainId, () => chainNow()?.seen, deps)
-      : decodeMarkRecord(Buffer.from(given, 'base64'));
-  if (floor.chainId !== chainId) throw new Error(`the floor is one of ${floor.chainId}, not of ${chainId}`);
-  await cosigner.sight.resume(floor);
-  return { floor: String(floor.height), wasPaused: true };
+  const { chainId, floor, proof, neverSigned, replaces, accepts, address } = bodySchema.parse(body);
+  const key = keyNamed(chainId, address, deps);
+  // The operator's word is about this hold, and not about one that comes during the wait.
+  const { hold, wasHeld } = await carryOut({ kind: 'survey', chainId }, deps);
+  const warnings: string[] = [];
+  let given: Pick<Claim, 'floor' | 'proof'> | undefined;
+  if (floor !== undefined || neverSigned)
+    given = {
+      floor: floor && decodeMarkRecord(floor),
+      proof: proof && { message: parseSignBytes(proof.signBytes), signature: proof.signature },
+    };
+  else if (wasHeld || replaces !== undefined) given = await fromChain(chainId, warnings, deps);
+  if (deps.signal.aborted) throw new Error('the command was ended');
+  const claim = given && { ...given, replaces, accepts };
+  const chain = viewEvidence(deps.watch.view(chainId));
+  const wasPaused = wasHeld || statusOf(chainId, deps)?.pause !== undefined;
+  const done = await carryOut({ kind: 'resume', chainId, hold, claim, chain, key }, deps);
+  return {
+    floor: String(done.mark?.height ?? 0n),
+    wasPaused,
+    missing: [...done.missing],
+    stillPaused: [...done.stillHeld],
+    warnings: [...warnings, ...done.warnings.map((each) => warningText(chainId, each))],
+  };
 }
 
-async function floorFromChain(
+/** What endpoints have shown last. The node of a halted chain may be stopped by now. */
+function viewEvidence(view: ChainView | undefined): ChainEvidence {
+  const heights = (view?.endpoints ?? []).flatMap(({ state, height }) =>
+    state === 'other-chain' ? [] : (height ?? []),
+  );
+  return { tip: heights.sort((a, b) => Number(b - a))[0], isNeeded: view?.isNeeded, isActive: view?.isActive };
+}
+
+function statusOf(
   chainId: string,
-  lastSigned: QuietDeps['lastSigned'],
+  { cosigner }: OrderDeps,
+): ReturnType<OrderDeps['cosigner']['status']>['chains'][number] | undefined {
+  return cosigner.status().chains.find((each) => each.chainId === chainId);
+}
+
+function keyNamed(chainId: string, address: string | undefined, deps: OrderDeps): Uint8Array | undefined {
+  const chain = statusOf(chainId, deps);
+  const key = chain?.rotation?.oldKey ?? chain?.publicKey;
+  if (address === undefined && chain?.pause?.cause === 'wrong-key') throw new Error(`WRONG_KEY: ${chain.pause.text}`);
+  if (address === undefined || key === undefined) return undefined;
+  if (address.toUpperCase() === addressOf(key)) return key;
+  throw new Error(`WRONG_KEY: the key share of ${chainId} has the address ${addressOf(key)}. Nothing was changed`);
+}
+
+/** @returns undefined if the cluster was resumed meanwhile */
+async function fromChain(
+  chainId: string,
+  warnings: string[],
   deps: ResumeDeps,
-): Promise<MarkRecord> {
-  const found = await awaitQuiet(chainId, { ...deps, lastSigned });
-  if (typeof found === 'bigint') return floorMark(found, chainId, deps.now().getTime());
+): Promise<Pick<Claim, 'floor'> | undefined> {
+  const wasHeld = statusOf(chainId, deps)?.pause !== undefined;
+  const isResumed = (): boolean => wasHeld && statusOf(chainId, deps)?.pause === undefined;
+  const resumed = new AbortController();
+  const look = (): void => {
+    if (isResumed()) resumed.abort();
+    else cancel = deps.clock.setTimer(LOOK_MS, look);
+  };
+  let cancel = deps.clock.setTimer(LOOK_MS, look);
+  let clocks = [0];
+  const [found] = await Promise.all([
+    awaitQuiet(chainId, {
+      ...deps,
+      signal: AbortSignal.any([deps.signal, resumed.signal]),
+      lastSigned: () => statusOf(chainId, deps)?.seen,
+      clocksApartMs: () => Math.max(...clocks) - Math.min(...clocks),
+      lagging: (names) => warnings.push(`${names.join(' and ')} showed only old blocks, and did not count`),
+    }),
+    deps.others().then((others) => {
+      clocks = [0, ...others.flatMap(({ clockMs }) => clockMs ?? [])];
+    }),
+  ]).finally(() => cancel());
+  if (isResumed()) return undefined;
+  if (typeof found === 'bigint') return { floor: floorMark(found, chainId, deps.now().getTime()) };
   throw new Error(
     `${found.problem}. Nothing was changed. Make sure that the other signer is stopped, and run this again. If the chain has halted, or no endpoint works, give its --state FILE, or --floor HEIGHT`,
   );

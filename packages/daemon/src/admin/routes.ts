@@ -5,10 +5,10 @@ import type { Cosigner } from '@quorumsign/cosigner';
 import { type HomeShares, homePaths } from '@quorumsign/home';
 import { z } from 'zod';
 import { askForBlock, type BlockDeps } from '../chain/block-question.js';
-import type { Other } from '../cluster/others.js';
 import { askForHeight, heightSchema } from '../history/questions.js';
 import type { Reloader } from '../reload.js';
 import { memberCommands } from './members.js';
+import { pause } from './pause.js';
 import { type ResumeDeps, resume } from './resume.js';
 
 const generateSchema = z.strictObject({ chainId: z.string() });
@@ -21,8 +21,6 @@ export interface RouteDeps extends Omit<ResumeDeps, 'signal'> {
   readonly reloader: Reloader;
   readonly watch: BlockDeps['watch'] & ResumeDeps['watch'];
   status(): ConsoleStatus;
-  /** What the other cosigners say of themselves. */
-  others(): Promise<readonly Other[]>;
   /** Further commands, by path. */
   readonly more?: AdminServerOptions['commands'];
 }
@@ -46,6 +44,7 @@ export function adminRoutes(deps: RouteDeps): Omit<AdminServerOptions, 'socketPa
       '/members/change': members.change,
       '/members/apply': members.apply,
       '/members/withdraw': members.withdraw,
+      '/pause': (body) => pause(body, deps),
       '/resume': (body, gone) => resume(body, { ...deps, signal: gone }),
       '/history': async (body) => {
         const question = heightSchema.parse(body);

@@ -66,9 +66,9 @@ export class SilenceFacts {
     const chain = own.chains.find(({ chainId }) => chainId === this.#chainId);
     if (chain === undefined || chain.address === null) return;
     const theirs = this.#hear(look);
-    // Only this cosigner's own standby counts, and only while the old signer is seen to vote. Emptied
+    // Only this cosigner's own standby or pause counts, and only while the old signer is seen to vote. Emptied
     // stores stand by too.
-    if (chain.pause?.cause === 'standby' && isVotedFor(chain.onChain)) {
+    if (['standby', 'operator'].includes(chain.pause?.cause ?? '') && isVotedFor(chain.onChain)) {
       // These refusals are meant, and must not raise an alarm right after the resume.
       this.requests.forgetFailuresBefore(Number.POSITIVE_INFINITY);
       this.#verdict = undefined;

@@ -94,7 +94,8 @@ export class MarkReports {
       }
       const before = marks.get(each.chainId);
       if (before === undefined) assertBounded(marks, each.chainId);
-      if (before !== undefined && compareHrs(mark, before) < 0) continue;
+      // A mark without bytes may be a mistyped floor that was corrected.
+      if (before?.signBytes !== undefined && compareHrs(mark, before) < 0) continue;
       marks.set(each.chainId, mark);
       this.#forget(member, each.chainId, (asked) => compareHrs(asked, mark) <= 0);
       isNews ||= before === undefined || !isSame(mark, before);

@@ -6,10 +6,10 @@ import type { Fence } from '../fence/fence.js';
 import type { OwnStore } from '../fence/own-store.js';
 import type { PeerLives } from '../lives/peer-lives.js';
 import type { PeerChains } from '../peer-chains.js';
+import type { Permission } from '../permission/permission.js';
 import type { ReplicatedState } from '../replication/replicated-state.js';
 import type { SignStateReplicator } from '../replication/sign-state-replicator.js';
 import { safetyMargin } from '../safety-margin.js';
-import type { Sight } from '../sight/sight.js';
 import type { ChainHeights } from '../signer/chain-heights.js';
 import type { Connection, CoreChain, CoreDeps, CoreMember, CoreOptions, IncomingRequest } from '../types.js';
 import type { Outbox } from '../wire/outbox.js';
@@ -28,7 +28,7 @@ interface CreateRequestsDeps {
   readonly self: CoreMember;
   readonly coordinator: Pick<Coordinator, 'reports' | 'votes' | 'sessions'>;
   readonly heights: ChainHeights;
-  readonly sight: Pick<Sight, 'pauses' | 'witnesses'>;
+  readonly permission: Pick<Permission, 'sight' | 'permits' | 'signersBeside'>;
   readonly state: ReplicatedState;
   readonly log: SignStateReplicator;
   readonly fence: Pick<Fence, 'stores'>;
@@ -58,7 +58,7 @@ export function createRequests(given: CreateRequestsDeps): RequestComponents {
   const isLeader = () => log.isLeader;
   const leaderless = new Leaderless(deps.monotonicMs(), () => connections.size === options.members.length - 1);
   const toleratesLiars = safetyMargin(options.threshold, options.members.length) > 0;
-  const signs = new HeightSigns(heights, toleratesLiars, given.sight.witnesses);
+  const signs = new HeightSigns(heights, toleratesLiars, given.permission.sight.witnesses);
   const requests: Requests = new Requests({
     options,
     deps,
@@ -70,7 +70,8 @@ export function createRequests(given: CreateRequestsDeps): RequestComponents {
     served: given.served,
     isHearing: () => given.ownStore.releases(deps.monotonicMs()) === 'soon',
     votes: coordinator.votes,
-    whyPaused: (message) => given.sight.pauses.refusal(message),
+    whyPaused: (message, key) => given.permission.permits.refusal(message, key),
+    isLeftBehind: (chainId) => given.permission.signersBeside(chainId).length > 0,
     chain,
     isLeader,
     term: () => log.term,

@@ -20,7 +20,7 @@ import {
 import type { AskedHeight } from '../../gen/cosigner/cosigner.js';
 import type { MarkReports } from '../coordinator/mark-reports.js';
 import type { VoteSigning } from '../coordinator/vote-signing.js';
-import { noSuchKey, withKey } from '../keys/chain-keys.js';
+import { keyAt, noSuchKey, withKey } from '../keys/chain-keys.js';
 import { exceededRound } from '../limits.js';
 import { mismatchProblem, type PeerLives } from '../lives/peer-lives.js';
 import type { PeerChains } from '../peer-chains.js';
@@ -52,7 +52,9 @@ export interface RequestsDeps {
   readonly served: PeerChains;
   /** Whether this cosigner has just started, and not heard all its peers yet. */
   isHearing(): boolean;
-  whyPaused(message: ParsedSignBytes): string | undefined;
+  whyPaused(message: ParsedSignBytes, key: Uint8Array): string | undefined;
+  /** This cosigner holds the chain, and t others sign it. */
+  isLeftBehind(chainId: string): boolean;
   chain(chainId: string): CoreChain | undefined;
   isLeader(): boolean;
   term(): bigint;
@@ -305,6 +307,8 @@ export class Requests {
   #lead(request: HeldRequest, chain: CoreChain, hasTurn: boolean): void {
     const { votes, state, reports } = this.#deps;
     const { message } = request;
+    // The leadership is being handed over.
+    if (this.#deps.isLeftBehind(message.chainId)) return;
     const problem = this.#problem(chain, request);
     const proposed = votes.proposedAt(message);
     if (problem?.isFinal === true) {
@@ -396,12 +400,10 @@ export class Requests {
    * Why the limits forbid a message. `isFinal`: the other cosigners say the same. A height that
    * only this cosigner leaves out is not final, because the others may sign it.
    */
-  #problem(
-    { limits }: CoreChain,
-    request: HeldRequest,
-  ): { readonly text: string; readonly isFinal: boolean } | undefined {
+  #problem(chain: CoreChain, request: HeldRequest): { readonly text: string; readonly isFinal: boolean } | undefined {
     const { message } = request;
-    const text = this.#deps.whyPaused(message) ?? exceededRound(limits, message);
+    const key = request.key ?? keyAt(chain, message.height);
+    const text = this.#deps.whyPaused(message, key) ?? exceededRound(chain.limits, message);
     if (text !== undefined) return { text, isFinal: true };
     // With a new store the first height is left out. A faulty node's height must not count as that
     // one.

@@ -4,14 +4,14 @@
  * A signature of this cluster has shares of t members. So a precommit is foreign if t members each
  * *disown* it: they know that they gave no share for its bytes. Any t include an honest signer.
  *
- * A precommit from before this core had its chain proves no running signer. It only raises the mark.
+ * A precommit from before this core had its chain proves no running signer. It only raises the mark,
+ * unless it refutes the file that has released the chain.
  */
 
 import { compareHrs, equalBytes, type Hrs, type MarkRecord, type ParsedSignBytes } from '@quorumsign/sign-state';
 import type { MarkedPrecommits } from '../signer/marked-precommits.js';
-import type { Precommit } from '../storage/pause-record.js';
+import type { ChainRecord, Precommit } from '../storage/chain-record.js';
 import type { CoreDeps, CoreOptions } from '../types.js';
-import type { Pauses } from './pauses.js';
 import type { Witnesses } from './witnesses.js';
 
 /** For each chain; the highest are kept. A running signer makes a new one with every block. */
@@ -27,7 +27,14 @@ const CLOCKS_APART_MS = 60_000;
 export interface SecondSignerDeps {
   readonly options: Pick<CoreOptions, 'name' | 'threshold'>;
   readonly deps: Pick<CoreDeps, 'wallMs' | 'monotonicMs'>;
-  readonly pauses: Pauses;
+  readonly permits: {
+    record(chainId: string): ChainRecord;
+    holdsKeyOf(precommit: Precommit): boolean;
+    isSettled(chainId: string, signed: Hrs): boolean;
+    secondSigner(proof: Precommit): void;
+  };
+  /** A file says that the key has not signed this far, and this store has given no share since. */
+  refutesFile(message: ParsedSignBytes): boolean;
   readonly witnesses: Witnesses;
   readonly precommits: MarkedPrecommits;
   /** Whether the cluster is known to have signed these bytes. */
@@ -78,7 +85,7 @@ export class SecondSigner {
   /** Whether an earlier precommit may be from before the chain began again under its id. */
   #isOfOldChain(chainId: string, { height }: Hrs): boolean {
     const reach = this.#deps.witnesses.of(chainId)?.reach;
-    return reach === undefined ? this.#deps.pauses.record(chainId).life > 0 : height > reach;
+    return reach === undefined ? this.#deps.permits.record(chainId).life > 0 : height > reach;
   }
 
   /** The precommits that this cosigner disowns, and that are not decided yet. */
@@ -93,10 +100,10 @@ export class SecondSigner {
 
   /** @param disownedBy - the peer that reports it; undefined: an endpoint shows it */
   seen(precommit: Precommit, disownedBy?: string): void {
-    const { deps, pauses, precommits } = this.#deps;
+    const { deps, permits, precommits } = this.#deps;
     const { message } = precommit;
     const { chainId, height, round, step, timestamp } = message;
-    const wasReset = pauses.record(chainId).life > 0;
+    const wasReset = permits.record(chainId).life > 0;
     const signedMs = Number(timestamp.seconds) * 1000 + timestamp.nanos / 1e6;
     // By the clock as it is now, because it may have been wrong at the start.
     const begunMs = deps.wallMs() - (deps.monotonicMs() - (this.#addedMs.get(chainId) ?? this.#begunMs));
@@ -107,23 +114,21 @@ export class SecondSigner {
     const before = highest.get(chainId);
     if (before === undefined || compareHrs(sighting, before) > 0 || (isEarlier && this.#isOfOldChain(chainId, before)))
       highest.set(chainId, sighting);
-    if (pauses.of(chainId) !== undefined || this.mayBeOurs(message) || (isEarlier && wasReset)) return;
+    if (permits.holdsKeyOf(precommit) || this.mayBeOurs(message) || (isEarlier && wasReset)) return;
     if (isEarlier) this.#deps.signedBefore({ ...sighting, chainId, signBytes: message });
-    else if (precommits.hadPartIn(message) === 'no' && this.#deps.isCurrent()) this.#disown(precommit, disownedBy);
+    const hadNoPart = !isEarlier && precommits.hadPartIn(message) === 'no' && this.#deps.isCurrent();
+    if (hadNoPart || this.#deps.refutesFile(message)) this.#disown(precommit, disownedBy);
   }
 
   #disown(precommit: Precommit, peer: string | undefined): void {
-    const { options, deps, pauses } = this.#deps;
+    const { options, deps, permits } = this.#deps;
     const { chainId, bytes } = precommit.message;
     const suspects = this.#current(chainId);
     const known = suspects.find(({ message }) => equalBytes(message.bytes, bytes));
     const untilMs = deps.monotonicMs() + SUSPECT_MS;
     const suspect = known ?? { ...precommit, disownedBy: new Set([options.name]), untilMs };
     if (peer !== undefined) suspect.disownedBy.add(peer);
-    if (suspect.disownedBy.size >= options.threshold) {
-      pauses.pause(precommit);
-      this.#deps.changed(chainId);
-    }
+    if (suspect.disownedBy.size >= options.threshold) permits.secondSigner(precommit);
     if (known !== undefined) return;
     const kept = [...suspects, suspect].sort((a, b) => compareHrs(b.message, a.message)).slice(0, SUSPECTS_MAX);
     this.#suspects.set(chainId, kept);
@@ -133,7 +138,7 @@ export class SecondSigner {
   #current(chainId: string): Suspect[] {
     const nowMs = this.#deps.deps.monotonicMs();
     return (this.#suspects.get(chainId) ?? []).filter(
-      ({ untilMs, message }) => nowMs < untilMs && !this.#deps.pauses.isSettled(chainId, message),
+      ({ untilMs, message }) => nowMs < untilMs && !this.#deps.permits.isSettled(chainId, message),
     );
   }
 }

@@ -24,6 +24,20 @@ const BLOCK_MS_FASTEST = 100;
 const BLOCKS_LIVE = 5;
 const LIVE_MS_MIN = 5000;
 
+/** An endpoint still counts as live when it is about a minute behind. */
+const LAG_MS_MAX = 90_000;
+const FAR_HEIGHTS_MIN = 100;
+
+/** The newest block of the live endpoints, and the height above which a floor is a mistake. */
+export function chainEvidence(
+  testimony: Testimony,
+  laterMs = 0,
+): { readonly tip: bigint; readonly farAbove: bigint } | undefined {
+  const seen = witnessedHeights(testimony, laterMs);
+  const lag = Math.ceil(LAG_MS_MAX / Math.max(BLOCK_MS_FASTEST, testimony.blockMs ?? 0));
+  return seen && { tip: seen.highest, farAbove: seen.reach + BigInt(Math.max(FAR_HEIGHTS_MIN, lag)) };
+}
+
 /** @returns undefined if no reading is recent */
 export function witnessedHeights({ readings, blockMs }: Testimony, laterMs = 0): WitnessedHeights | undefined {
   const usualMs = Math.max(BLOCK_MS_FASTEST, blockMs ?? 0);
@@ -45,6 +59,11 @@ export class Witnesses {
 
   hear(chainId: string, testimony: Testimony): void {
     this.#heard.set(chainId, { testimony, atMs: this.#nowMs() });
+  }
+
+  evidence(chainId: string): ReturnType<typeof chainEvidence> {
+    const heard = this.#heard.get(chainId);
+    return heard && chainEvidence(heard.testimony, this.#nowMs() - heard.atMs);
   }
 
   /** @returns undefined without a live endpoint */

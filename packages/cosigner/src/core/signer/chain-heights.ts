@@ -202,6 +202,11 @@ export class ChainHeights {
     if (estimate !== undefined && height > estimate.height) this.#set(chainId, { ...this.of(chainId), height });
   }
 
+  /** A mistyped floor gives way to this one, and takes its room with it. */
+  lowered(chainId: string, height: bigint): void {
+    if (this.#estimates.has(chainId)) this.#set(chainId, { ...this.of(chainId), height });
+  }
+
   /**
    * An operator confirms that the chain is at this height. The time of a pause still counts, because
    * the height may be that of a node which catches up.

@@ -41,6 +41,11 @@ export class MarkedPrecommits {
     if (height > chain.knownAbove) chain.knownAbove = height;
   }
 
+  /** A mistyped floor gives way to this one. */
+  lowered({ chainId, height }: Pick<MarkRecord, 'chainId' | 'height'>): void {
+    this.#of(chainId).knownAbove = height;
+  }
+
   hadPartIn({ chainId, height, bytes }: ParsedSignBytes): 'maybe' | 'no' | 'unknown' {
     const { marked, knownAbove } = this.#of(chainId);
     if (marked.some((each) => each.height === height && each.key === bytesKey(bytes))) return 'maybe';

@@ -6,7 +6,8 @@
  * and goes into reports. `durable` has only the marks on disk. A share waits until its mark is
  * there.
  *
- * A mark only rises. Moving a mark down is an impossible state, and stops the process.
+ * A mark only rises. Moving a mark down is an impossible state, and stops the process. Only a
+ * mistyped floor can be taken back, and never below the mark that it covers (`permission/permits.ts`).
  */
 
 import { compareHrs, equalBytes, type MarkRecord, type ParsedSignBytes } from '@quorumsign/sign-state';
@@ -42,6 +43,13 @@ export class Marks {
     if (before !== undefined && compareHrs(mark, before) <= 0) {
       throw new ImpossibleError(`a mark of ${mark.chainId} would fall from height ${before.height} to ${mark.height}`);
     }
+    this.#latest.set(mark.chainId, mark);
+  }
+
+  /** Puts a lower mark in the place of a floor. */
+  lower(mark: MarkRecord): void {
+    if (this.#latest.get(mark.chainId)?.signBytes !== undefined)
+      throw new ImpossibleError(`a signed message of ${mark.chainId} would be forgotten`);
     this.#latest.set(mark.chainId, mark);
   }
 

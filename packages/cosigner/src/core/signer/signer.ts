@@ -6,7 +6,7 @@
  * rule and moves the mark, to the disk.
  */
 
-import type { MarkRecord } from '@quorumsign/sign-state';
+import type { MarkRecord, ParsedSignBytes } from '@quorumsign/sign-state';
 import type { ShareReply } from '../../gen/cosigner/cosigner.js';
 import type { IdleWork } from '../idle-work.js';
 import type { ReplicatedState } from '../replication/replicated-state.js';
@@ -41,8 +41,10 @@ export interface SignerDeps {
   isConnection(connection: Connection): boolean;
   /** Whether the fence lets shares leave; `soon`: within a moment. */
   releases(): 'yes' | 'soon' | 'no';
-  /** Why an operator has to resume this chain first; undefined: it may be signed. */
-  whyPaused?(chainId: string): string | undefined;
+  /** Why the chain's record forbids this message; undefined: it does not. */
+  whyPaused?(message: ParsedSignBytes, key: Uint8Array): string | undefined;
+  /** The mark of a chain has moved to a message. */
+  voted?(chainId: string): void;
   /** Takes the reply when this cosigner asked itself. */
   answerSelf(reply: ShareReply): void;
   /** Shares have left for the leader, who wants a copy of them sent to a signer. */
@@ -95,8 +97,11 @@ export class Signer {
         if (this.closing.isClosed) return 'this epoch is closed, and the next one has not begun here';
         return signer.releases() === 'no' ? NOT_ADMITTED : undefined;
       },
-      whyPaused: (chainId) => signer.whyPaused?.(chainId),
-      marked: (message) => this.precommits.marked(message),
+      whyPaused: (message, key) => signer.whyPaused?.(message, key),
+      marked: (message) => {
+        this.precommits.marked(message);
+        signer.voted?.(message.chainId);
+      },
       wallMs: () => deps.wallMs(),
     });
     this.answers = new ShareAnswers({
@@ -119,6 +124,15 @@ export class Signer {
     this.heights.raised(floor.chainId, floor.height);
     this.precommits.raised(floor);
     raiseToFloor(floor, { marks: this.marks, batches: this.#batches, reporter: this.reporter });
+  }
+
+  /** A mistyped floor gives way to this mark. The record that voids it must be in the batch already. */
+  lower(mark: MarkRecord): void {
+    this.marks.lower(mark);
+    this.#batches.writeMark(mark);
+    this.reporter.changed(mark.chainId);
+    this.precommits.lowered(mark);
+    this.heights.lowered(mark.chainId, mark.height);
   }
 
   /** An operator confirms the height of a chain. That goes to disk with the current batch. */

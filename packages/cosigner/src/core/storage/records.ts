@@ -2,7 +2,7 @@
  * The records that a cosigner keeps on disk. After a restart, it rebuilds its state from them.
  *
  * - For Raft: its hard state, a truncation of its log, an entry, a snapshot.
- * - For each chain: a mark, an estimate of how high the chain can be, its resets and its pause.
+ * - For each chain: a mark, an estimate of how high the chain can be, its resets and its record.
  * - For the fence: what is remembered of a peer's store, and whether this store is admitted.
  * - For epochs: the epoch, its closing, and the change to the next one.
  *
@@ -24,6 +24,7 @@ import {
   type KnownStores,
   LogEntry,
   LogSnapshot,
+  PauseRecord,
   PeerStoreRecord,
   type StorePosition,
   TruncateRecord,
@@ -36,8 +37,15 @@ import type { CoreRecord } from '../types.js';
 import { firstLayoutOfChanges } from '../wire/first-layout.js';
 import { decodeEntry, decodeSnapshot, encodeEntry, encodeSnapshot } from '../wire/log-codec.js';
 import { rawField } from '../wire/raw-fields.js';
+import {
+  afterMark,
+  type ChainRecord,
+  type ChainRecords,
+  RECORD_PAUSE,
+  readRecord,
+  storedRecords,
+} from './chain-record.js';
 import { decodeLivesRecord, livesRecords, RECORD_LIVES } from './lives-record.js';
-import { type ChainPause, type ChainPauses, decodePauseRecord, pauseRecords, RECORD_PAUSE } from './pause-record.js';
 
 export const RECORD_HARD_STATE = 1;
 export const RECORD_TRUNCATE = 2;
@@ -98,8 +106,10 @@ export interface RestoredCore {
   readonly heights: ReadonlyMap<string, HeightBudget>;
   /** Of the chains that were reset. `marks` and `heights` are those of their current lives. */
   readonly lives?: Lives | undefined;
-  /** Of the chains that were ever paused or resumed. */
-  readonly pauses?: ChainPauses | undefined;
+  /** The record of each chain. */
+  readonly pauses?: ChainRecords | undefined;
+  /** The cluster was recovered once, so it may have signed chains that it does not know. */
+  readonly wasRecovered?: boolean | undefined;
 }
 
 /** Everything that is restored from a store. */
@@ -146,12 +156,13 @@ export function admissionRecord(
 }
 
 /** @param begunMs - wall clock; 0: not known */
-export function epochRecord({ number, name }: Epoch, begunMs = 0): CoreRecord {
+export function epochRecord({ number, name }: Epoch, begunMs = 0, wasRecovered?: boolean): CoreRecord {
   const payload = EpochRecord.encode({
     number,
     name: hexToBytes(name),
     begunMs: BigInt(Math.trunc(begunMs)),
     recordsVersion: FORMATS.storeRecord.version,
+    wasRecovered,
   }).finish();
   return { type: RECORD_EPOCH, payload };
 }
@@ -202,7 +213,7 @@ export function recoveredStoreRecords(
   epoch: Epoch,
   lost: readonly string[],
 ): CoreRecord[] {
-  return [epochRecord(epoch), ...marks.map(markRecord), admissionRecord(Admission.RECOVERED, { lost })];
+  return [epochRecord(epoch, 0, true), ...marks.map(markRecord), admissionRecord(Admission.RECOVERED, { lost })];
 }
 
 /** The first records of a cosigner that a change of epoch takes in. It is in no epoch yet. */
@@ -227,7 +238,7 @@ export function dumpRecords(state: RestoredStore): CoreRecord[] {
   const { epoch, begunMs, raft, peerStores, admission, refusal, lost, closedFor, marks, heights, changes } = state;
   const { hardState, snapshot, entries } = raft;
   return [
-    epochRecord(epoch, begunMs),
+    epochRecord(epoch, begunMs, state.wasRecovered),
     hardStateRecord(hardState),
     ...(snapshot === undefined ? [] : [snapshotRecord(snapshot)]),
     ...entries.map(entryRecord),
@@ -235,8 +246,8 @@ export function dumpRecords(state: RestoredStore): CoreRecord[] {
     ...(admission === Admission.ADMITTED && lost.length === 0 ? [] : [admissionRecord(admission, { refusal, lost })]),
     ...(closedFor === '' ? [] : [closingRecord(closedFor)]),
     ...livesRecords(state.lives),
-    ...pauseRecords(state.pauses),
     ...marks.map(markRecord),
+    ...storedRecords(state.pauses, marks),
     ...[...heights].map(([chainId, budget]) => heightBudgetRecord(chainId, budget)),
     ...(changes === NO_CHANGES ? [] : [changeRecord(changes)]),
   ];
@@ -307,7 +318,8 @@ export function foldRecords(records: readonly CoreRecord[]): RestoredStore {
   const marks = new Map<string, MarkRecord>();
   const heights = new Map<string, HeightBudget>();
   const lives = new Map<string, ChainLives>();
-  const pauses = new Map<string, ChainPause>();
+  const pauses = new Map<string, ChainRecord>();
+  let wasRecovered = false;
   let now = beginEpoch(FIRST_EPOCH, 0);
   let changes = NO_CHANGES;
   for (const { type, payload } of records) {
@@ -343,6 +355,8 @@ export function foldRecords(records: readonly CoreRecord[]): RestoredStore {
         const known = marks.get(mark.chainId);
         if (known !== undefined && compareHrs(mark, known) < 0) throw damaged('marks that rise', 'one that falls');
         marks.set(mark.chainId, mark);
+        const record = pauses.get(mark.chainId);
+        if (record !== undefined) pauses.set(mark.chainId, afterMark(record));
         break;
       }
       case RECORD_PEER_STORE: {
@@ -358,6 +372,7 @@ export function foldRecords(records: readonly CoreRecord[]): RestoredStore {
       case RECORD_EPOCH: {
         const record = EpochRecord.decode(payload);
         const epoch = { number: record.number, name: bytesToHex(record.name) };
+        wasRecovered ||= record.wasRecovered === true;
         // The first record of a store names its epoch.
         if (isSameEpoch(now.epoch, epoch)) break;
         now = beginEpoch(epoch, Number(record.begunMs));
@@ -381,16 +396,23 @@ export function foldRecords(records: readonly CoreRecord[]): RestoredStore {
         heights.delete(chainId);
         break;
       }
-      case RECORD_PAUSE:
-        pauses.set(...decodePauseRecord(payload));
+      case RECORD_PAUSE: {
+        const record = PauseRecord.decode(payload);
+        pauses.set(record.chainId, readRecord(record));
+        if (record.voidsMark) marks.delete(record.chainId);
         break;
+      }
       default:
         throw damaged('record types 1 to 13', `type ${type}`);
     }
   }
   const { hardState, snapshot, entries, ...state } = now;
   const raft = { hardState, entries, snapshot };
-  const rare = { ...(lives.size === 0 ? {} : { lives }), ...(pauses.size === 0 ? {} : { pauses }) };
+  const rare = {
+    ...(lives.size === 0 ? {} : { lives }),
+    ...(pauses.size === 0 ? {} : { pauses }),
+    ...(wasRecovered ? { wasRecovered } : {}),
+  };
   return { ...state, raft, marks: [...marks.values()], heights, changes, ...rare };
 }
 

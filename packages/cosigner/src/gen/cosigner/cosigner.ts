@@ -127,7 +127,7 @@ export interface Frame {
   served?:
     | ServedChainIds
     | undefined;
-  /** Sent only around a second signer or a standby (ADR 27). */
+  /** Sent when the record of a chain changes, and while the chain is held (ADR 27, ADR 35). */
   pauses?: PauseNotes | undefined;
 }
 
@@ -148,6 +148,21 @@ export interface PauseNote {
   suspects: SignedPrecommit[];
   /** The sender has paused the chain, or stands by. */
   holdsBack: boolean;
+  /** Not 0: the sender wants the receiver's note. Above 1: a command waits for it. */
+  question?:
+    | number
+    | undefined;
+  /** The receiver's last question above 1 that the sender had read. */
+  answers?:
+    | number
+    | undefined;
+  /** The sender has the chain, and its epoch is open. Missing: true. */
+  serves?:
+    | boolean
+    | undefined;
+  /** `pause` is not on the sender's disk: it is what a resume proposes. */
+  isOffer?: boolean | undefined;
+  mark?: ReportedMark | undefined;
 }
 
 export interface SignedPrecommit {
@@ -165,7 +180,31 @@ export interface PauseRecord {
     | SignedPrecommit
     | undefined;
   /** The floor with which signing was resumed last, as in a mark's own record. */
-  resumed?: Uint8Array | undefined;
+  resumed?:
+    | Uint8Array
+    | undefined;
+  /** Missing: written by release 0.2.0. */
+  permit?:
+    | Permit
+    | undefined;
+  /** The chain's mark was a mistyped floor. The right one follows in the same batch. */
+  voidsMark?: boolean | undefined;
+}
+
+/** The rest of a chain's record. `chain-record.ts` explains the fields. */
+export interface Permit {
+  /** 0 none, 1 new, 2 stand-by, 3 operator, 4 recovery */
+  hold: number;
+  number: bigint;
+  /** 0 unknown, 1 gone, 2 listed, 3 listed with standBy */
+  entry: number;
+  keys: Uint8Array[];
+  /** These two are as in a mark's own record. An empty `covers`: the floor covers no mark. */
+  fileFloor?: Uint8Array | undefined;
+  covers?: Uint8Array | undefined;
+  withdrawn: bigint;
+  isUntried: boolean;
+  isEveryKey: boolean;
 }
 
 export interface KnownStores {
@@ -762,7 +801,11 @@ export interface EpochRecord {
    * Of all records of this store (docs/reference/formats.md); missing: 1. It stands here because
    * every snapshot begins with this record, and a record that repeats the epoch changes nothing else.
    */
-  recordsVersion?: number | undefined;
+  recordsVersion?:
+    | number
+    | undefined;
+  /** The cluster was recovered, in this epoch or an earlier one. No later record takes it back. */
+  wasRecovered?: boolean | undefined;
 }
 
 /** This store releases no share of its epoch any more. The last record counts. */
@@ -1290,7 +1333,16 @@ export const PauseNotes: MessageFns<PauseNotes> = {
 };
 
 function createBasePauseNote(): PauseNote {
-  return { pause: undefined, suspects: [], holdsBack: false };
+  return {
+    pause: undefined,
+    suspects: [],
+    holdsBack: false,
+    question: undefined,
+    answers: undefined,
+    serves: undefined,
+    isOffer: undefined,
+    mark: undefined,
+  };
 }
 
 export const PauseNote: MessageFns<PauseNote> = {
@@ -1303,6 +1355,21 @@ export const PauseNote: MessageFns<PauseNote> = {
     }
     if (message.holdsBack !== false) {
       writer.uint32(24).bool(message.holdsBack);
+    }
+    if (message.question !== undefined) {
+      writer.uint32(32).uint32(message.question);
+    }
+    if (message.answers !== undefined) {
+      writer.uint32(40).uint32(message.answers);
+    }
+    if (message.serves !== undefined) {
+      writer.uint32(48).bool(message.serves);
+    }
+    if (message.isOffer !== undefined) {
+      writer.uint32(56).bool(message.isOffer);
+    }
+    if (message.mark !== undefined) {
+      ReportedMark.encode(message.mark, writer.uint32(66).fork()).join();
     }
     return writer;
   },
@@ -1342,6 +1409,46 @@ export const PauseNote: MessageFns<PauseNote> = {
             }
 
             message.holdsBack = reader.bool();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.question = reader.uint32();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.answers = reader.uint32();
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.serves = reader.bool();
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.isOffer = reader.bool();
+            continue;
+          }
+          case 8: {
+            if (tag !== 66) {
+              break;
+            }
+
+            message.mark = ReportedMark.decode(reader, reader.uint32());
             continue;
           }
         }
@@ -1415,7 +1522,15 @@ export const SignedPrecommit: MessageFns<SignedPrecommit> = {
 };
 
 function createBasePauseRecord(): PauseRecord {
-  return { version: 0, chainId: "", life: 0, foreign: undefined, resumed: undefined };
+  return {
+    version: 0,
+    chainId: "",
+    life: 0,
+    foreign: undefined,
+    resumed: undefined,
+    permit: undefined,
+    voidsMark: undefined,
+  };
 }
 
 export const PauseRecord: MessageFns<PauseRecord> = {
@@ -1434,6 +1549,12 @@ export const PauseRecord: MessageFns<PauseRecord> = {
     }
     if (message.resumed !== undefined) {
       writer.uint32(42).bytes(message.resumed);
+    }
+    if (message.permit !== undefined) {
+      Permit.encode(message.permit, writer.uint32(50).fork()).join();
+    }
+    if (message.voidsMark !== undefined) {
+      writer.uint32(56).bool(message.voidsMark);
     }
     return writer;
   },
@@ -1489,6 +1610,172 @@ export const PauseRecord: MessageFns<PauseRecord> = {
             }
 
             message.resumed = reader.bytes();
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.permit = Permit.decode(reader, reader.uint32());
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.voidsMark = reader.bool();
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBasePermit(): Permit {
+  return {
+    hold: 0,
+    number: 0n,
+    entry: 0,
+    keys: [],
+    fileFloor: undefined,
+    covers: undefined,
+    withdrawn: 0n,
+    isUntried: false,
+    isEveryKey: false,
+  };
+}
+
+export const Permit: MessageFns<Permit> = {
+  encode(message: Permit, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.hold !== 0) {
+      writer.uint32(8).uint32(message.hold);
+    }
+    if (message.number !== 0n) {
+      if (BigInt.asUintN(64, message.number) !== message.number) {
+        throw new globalThis.Error("value provided for field message.number of type uint64 too large");
+      }
+      writer.uint32(16).uint64(message.number);
+    }
+    if (message.entry !== 0) {
+      writer.uint32(24).uint32(message.entry);
+    }
+    for (const v of message.keys) {
+      writer.uint32(34).bytes(v!);
+    }
+    if (message.fileFloor !== undefined) {
+      writer.uint32(42).bytes(message.fileFloor);
+    }
+    if (message.covers !== undefined) {
+      writer.uint32(50).bytes(message.covers);
+    }
+    if (message.withdrawn !== 0n) {
+      if (BigInt.asUintN(64, message.withdrawn) !== message.withdrawn) {
+        throw new globalThis.Error("value provided for field message.withdrawn of type uint64 too large");
+      }
+      writer.uint32(56).uint64(message.withdrawn);
+    }
+    if (message.isUntried !== false) {
+      writer.uint32(64).bool(message.isUntried);
+    }
+    if (message.isEveryKey !== false) {
+      writer.uint32(72).bool(message.isEveryKey);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Permit {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBasePermit();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.hold = reader.uint32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.number = reader.uint64() as bigint;
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.entry = reader.uint32();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.keys.push(reader.bytes());
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.fileFloor = reader.bytes();
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.covers = reader.bytes();
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.withdrawn = reader.uint64() as bigint;
+            continue;
+          }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.isUntried = reader.bool();
+            continue;
+          }
+          case 9: {
+            if (tag !== 72) {
+              break;
+            }
+
+            message.isEveryKey = reader.bool();
             continue;
           }
         }
@@ -5633,7 +5920,7 @@ export const AdmissionRecord: MessageFns<AdmissionRecord> = {
 };
 
 function createBaseEpochRecord(): EpochRecord {
-  return { number: 0, name: new Uint8Array(0), begunMs: 0n, recordsVersion: undefined };
+  return { number: 0, name: new Uint8Array(0), begunMs: 0n, recordsVersion: undefined, wasRecovered: undefined };
 }
 
 export const EpochRecord: MessageFns<EpochRecord> = {
@@ -5652,6 +5939,9 @@ export const EpochRecord: MessageFns<EpochRecord> = {
     }
     if (message.recordsVersion !== undefined) {
       writer.uint32(32).uint32(message.recordsVersion);
+    }
+    if (message.wasRecovered !== undefined) {
+      writer.uint32(40).bool(message.wasRecovered);
     }
     return writer;
   },
@@ -5699,6 +5989,14 @@ export const EpochRecord: MessageFns<EpochRecord> = {
             }
 
             message.recordsVersion = reader.uint32();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.wasRecovered = reader.bool();
             continue;
           }
         }

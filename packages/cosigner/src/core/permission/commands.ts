@@ -1,0 +1,278 @@
+/**
+ * Carries out `pause` and `resume`. Each first asks the members for their records, then acts, and
+ * succeeds when t of them have the result on disk.
+ *
+ * Any two sets of t members share one. So a pause finds a number above every hold that a resume has
+ * ended, a resume finds every pause that has succeeded, and both find the mark of every signature.
+ */
+
+import { keysOf } from '../keys/chain-keys.js';
+import type { ChainRecord } from '../storage/chain-record.js';
+import { highestSigned, ownEvidence, type PermissionContext } from './context.js';
+import { believed, isAbove, isSameKey } from './following.js';
+import { askGate } from './gate.js';
+import { holdText, refusalText } from './gate-words.js';
+import { highestOf } from './highest-of.js';
+import {
+  type Asking,
+  COMMAND_MS,
+  hasAnswered,
+  type Note,
+  type Notes,
+  offerMs,
+  PLAIN_QUESTION,
+  vouches,
+} from './notes.js';
+import {
+  notServed,
+  type Order,
+  type OrderOutcome,
+  type OrderRefused,
+  type ResumeOrder,
+  refused,
+  tooFew,
+} from './orders.js';
+import { afterResume, type Resume, storeResume } from './resuming.js';
+
+/** Once t members have answered, the others that are connected get this long. */
+const STRAGGLERS_MS = 500;
+const QUESTIONS = 2 ** 31;
+
+interface Command extends Asking {
+  readonly order: Order;
+  readonly begunMs: number;
+  offer: ChainRecord | undefined;
+  /** Undefined once it was called. An offer may outlast that. */
+  answer: ((outcome: OrderOutcome) => void) | undefined;
+  /** What was decided when t members had answered. */
+  decided?: { readonly number: number; readonly wasHeld: boolean; readonly atMs: number; readonly resume?: Resume };
+}
+
+export class Commands {
+  readonly #context: PermissionContext;
+  readonly #notes: Notes;
+  /** By chain. A later command takes the place of an earlier one. */
+  readonly #commands = new Map<string, Command>();
+
+  constructor(context: PermissionContext, notes: Notes) {
+    this.#context = context;
+    this.#notes = notes;
+  }
+
+  get isAwaited(): boolean {
+    return this.#commands.size > 0 && [...this.#commands.values()].some(({ answer }) => answer !== undefined);
+  }
+
+  asking(chainId: string): Asking | undefined {
+    return this.#commands.get(chainId);
+  }
+
+  /** @param answer - called once */
+  begin(order: Order, answer: (outcome: OrderOutcome) => void): void {
+    const { deps } = this.#context;
+    const { chainId } = order;
+    if (!this.#serves(chainId)) {
+      answer(notServed(chainId));
+      return;
+    }
+    const earlier = this.#commands.get(chainId);
+    if (earlier !== undefined) this.#fail(earlier);
+    const question = PLAIN_QUESTION + 1 + deps.randomInteger(QUESTIONS);
+    this.#commands.set(chainId, { order, question, begunMs: deps.monotonicMs(), offer: undefined, answer });
+    // It holds here even if nobody answers.
+    if (order.kind === 'pause') this.#pause(chainId, []);
+    this.#notes.tell(chainId);
+    this.advance(chainId);
+  }
+
+  tick(): void {
+    for (const chainId of this.#commands.keys()) this.advance(chainId);
+  }
+
+  /** This core ends. */
+  abandon(): void {
+    for (const command of this.#commands.values()) this.#fail(command);
+    this.#commands.clear();
+  }
+
+  advance(chainId: string): void {
+    const command = this.#commands.get(chainId);
+    if (command === undefined) return;
+    const ageMs = this.#context.deps.monotonicMs() - command.begunMs;
+    const isOver = !this.#serves(chainId) || ageMs >= (command.offer ? offerMs(this.#context.liars) : COMMAND_MS);
+    if (isOver || ageMs >= COMMAND_MS) this.#fail(command);
+    const outcome = isOver ? undefined : (this.#decide(command) ?? this.#confirm(command));
+    if (outcome !== undefined) {
+      command.answer?.(outcome);
+      command.answer = undefined;
+    }
+    if (!isOver && outcome === undefined) return;
+    this.#commands.delete(chainId);
+    if (command.offer !== undefined) this.#notes.tell(chainId);
+  }
+
+  /** Holds a resume against what this cosigner and these peers know. It changes nothing. */
+  judge(order: ResumeOrder, answers: readonly Note[]): Resume | OrderRefused {
+    const { permits, chains } = this.#context;
+    const { chainId, claim, hold = this.#number(chainId, answers) } = order;
+    const chain = chains.get(chainId);
+    if (chain === undefined) return notServed(chainId);
+    const own = permits.record(chainId);
+    const isSigning = this.#isSigning(chainId, answers);
+    const keys = permits.hasWrongKey(chainId) ? keysOf(chain) : undefined;
+    if (keys !== undefined && !isSameKey(order.key, keys[0]))
+      return refused('WRONG_KEY', holdText(chainId, 'wrong-key'));
+    const later = answers.filter((note) => note.hold !== undefined && note.number > hold);
+    if (own.number > hold || later.length > this.#context.liars || (claim === undefined && !isSigning))
+      return heldAgain(chainId);
+    const evidence = ownEvidence(this.#context, chainId);
+    const verdict = askGate(
+      { floor: undefined, ...claim, chainId, by: 'operator' },
+      {
+        ...evidence,
+        isSigning,
+        peers: answers,
+        signed: highestSigned(this.#context, chainId),
+        chain: { ...order.chain, ...evidence.chain },
+      },
+    );
+    if (verdict.kind === 'refused') return refused(verdict.refusal.code, refusalText(chainId, verdict.refusal));
+    // A member that joins a signing cluster needs its floor too.
+    const floors = answers.filter(vouches).flatMap(({ resumed, fileFloor }) => highestOf([resumed, fileFloor]) ?? []);
+    const joined = floors.sort((a, b) => Number(b.height - a.height))[this.#context.liars];
+    const isCorrection = verdict.replaces !== undefined;
+    const grant = isSigning && !isCorrection ? { ...verdict, floor: highestOf([verdict.floor, joined]) } : verdict;
+    // With a number of its own, no peer that has missed it can bring the old floor or key back.
+    return { grant, keys, number: hold + Number(isCorrection || keys !== undefined) };
+  }
+
+  #decide(command: Command): OrderRefused | undefined {
+    const { order } = command;
+    const { chainId } = order;
+    const answers = this.#answers(command);
+    if (command.decided !== undefined || !this.#areEnough(answers, command.begunMs)) return undefined;
+    const atMs = this.#context.deps.monotonicMs();
+    const wasHeld = !this.#isSigning(chainId, answers);
+    if (order.kind !== 'resume') {
+      const number = order.kind === 'pause' ? this.#pause(chainId, answers) : this.#number(chainId, answers);
+      command.decided = { number, wasHeld, atMs };
+      return undefined;
+    }
+    const resume = this.judge(order, answers);
+    if ('code' in resume) return resume;
+    command.decided = { number: resume.number, wasHeld, atMs, resume };
+    command.offer = afterResume(this.#context.permits.record(chainId), resume);
+    this.#notes.tell(chainId);
+    return undefined;
+  }
+
+  #confirm(command: Command): OrderOutcome | undefined {
+    const { permits, options } = this.#context;
+    const { order, decided } = command;
+    const { chainId } = order;
+    if (decided === undefined) return undefined;
+    const { number, wasHeld, resume } = decided;
+    const own = permits.record(chainId);
+    const isOvertaken = resume ? own.number > number && own.hold !== undefined : order.kind === 'pause' && !own.hold;
+    if (isOvertaken) return this.#failure(command);
+    const agreed = this.#agreed(command);
+    if (resume !== undefined && command.offer !== undefined && agreed.length + 1 >= options.threshold) {
+      command.offer = undefined;
+      storeResume(this.#context, chainId, resume);
+    }
+    const stored = order.kind === 'survey' ? agreed : agreed.filter(({ isOffer }) => !isOffer);
+    if (order.kind !== 'survey' && !this.#areEnough(stored, decided.atMs)) return undefined;
+    if (resume !== undefined && permits.of(chainId) !== undefined) return this.#failure(command);
+    const missing = this.#missing(stored);
+    return {
+      kind: 'done',
+      hold: number,
+      wasHeld,
+      mark: highestOf([permits.mark(chainId).mark, ...stored.map(({ mark }) => mark)]),
+      missing,
+      stillHeld: this.#answers(command).flatMap(({ peer, holdsBack }) =>
+        holdsBack && missing.includes(peer) ? peer : [],
+      ),
+      warnings: resume?.grant.warnings ?? [],
+    };
+  }
+
+  /** The peers that have the command's result, or offer it themselves. */
+  #agreed(command: Command): Note[] {
+    const { order, decided } = command;
+    const answers = this.#answers(command).filter(({ serves }) => serves);
+    if (decided === undefined || order.kind === 'survey') return answers;
+    const { resume } = decided;
+    if (resume !== undefined)
+      return answers.filter(
+        (note) =>
+          vouches(note) &&
+          (note.isOlder || note.number >= decided.number) &&
+          !isAbove(resume.grant.floor, highestOf([note.resumed, note.mark])),
+      );
+    const held = answers.filter(({ hold }) => hold !== undefined);
+    // With a safety margin several operators pause, and the others take the lowest of their numbers.
+    const least = Math.min(decided.number, believed([decided, ...held], this.#context.liars)?.number ?? 0);
+    return held.filter(({ number, hold }) => hold === 'operator' && number >= least);
+  }
+
+  /** The clock puts a pause that nobody has heard of after the holds that it has missed. */
+  #pause(chainId: string, answers: readonly Note[]): number {
+    const number = Math.max(this.#number(chainId, answers) + 1, Math.floor(this.#context.deps.wallMs()));
+    this.#context.permits.hold(chainId, 'operator', number);
+    return number;
+  }
+
+  /** The number of the last hold. A Byzantine member cannot push it above the clock. */
+  #number(chainId: string, answers: readonly Note[]): number {
+    const { permits, liars, deps } = this.#context;
+    const past = answers.filter(({ number, hold }) => hold !== undefined && number <= deps.wallMs());
+    const sure = believed(answers, liars)?.number ?? 0;
+    return Math.max(permits.record(chainId).number, sure, ...past.map(({ number }) => number));
+  }
+
+  #isSigning(chainId: string, answers: readonly Note[]): boolean {
+    const pause = this.#context.permits.of(chainId);
+    const signing =
+      answers.filter(({ serves, holdsBack }) => serves && !holdsBack).length + Number(pause === undefined);
+    return signing >= this.#context.options.threshold && pause?.cause !== 'second-signer';
+  }
+
+  #answers(command: Command): Note[] {
+    const { chainId, kind } = command.order;
+    return this.#notes.of(chainId).filter((note) => hasAnswered(note, command) && !(note.isOlder && kind === 'pause'));
+  }
+
+  #areEnough(notes: readonly Note[], sinceMs: number): boolean {
+    const { options, connections, deps } = this.#context;
+    if (notes.filter(({ serves }) => serves).length + 1 < options.threshold) return false;
+    return notes.length >= connections.size || deps.monotonicMs() - sinceMs >= STRAGGLERS_MS;
+  }
+
+  /** What is stored after the closing would not get into the next epoch. */
+  #serves(chainId: string): boolean {
+    return this.#context.chains.has(chainId) && !this.#context.signer.closing.isClosed;
+  }
+
+  #missing(notes: readonly Note[]): string[] {
+    const { members, name: own } = this.#context.options;
+    return members.flatMap(({ name }) => (name === own || notes.some(({ peer }) => peer === name) ? [] : name));
+  }
+
+  #failure(command: Command): OrderRefused {
+    const { order, decided } = command;
+    const { options, liars } = this.#context;
+    const counts = { missing: this.#missing(this.#agreed(command)), threshold: options.threshold, liars };
+    return tooFew(order, counts, order.kind === 'pause' || decided !== undefined);
+  }
+
+  #fail(command: Command): void {
+    command.answer?.(this.#failure(command));
+    command.answer = undefined;
+  }
+}
+
+function heldAgain(chainId: string): OrderRefused {
+  const text = `${chainId} was paused again while this command ran. See quorumsign status for the reason, and then run this again`;
+  return refused('HELD_AGAIN', text);
+}

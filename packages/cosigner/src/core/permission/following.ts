@@ -1,0 +1,138 @@
+/**
+ * When a cosigner takes a hold or a resume from its peers' notes. Either needs more peers than may be
+ * Byzantine. One peer is enough for a resume if this cosigner's own endpoints agree with it.
+ *
+ * A resume ends only holds up to its number. So a member that was away cannot undo a later one.
+ */
+
+import { compareHrs, equalBytes, type Hrs, type MarkRecord } from '@quorumsign/sign-state';
+import { keysOf } from '../keys/chain-keys.js';
+import { QUIET_BLOCKS } from '../sight/quiet.js';
+import { isUntried, ownEvidence, type PermissionContext } from './context.js';
+import { askGate } from './gate.js';
+import { highestOf } from './highest-of.js';
+import { type Note, vouches } from './notes.js';
+import { storeResume } from './resuming.js';
+
+export function follow(context: PermissionContext, chainId: string, notes: readonly Note[]): void {
+  if (notes.length === 0) return;
+  followHold(context, chainId, notes);
+  followResume(context, chainId, notes);
+  followSecondSigner(context, chainId, notes);
+  if (isUntried(context, chainId)) followMarks(context, chainId, notes);
+}
+
+/** The one with the highest number that an honest member has reached. */
+export function believed<T extends { readonly number: number }>(all: readonly T[], liars: number): T | undefined {
+  return all.toSorted((a, b) => b.number - a.number)[liars];
+}
+
+/** One machine's old file must not stop a cluster that signs. So only `pause` spreads to a chain in use. */
+function followHold(context: PermissionContext, chainId: string, notes: readonly Note[]): void {
+  const own = context.permits.record(chainId);
+  const takesAny = own.number === 0 && (own.hold === 'new' || isUntried(context, chainId));
+  const later = notes.filter(({ hold, number, serves }) => {
+    return number > own.number && (hold === 'operator' || (takesAny && serves && hold !== undefined));
+  });
+  const note = believed(later, context.liars);
+  if (note?.hold !== undefined) context.permits.hold(chainId, note.hold, note.number);
+}
+
+function followResume(context: PermissionContext, chainId: string, notes: readonly Note[]): void {
+  const { permits, liars, chains } = context;
+  const own = permits.record(chainId);
+  const pause = permits.of(chainId);
+  const chain = chains.get(chainId);
+  const keys = pause?.cause === 'wrong-key' && chain !== undefined ? keysOf(chain) : undefined;
+  const vouchers = notes.filter((note) => {
+    if (!vouches(note) || note.number < own.number) return false;
+    if (keys !== undefined) return note.number > own.number && isSameKey(note.keys[0], keys[0]);
+    return pause?.cause !== 'second-signer' || !isAbove(own.foreign?.message, note.resumed);
+  });
+  const sure = believed(vouchers, liars);
+  const note = sure ?? (pause && !keys ? vouchers.find((each) => isQuietAt(context, each.resumed)) : undefined);
+  if (note === undefined) return;
+  const { number } = sure ?? own;
+  const agreed = sure === undefined ? [note] : vouchers.filter((each) => each.number >= number);
+  const floors = agreed.map(({ resumed, fileFloor }) => resumed ?? (own.hold === 'new' ? fileFloor : undefined));
+  const floor = floors.filter((each) => each !== undefined).sort((a, b) => compareHrs(b, a))[sure ? liars : 0];
+  if (pause === undefined && number === own.number && !isAbove(floor, own.resumed)) return;
+  if (pause !== undefined && isOvertaken(context, chainId, notes, number)) return;
+  const isCorrected = number > own.number && agreed.filter((each) => each.withdrawn === note.withdrawn).length > liars;
+  const replaces = isCorrected && note.withdrawn > 0n && note.withdrawn !== own.withdrawn ? note.withdrawn : undefined;
+  const { own: mine, canBeAt } = ownEvidence(context, chainId);
+  const verdict = askGate(
+    { chainId, by: 'peer', floor, replaces },
+    {
+      peers: floors.map((mark) => ({ mark })),
+      liars,
+      withdrawn: replaces,
+      canBeAt: (each) => !isAbove(each, mine?.mark) || canBeAt?.(each) === true,
+    },
+  );
+  if (verdict.kind === 'refused') return;
+  if (own.hold === 'new') takeVotes(context, chainId, notes);
+  storeResume(context, chainId, { grant: verdict, number, keys });
+}
+
+/** Whether something has happened since that resume which the peers that vouch for it may not know. */
+function isOvertaken(context: PermissionContext, chainId: string, notes: readonly Note[], number: number): boolean {
+  const { sight, permits, state, options, liars } = context;
+  // They sign without this cosigner anyway.
+  if (notes.filter((note) => vouches(note) && !note.isOffer).length >= options.threshold) return false;
+  if (notes.filter((note) => note.hold !== undefined && note.number > number).length > liars) return true;
+  const seen = sight.judge.highest(chainId);
+  const ours = highestOf([permits.mark(chainId).mark, ...notes.flatMap(({ mark, resumed }) => [mark, resumed])]);
+  return isAbove(seen, ours) && isAbove(seen, state.highestResult(chainId)?.message);
+}
+
+/** An old floor says nothing of the blocks since. */
+function isQuietAt({ sight }: PermissionContext, floor: MarkRecord | undefined): boolean {
+  const now = floor && sight.witnesses.of(floor.chainId);
+  if (floor === undefined || now === undefined) return false;
+  const signed = sight.judge.highest(floor.chainId)?.height ?? 0n;
+  return (
+    signed + QUIET_BLOCKS <= floor.height && floor.height <= now.highest && now.highest <= floor.height + QUIET_BLOCKS
+  );
+}
+
+function followSecondSigner(
+  { permits, sight, liars }: PermissionContext,
+  chainId: string,
+  notes: readonly Note[],
+): void {
+  const proofs = notes
+    .flatMap(({ foreign }) => foreign ?? [])
+    .filter(({ message }) => !permits.isSettled(chainId, message) && !sight.judge.mayBeOurs(message))
+    .filter((proof) => permits.keyOf(proof) !== undefined && !permits.holdsKeyOf(proof))
+    .sort((a, b) => compareHrs(a.message, b.message));
+  // The lowest, because a Byzantine peer could name one that no floor can pass.
+  if (proofs.length > liars && proofs[0] !== undefined) permits.secondSigner(proofs[0]);
+}
+
+/** The file that has released the chain here may be older than what the others know. */
+function followMarks(context: PermissionContext, chainId: string, notes: readonly Note[]): void {
+  const { permits } = context;
+  takeVotes(context, chainId, notes);
+  const record = permits.record(chainId);
+  const peers = notes.map(({ fileFloor }) => ({ mark: fileFloor }));
+  const verdict = askGate({ chainId, by: 'peer', floor: undefined }, { ...ownEvidence(context, chainId), peers });
+  if (verdict.kind === 'granted' && isAbove(verdict.floor, permits.mark(chainId).mark))
+    permits.setFloor(chainId, verdict, { ...record, fileFloor: verdict.floor });
+}
+
+function takeVotes({ permits, liars, signer, deps }: PermissionContext, chainId: string, notes: readonly Note[]): void {
+  const peers = notes.map((note) => note.covers ?? { mark: note.mark });
+  const canBeAt = (floor: MarkRecord): boolean => signer.heights.canBeAt(floor);
+  const verdict = askGate({ chainId, by: 'peer', floor: undefined }, { peers, liars, canBeAt });
+  if (verdict.kind === 'granted' && verdict.floor !== undefined)
+    permits.signed({ ...verdict.floor, timeMs: deps.wallMs() });
+}
+
+export function isAbove(a: Hrs | undefined, b: Hrs | undefined): boolean {
+  return a !== undefined && (b === undefined || compareHrs(a, b) > 0);
+}
+
+export function isSameKey(a: Uint8Array | undefined, b: Uint8Array | undefined): boolean {
+  return a !== undefined && b !== undefined && equalBytes(a, b);
+}

@@ -1,0 +1,192 @@
+/**
+ * Cosigners tell each other their chain records and suspect precommits, so that the whole cluster
+ * stops and goes on together. A note leaves only when what it says is on disk. The exception is an
+ * *offer*: the record that a resume proposes. An offer is only in memory, so it expires.
+ */
+
+import type { MarkRecord } from '@quorumsign/sign-state';
+import { tryParseSignBytes } from '@quorumsign/sign-state';
+import type { PauseNote, SignedPrecommit } from '../../gen/cosigner/cosigner.js';
+import { isMarkError, readFromPeer } from '../errors.js';
+import { SUSPECTS_MAX } from '../sight/second-signer.js';
+import { type ChainRecord, type Precommit, readRecord, sentPrecommit, sentRecord } from '../storage/chain-record.js';
+import { markFromPeer, reportedMark } from '../wire/reported-mark.js';
+import { isUntried, type PermissionContext } from './context.js';
+
+/** Asks for an answer that no command waits for. */
+export const PLAIN_QUESTION = 1;
+/** A command waits this long for t members. */
+export const COMMAND_MS = 5000;
+/** With a safety margin, the operator may have to give the same command on further machines. */
+const NEXT_MACHINE_MS = 600_000;
+
+export function offerMs(liars: number): number {
+  return liars === 0 ? COMMAND_MS : NEXT_MACHINE_MS;
+}
+
+/** What a peer has said last of a chain, on its current connection. */
+export interface Note extends ChainRecord {
+  readonly peer: string;
+  readonly mark: MarkRecord | undefined;
+  /** It gives no share now. */
+  readonly holdsBack: boolean;
+  /** It has the chain, and its epoch is open. */
+  readonly serves: boolean;
+  readonly isOffer: boolean;
+  /** Its release knows no numbered hold, and answers no question. */
+  readonly isOlder: boolean;
+  /** The last question of this cosigner that it had read. */
+  readonly answers: number;
+}
+
+/** A command that is under way here. */
+export interface Asking {
+  readonly question: number;
+  readonly offer: ChainRecord | undefined;
+}
+
+interface Heard {
+  readonly note: Note;
+  /** Its last question, and when that first came. */
+  readonly question: number;
+  readonly askedMs: number;
+}
+
+export class Notes {
+  readonly #context: PermissionContext;
+  readonly #asking: (chainId: string) => Asking | undefined;
+  /** By peer, then by chain. */
+  readonly #heard = new Map<string, Map<string, Heard>>();
+
+  constructor(context: PermissionContext, asking: (chainId: string) => Asking | undefined) {
+    this.#context = context;
+    this.#asking = asking;
+  }
+
+  of(chainId: string): Note[] {
+    const { deps, liars } = this.#context;
+    return [...this.#heard.values()].flatMap((ofPeer) => {
+      const heard = ofPeer.get(chainId);
+      const hasExpired = heard?.note.isOffer && deps.monotonicMs() - heard.askedMs >= offerMs(liars);
+      return heard === undefined || hasExpired ? [] : heard.note;
+    });
+  }
+
+  forget(peer: string): void {
+    this.#heard.delete(peer);
+  }
+
+  tell(chainId: string, peers: Iterable<string> = this.#context.connections.keys()): void {
+    const question = this.#asking(chainId)?.question ?? (isUntried(this.#context, chainId) ? PLAIN_QUESTION : 0);
+    for (const peer of peers) this.#send(peer, chainId, question);
+  }
+
+  /** Tells of every chain that is not settled. A peer that knows better answers. */
+  repeat(): void {
+    const { chains, permits, sight } = this.#context;
+    for (const chainId of chains.keys())
+      if (permits.of(chainId) ?? this.#asking(chainId) ?? sight.judge.suspects(chainId)[0]) this.tell(chainId);
+  }
+
+  /** A peer may have missed a command while it was away. */
+  greet(peer: string): void {
+    const { chains, permits, sight } = this.#context;
+    this.forget(peer);
+    for (const chainId of chains.keys()) {
+      const { number, hold, foreign, resumed, isUntried } = permits.record(chainId);
+      if (number > 0 || isUntried || (hold ?? foreign ?? resumed ?? sight.judge.suspects(chainId)[0]))
+        this.tell(chainId, [peer]);
+    }
+  }
+
+  /**
+   * @param follow - acts on what is known of a chain now
+   * @throws PeerInputError `FRAME_MALFORMED`, `MARK_REFUSED`
+   */
+  heard(peer: string, notes: readonly PauseNote[], follow: (chainId: string) => void): void {
+    const { chains, permits, sight, deps } = this.#context;
+    for (const [chainId, sent] of new Map(notes.map((each) => [each.pause?.chainId ?? '', each]))) {
+      const note = permits.all.has(chainId) ? this.#read(peer, sent) : undefined;
+      if (note === undefined) continue;
+      const ofPeer = this.#heard.get(peer) ?? new Map<string, Heard>();
+      const { question = 0 } = sent;
+      const before = ofPeer.get(chainId) ?? { question: 0, askedMs: Number.NEGATIVE_INFINITY };
+      const isNew = question > PLAIN_QUESTION && question !== before.question;
+      ofPeer.set(chainId, isNew ? { note, question, askedMs: deps.monotonicMs() } : { ...before, note });
+      this.#heard.set(peer, ofPeer);
+      for (const each of sent.suspects.slice(0, SUSPECTS_MAX)) {
+        const suspect = this.#verified(chainId, each);
+        if (suspect !== undefined) sight.judge.seen(suspect, peer);
+      }
+      if (chains.has(chainId)) follow(chainId);
+      if (question > 0 || (note.holdsBack && permits.of(chainId) === undefined)) this.#send(peer, chainId, 0);
+    }
+  }
+
+  #send(peer: string, chainId: string, question: number): void {
+    const { permits, sight, chains, signer, batches, outbox, connections } = this.#context;
+    const [asking, heard] = [this.#asking(chainId), this.#heard.get(peer)?.get(chainId)];
+    // A peer that hangs could read an offer long after the command has failed.
+    const offer = heard !== undefined && hasAnswered(heard.note, asking) ? asking?.offer : undefined;
+    const record = offer ?? permits.record(chainId);
+    const { mark, covers } = permits.mark(chainId);
+    // An older release takes any floor of a resume for the end of its stand-by.
+    const resumed = record.hold === undefined && chains.has(chainId) ? record.resumed : undefined;
+    const note: PauseNote = {
+      pause: sentRecord(chainId, { ...record, resumed, covers }),
+      suspects: sight.judge.suspects(chainId).map(sentPrecommit),
+      holdsBack: permits.of(chainId) !== undefined,
+      serves: chains.has(chainId) && !signer.closing.isClosed,
+      isOffer: offer !== undefined,
+      mark: mark && reportedMark(mark, true),
+      answers: heard?.question,
+    };
+    const connection = connections.get(peer);
+    batches.waiting.callbacks.push(() => {
+      if (connection === undefined || connections.get(peer) !== connection) return;
+      const frame = outbox.urgentFrame(peer);
+      const all = frame.pauses?.notes ?? [];
+      const earlier = all.find(({ pause }) => pause?.chainId === chainId);
+      const others = all.filter((each) => each !== earlier);
+      frame.pauses = { notes: [...others, { ...note, question: question || earlier?.question }] };
+    });
+  }
+
+  /** @returns undefined if it is of another life of the chain */
+  #read(
+    peer: string,
+    { pause, mark, holdsBack, serves = true, isOffer = false, answers = 0 }: PauseNote,
+  ): Note | undefined {
+    if (pause === undefined || pause.life !== this.#context.lives.own(pause.chainId)) return undefined;
+    const record = readFromPeer('FRAME_MALFORMED', isMarkError, () => readRecord({ ...pause, foreign: undefined }));
+    return {
+      ...record,
+      foreign: pause.foreign && this.#verified(pause.chainId, pause.foreign),
+      mark: mark?.chainId === pause.chainId ? markFromPeer(mark) : undefined,
+      isOlder: pause.permit === undefined,
+      peer,
+      holdsBack,
+      serves,
+      isOffer,
+      answers,
+    };
+  }
+
+  #verified(chainId: string, { signBytes, signature }: SignedPrecommit): Precommit | undefined {
+    const message = tryParseSignBytes(Uint8Array.from(signBytes));
+    if (message?.chainId !== chainId || message.step !== 'precommit') return undefined;
+    return this.#context.verify(chainId, signBytes, signature)
+      ? { message, signature: Uint8Array.from(signature) }
+      : undefined;
+  }
+}
+
+/** An older release tells of every change by itself, so its last note is its answer. */
+export function hasAnswered({ isOlder, answers }: Note, asking: Asking | undefined): boolean {
+  return isOlder || answers === asking?.question;
+}
+
+/** Whether the peer signs, or has an operator's word to do so. */
+export function vouches({ serves, hold, holdsBack, isOffer }: Note): boolean {
+  return serves && hold === undefined && (isOffer || !holdsBack);
+}

@@ -1,0 +1,47 @@
+/** What a granted resume makes of a chain's record, for the cosigner that was asked and for those that follow. */
+
+import type { MarkRecord } from '@quorumsign/sign-state';
+import type { ChainRecord } from '../storage/chain-record.js';
+import type { Grant } from './claims.js';
+import type { PermissionContext } from './context.js';
+import { released } from './gate.js';
+import { highestOf } from './highest-of.js';
+
+export interface Resume {
+  readonly grant: Grant;
+  /** Of the hold that it ends. */
+  readonly number: number;
+  /** The keys to record, if they were replaced on purpose. */
+  readonly keys: readonly Uint8Array[] | undefined;
+}
+
+export function afterResume(record: ChainRecord, { grant, number, keys = record.keys }: Resume): ChainRecord {
+  const { floor, replaces } = grant;
+  // A correction also takes the place of the floors that the mistyped one had covered.
+  const kept = (old: MarkRecord | undefined): MarkRecord | undefined =>
+    old !== undefined && replaces !== undefined && old.height <= replaces ? undefined : old;
+  const isRightAfterAll = floor !== undefined && floor.height >= record.withdrawn;
+  return {
+    ...released(record, grant, number),
+    resumed: highestOf([kept(record.resumed), floor]),
+    fileFloor: kept(record.fileFloor),
+    withdrawn: replaces ?? (isRightAfterAll ? 0n : record.withdrawn),
+    isUntried: false,
+    keys,
+  };
+}
+
+export function storeResume(
+  { permits, sight, signer, deps }: PermissionContext,
+  chainId: string,
+  resume: Resume,
+): void {
+  const wasHeld = permits.of(chainId) !== undefined;
+  permits.setFloor(chainId, resume.grant, afterResume(permits.record(chainId), resume));
+  const height = permits.mark(chainId).mark?.height ?? 0n;
+  const seen = sight.witnesses.of(chainId);
+  // A new store would leave out one more height, because it cannot know where the chain is.
+  if (seen !== undefined && seen.highest <= height + signer.heights.jump(chainId) && height <= seen.reach)
+    signer.heights.confirmed(chainId, height);
+  if (wasHeld) deps.emit({ kind: 'event', event: { kind: 'resumed', chainId, height } });
+}

@@ -1,0 +1,165 @@
+/**
+ * What the store says of a chain beside its mark and its lives: whether it may be signed, above which
+ * floor, and with which keys (ADR 35). The record outlives the chain's entry in quorumsign.yaml.
+ *
+ * It is stored as a pause record with further fields. It has version 1 if a release that ignores
+ * those fields misses no hold, and otherwise version 2, which such a release refuses.
+ */
+
+import { FORMATS } from '@quorumsign/runtime';
+import {
+  decodeMarkRecord,
+  encodeMarkRecord,
+  type MarkRecord,
+  type ParsedSignBytes,
+  parseSignBytes,
+} from '@quorumsign/sign-state';
+import { PauseRecord, type SignedPrecommit } from '../../gen/cosigner/cosigner.js';
+import type { CoreRecord } from '../types.js';
+
+export const RECORD_PAUSE = 13;
+
+/** The position in each list is what is stored and sent. */
+const HOLDS = [undefined, 'new', 'standby', 'operator', 'recovery'] as const;
+const ENTRIES = ['unknown', 'gone', 'listed', 'standby'] as const;
+
+/** `new`: nobody has said where the key has signed. `recovery`: a recovery had no height for the chain. */
+export type Hold = NonNullable<(typeof HOLDS)[number]>;
+
+/** A precommit with a verified signature of the validator. */
+export interface Precommit {
+  readonly message: ParsedSignBytes;
+  readonly signature: Uint8Array;
+}
+
+export interface ChainRecord {
+  /** Floors and signatures count only in this life of the chain. A hold counts in all. */
+  readonly life: number;
+  readonly hold: Hold | undefined;
+  /** Of the hold, or of the last one that was ended. A later hold has a higher one. */
+  readonly number: number;
+  /** What a second signer has signed. It holds the key that made it, until a floor covers it. */
+  readonly foreign: Precommit | undefined;
+  /** A second signer was seen with both keys of a rotation. */
+  readonly isEveryKey: boolean;
+  /** The highest floor that `resume` has set. */
+  readonly resumed: MarkRecord | undefined;
+  /** The highest floor that came from a file. */
+  readonly fileFloor: MarkRecord | undefined;
+  /** Defined while the mark is only a typed floor. A correction never goes below the mark in here. */
+  readonly covers: { readonly mark: MarkRecord | undefined } | undefined;
+  /** The height of a mistyped floor that was corrected; 0: none. */
+  readonly withdrawn: bigint;
+  /** A file has released the chain, and this store has given no share for it. */
+  readonly isUntried: boolean;
+  /** The chain's entry at the last load. `unknown`: this release has not loaded it with this store. */
+  readonly entry: (typeof ENTRIES)[number];
+  /** The public key, and then the next one. Empty: not known yet. */
+  readonly keys: readonly Uint8Array[];
+}
+
+/** By chain. */
+export type ChainRecords = ReadonlyMap<string, ChainRecord>;
+
+const NEW_LIFE = {
+  foreign: undefined,
+  isEveryKey: false,
+  resumed: undefined,
+  fileFloor: undefined,
+  covers: undefined,
+  withdrawn: 0n,
+  isUntried: false,
+} as const;
+
+/** Absence is never permission. */
+export const NO_RECORD: ChainRecord = { life: 0, hold: 'new', number: 0, entry: 'gone', keys: [], ...NEW_LIFE };
+
+/** What counts of a record in a life of its chain. */
+export function recordInLife(record: ChainRecord, life: number): ChainRecord {
+  return record.life === life ? record : { ...record, life, ...NEW_LIFE };
+}
+
+/**
+ * The record after its mark has moved. So a vote needs no further write, and the record stays true
+ * while an older release signs. To say anything else, write the record after the mark.
+ */
+export function afterMark(record: ChainRecord): ChainRecord {
+  return record.covers === undefined && !record.isUntried ? record : { ...record, covers: undefined, isUntried: false };
+}
+
+export function sentPrecommit({ message, signature }: Precommit): SignedPrecommit {
+  return { signBytes: message.bytes, signature };
+}
+
+export function sentRecord(chainId: string, record: ChainRecord): PauseRecord {
+  const { life, foreign, resumed, fileFloor, covers, withdrawn, isUntried, isEveryKey } = record;
+  return {
+    version: 1,
+    chainId,
+    life,
+    foreign: foreign && sentPrecommit(foreign),
+    resumed: resumed && encodeMarkRecord(resumed),
+    permit: {
+      hold: HOLDS.indexOf(record.hold),
+      number: BigInt(record.number),
+      entry: ENTRIES.indexOf(record.entry),
+      keys: [...record.keys],
+      fileFloor: fileFloor && encodeMarkRecord(fileFloor),
+      covers: covers && (covers.mark === undefined ? new Uint8Array() : encodeMarkRecord(covers.mark)),
+      withdrawn,
+      isUntried,
+      isEveryKey,
+    },
+  };
+}
+
+/** @param hasMark - an older release stands by only without a mark, and only while its file says so */
+export function storedRecord(chainId: string, record: ChainRecord, hasMark: boolean): CoreRecord {
+  const { hold, entry } = record;
+  const isUnderstood = hold === undefined || (!hasMark && (hold === 'new' || entry === 'standby'));
+  const version = isUnderstood && hold !== 'operator' ? 1 : FORMATS.pause.version;
+  return { type: RECORD_PAUSE, payload: PauseRecord.encode({ ...sentRecord(chainId, record), version }).finish() };
+}
+
+/** To be written after the marks. */
+export function storedRecords(records: ChainRecords | undefined, marks: readonly MarkRecord[]): CoreRecord[] {
+  const marked = new Set(marks.map(({ chainId }) => chainId));
+  return [...(records ?? [])].map(([chainId, record]) => storedRecord(chainId, record, marked.has(chainId)));
+}
+
+/** Voids a mark that is a mistyped floor. The right mark follows in the same batch. */
+export function voidingRecord(chainId: string, record: ChainRecord): CoreRecord {
+  const voiding = { ...sentRecord(chainId, record), version: FORMATS.pause.version, voidsMark: true };
+  return { type: RECORD_PAUSE, payload: PauseRecord.encode(voiding).finish() };
+}
+
+/** No signature is verified here. @throws MarkRecordError, SignBytesError */
+export function readRecord({ chainId, life, foreign, resumed, permit }: PauseRecord): ChainRecord {
+  const markOf = (bytes: Uint8Array | undefined): MarkRecord | undefined => {
+    const mark = bytes === undefined || bytes.length === 0 ? undefined : decodeMarkRecord(Uint8Array.from(bytes));
+    return mark?.chainId === chainId ? mark : undefined;
+  };
+  const paused = {
+    life,
+    foreign: foreign && {
+      message: parseSignBytes(Uint8Array.from(foreign.signBytes)),
+      signature: Uint8Array.from(foreign.signature),
+    },
+    resumed: markOf(resumed),
+  };
+  // An older release knows only one numbered hold: the stand-by of a new store.
+  if (permit === undefined)
+    return { ...NO_RECORD, ...paused, hold: undefined, number: resumed === undefined ? 0 : 1, entry: 'unknown' };
+  return {
+    ...paused,
+    hold: permit.hold < HOLDS.length ? HOLDS[permit.hold] : 'operator',
+    number: Math.min(Number(permit.number), Number.MAX_SAFE_INTEGER),
+    entry: ENTRIES[permit.entry] ?? 'unknown',
+    keys: permit.keys.slice(0, 2).map((key) => Uint8Array.from(key.subarray(0, 32))),
+    fileFloor: markOf(permit.fileFloor),
+    covers: permit.covers && { mark: markOf(permit.covers) },
+    withdrawn: permit.withdrawn,
+    isUntried: permit.isUntried,
+    isEveryKey: permit.isEveryKey,
+  };
+}

@@ -1,0 +1,186 @@
+import { parseSignBytes } from '@quorumsign/sign-state';
+import { describe, expect, it } from 'vitest';
+import { RECORD_PAUSE } from '../../src/core/storage/chain-record.js';
+import { emptyFrame } from '../../src/core/wire/split-frame.js';
+import { Frame, PauseRecord } from '../../src/gen/cosigner/cosigner.js';
+import { CHAIN } from '../epochs/epoch-cluster.js';
+import { all, at, FOUR, signing, standingBy, THREE } from './operated-cluster.js';
+
+describe('pause', () => {
+  it('holds all cosigners over a restart, and names the highest mark of any', () => {
+    const cluster = signing();
+    cluster.kill('c');
+    cluster.own('a', 7n);
+    cluster.start('c');
+    cluster.run(500);
+    expect(cluster.pause('c')).toMatchObject({ kind: 'done', mark: { height: 7n }, missing: [] });
+    cluster.restart();
+    expect(cluster.pauses()).toEqual(all('operator'));
+    expect(cluster.vote('a', 8n)).toBe('denied');
+  });
+
+  it('does not succeed before t members have it on disk', () => {
+    const cluster = signing();
+    cluster.kill('c');
+    cluster.stalled.add('b');
+    expect(cluster.pause('a')).toMatchObject({ code: 'UNCONFIRMED' });
+  });
+
+  it('does not count a member of an older release', () => {
+    const cluster = signing();
+    cluster.kill('c');
+    cluster.mute.add('b');
+    const notes = [{ pause: { version: 1, chainId: CHAIN, life: 0 }, suspects: [], holdsBack: true }];
+    cluster.deliver('b', 'a', Frame.encode({ ...emptyFrame(), pauses: { notes } }).finish());
+    expect(cluster.pause('a')).toMatchObject({ code: 'UNCONFIRMED' });
+  });
+
+  it('is not undone by a member that knows only the resume before it', () => {
+    const cluster = standingBy();
+    cluster.release('c', 10n);
+    cluster.kill('c');
+    expect(cluster.pause('a')).toMatchObject({ kind: 'done', missing: ['c'] });
+    cluster.kill('a');
+    cluster.start('c');
+    cluster.run(2000);
+    expect(cluster.pauses()).toEqual(all('operator', 2));
+  });
+
+  it('is the first thing that makes an older release refuse the store', () => {
+    const cluster = standingBy();
+    const versions = () =>
+      cluster
+        .member('b')
+        .disk.flatMap(({ type, payload }) => (type === RECORD_PAUSE ? PauseRecord.decode(payload).version : []));
+    cluster.release('a', 10n);
+    expect(Math.max(...versions())).toBe(1);
+    cluster.pause('a');
+    expect(versions().at(-1)).toBe(2);
+  });
+
+  it('and resume take the word of two cosigners of four', () => {
+    const cluster = signing(FOUR, 3);
+    expect(cluster.pause('a')).toMatchObject({ code: 'UNCONFIRMED' });
+    expect(cluster.pauses()).toEqual(['operator', ...all('-')]);
+    expect(cluster.pause('b')).toMatchObject({ kind: 'done', missing: [] });
+    expect(cluster.release('c', 9n)).toMatchObject({ code: 'UNCONFIRMED' });
+    expect(cluster.pauses()).toEqual(all('operator', 4));
+    expect(cluster.release('d', 9n)).toMatchObject({ kind: 'done' });
+    expect(cluster.states()).toEqual(all('9', 4));
+  });
+});
+
+describe('resume', () => {
+  it('changes nothing without t members, also when they come back', () => {
+    const cluster = standingBy();
+    for (const name of ['b', 'c']) cluster.kill(name);
+    expect(cluster.release('a', 10n)).toMatchObject({ code: 'NO_QUORUM', text: expect.stringContaining('b and c') });
+    for (const name of ['b', 'c']) cluster.start(name);
+    cluster.run(2000);
+    expect(cluster.pauses()).toEqual(all('standby'));
+  });
+
+  it('expires if its offer reaches a peer too late', () => {
+    const cluster = standingBy();
+    let offer: Uint8Array | undefined;
+    cluster.overhear = (frame) => {
+      if (!Frame.decode(frame).pauses?.notes[0]?.isOffer) return;
+      offer = frame;
+      cluster.mute.add('a');
+    };
+    expect(cluster.release('a', 10n)).toMatchObject({ code: 'UNCONFIRMED' });
+    cluster.deliver('a', 'b', offer ?? expect.fail());
+    cluster.mute.clear();
+    cluster.run(2000);
+    expect(cluster.pauses()).toEqual(all('standby'));
+  });
+
+  it('ends only the hold that it names', () => {
+    const cluster = standingBy();
+    expect(cluster.order('a', { kind: 'survey', chainId: CHAIN })).toMatchObject({ hold: 1, wasHeld: true });
+    cluster.pause('b');
+    expect(cluster.release('a', 10n, { hold: 1 })).toMatchObject({ code: 'HELD_AGAIN' });
+  });
+
+  it('takes a higher floor when it is given again, and no lower one', () => {
+    const cluster = standingBy();
+    cluster.release('a', 10n);
+    cluster.kill('c');
+    expect(cluster.release('b', 12n)).toMatchObject({ wasHeld: false, mark: { height: 12n }, missing: ['c'] });
+    expect(cluster.release('a', 11n)).toMatchObject({ mark: { height: 12n }, warnings: ['FLOOR_STAYS'] });
+    cluster.start('c');
+    cluster.run(500);
+    expect(cluster.states()).toEqual(all('12'));
+  });
+
+  it('refuses the state of the first move for the second one', () => {
+    const cluster = standingBy();
+    cluster.release('a', 10n);
+    cluster.own('a', 11n);
+    cluster.pause('a');
+    expect(cluster.release('a', 10n)).toMatchObject({ code: 'SIGNED_ABOVE' });
+  });
+
+  it('is not followed beside a signature that no member accounts for', () => {
+    const cluster = standingBy();
+    cluster.kill('c');
+    cluster.release('a', 10n);
+    for (const name of ['a', 'b']) cluster.kill(name);
+    cluster.start('c');
+    cluster.show(cluster.foreign(15n));
+    cluster.start('a');
+    cluster.run(2000);
+    expect(cluster.pauses()).toEqual(['-', 'standby']);
+  });
+
+  it('forbids the message of a mark, if the other signer has signed another one there', () => {
+    const cluster = signing();
+    cluster.kill('c');
+    cluster.lead('a');
+    cluster.stalled.add('b');
+    const [ours, theirs] = [cluster.precommit(2n), parseSignBytes(cluster.precommit(2n, 0, 2))];
+    cluster.answer('a', ours);
+    cluster.stalled.clear();
+    cluster.restart();
+    cluster.pause('a');
+    cluster.release('a', undefined, { claim: { floor: { ...at(2n), round: 0, signBytes: theirs } } });
+    expect(cluster.pauses()).toEqual(all('-', 2));
+    expect(cluster.answer('a', ours).kind).toBe('denied');
+  });
+});
+
+describe('a mistyped floor', () => {
+  it('is corrected everywhere, also on a member that is away', () => {
+    const cluster = standingBy();
+    cluster.release('a', 1000n);
+    cluster.kill('c');
+    expect(cluster.release('a', 100n, { replaces: 1000n })).toMatchObject({ mark: { height: 100n } });
+    cluster.start('c');
+    cluster.run(500);
+    expect(cluster.states()).toEqual(all('100'));
+    cluster.own('c', 101n);
+    expect(cluster.release('a', 100n, { replaces: 1000n })).toMatchObject({ mark: { height: 101n } });
+    cluster.restart();
+    expect(cluster.vote('b', 101n)).toBe('denied');
+    cluster.own('b', 102n);
+  });
+
+  it('is not corrected below a vote, and does not come back with the file', () => {
+    const cluster = signing();
+    cluster.own('a', 5n);
+    cluster.list(THREE, { floor: 900n });
+    cluster.restart();
+    expect(cluster.release('a', 4n, { replaces: 900n })).toMatchObject({ code: 'SIGNED_ABOVE' });
+    cluster.release('a', 9n, { replaces: 900n });
+    cluster.list(THREE, { floor: 900n });
+    expect(cluster.states()).toEqual(all('9'));
+  });
+
+  it('stays after a change of epoch, where it may cover the votes of others', () => {
+    const cluster = signing();
+    cluster.release('a', 900n);
+    cluster.authorise(cluster.change(THREE, 2, THREE), THREE);
+    cluster.run(2000);
+    expect(cluster.release('a', 9n, { replaces: 900n })).toMatchObject({ code: 'NOT_CORRECTABLE' });
+  });
+});

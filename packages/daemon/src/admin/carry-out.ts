@@ -1,0 +1,17 @@
+/** Gives the cosigner an operator's order about a chain, and turns a refusal into the admin socket's error. */
+
+import type { Cosigner, Order, OrderDone } from '@quorumsign/cosigner';
+
+export interface OrderDeps {
+  readonly cosigner: Pick<Cosigner, 'status' | 'order'>;
+}
+
+/** @throws Error that begins with the refusal's code */
+export async function carryOut(order: Order, { cosigner }: OrderDeps): Promise<OrderDone> {
+  const known = cosigner.status().chains.map(({ chainId }) => chainId);
+  if (!known.includes(order.chainId) || cosigner.order === undefined)
+    throw new Error(`${order.chainId} is no chain of quorumsign.yaml (${known.join(', ')})`);
+  const outcome = await cosigner.order(order);
+  if (outcome.kind === 'done') return outcome;
+  throw new Error(`${outcome.code}: ${outcome.text}${outcome.code === 'UNCONFIRMED' ? '' : '. Nothing was changed'}`);
+}
