@@ -5,7 +5,6 @@ import { type Epoch, NO_EPOCH } from '../core/epoch.js';
 import { lifeOf } from '../core/lives/chain-lives.js';
 import { neverSignedBudget, timeOf } from '../core/signer/chain-heights.js';
 import { beginBudget } from '../core/signer/height-budget.js';
-import { afterMark } from '../core/storage/chain-record.js';
 import type { HeightBudget, RestoredStore } from '../core/storage/records.js';
 import { Admission, type ChangeRecord, type StorePosition } from '../gen/cosigner/cosigner.js';
 import type { NextEpoch } from './ceremony/ceremony-deps.js';
@@ -18,7 +17,7 @@ import type { NextEpoch } from './ceremony/ceremony-deps.js';
  * @param self - this cosigner's name, and its clock
  */
 export function atEpoch(
-  { shareSet, record, marks: carried, lives, peerStores }: NextEpoch,
+  { shareSet, record, marks: carried, lives, peerStores, pauses, wasRecovered }: NextEpoch,
   { name, wallMs }: { readonly name: string; readonly wallMs: number },
   old: RestoredStore,
 ): RestoredStore {
@@ -48,9 +47,8 @@ export function atEpoch(
     heights,
     changes: record,
     lives: lives.size === 0 ? undefined : lives,
-    // From now on a floor may cover votes of the others, so nobody lowers it.
-    pauses: old.pauses && new Map([...old.pauses].map(([chainId, each]) => [chainId, afterMark(each)])),
-    wasRecovered: old.wasRecovered,
+    pauses,
+    wasRecovered,
   };
   return restored;
 }

@@ -455,6 +455,7 @@ export class EpochedCore {
         shareSetNamed: (epochName) => this.#shareSets.named(epochName),
         marks: () => this.#core?.marks() ?? this.#current.state.marks,
         lives: () => this.#current.lives,
+        records: () => this.#current.state,
         results: () => this.#core?.results() ?? [],
         position: () => (this.#core === undefined ? this.#current.storePosition : this.#core.position),
         peerStores: () => this.#core?.peerStores ?? new Map(),

@@ -29,7 +29,7 @@ import { decodeFromPeer } from '../../src/core/wire/peer-decoding.js';
 import { aboutChange, decodeCeremony, encodeCeremony } from '../../src/epochs/ceremony/ceremony-frames.js';
 import { endMessages } from '../../src/epochs/ceremony/end-messages.js';
 import { formerMembers, withStart } from '../../src/epochs/planning/change-record.js';
-import { closingBytesMax, nameChange, problemOf } from '../../src/epochs/planning/epoch-change.js';
+import { closingBytesMax, closingBytesUsual, nameChange, problemOf } from '../../src/epochs/planning/epoch-change.js';
 import { makeClosing } from '../../src/epochs/proofs/closings.js';
 import {
   type ChangeRecord,
@@ -81,14 +81,14 @@ function largest(keys: number): EpochChange {
 }
 
 /** With closings as long as a liar can make them. */
-function startOf(change: EpochChange): EpochStart {
+function startOf(change: EpochChange, bytesOf = closingBytesMax): EpochStart {
   const attested = (member: number) => ({ member: 60_000 + member, attestation: SIGNATURE });
   const holders = {
     digest: POINT,
     commitments: times(MEMBERS_MAX, () => POINT),
     members: times(MEMBERS_MAX, attested),
   };
-  const closing = { content: new Uint8Array(closingBytesMax(change)), attestation: SIGNATURE };
+  const closing = { content: new Uint8Array(bytesOf(change)), attestation: SIGNATURE };
   return {
     end: { change, holders },
     agreements: times(MEMBERS_MAX, attested),
@@ -208,7 +208,7 @@ describe('the largest cluster', () => {
 });
 
 describe('a cluster of 32 chains, which may have a cosigner of the last release', () => {
-  const start = startOf(largest(32));
+  const start = startOf(largest(32), closingBytesUsual);
 
   it('has its limit for a closing, and gets all closings in one message', () => {
     expect(start.closings[0]?.content).toHaveLength(256 * MEMBERS_MAX + 4096 * 32 + 96 * 16);

@@ -3,8 +3,10 @@
 import { chainOfKeyId, equalBytes, isFloor, type MarkRecord, tryParseSignBytes } from '@quorumsign/sign-state';
 import { type ChainLives, FIRST_LIFE, marksByLife } from '../../core/lives/chain-lives.js';
 import { safetyMargin } from '../../core/safety-margin.js';
+import type { ChainRecord } from '../../core/storage/chain-record.js';
 import { inLife, lifeToBegin, otherLives } from '../proofs/carried-lives.js';
 import { type Carrying, markOfOther, markToBegin, SUSPICIOUS_AHEAD, tooHigh } from '../proofs/carried-marks.js';
+import { chainsToCarry, recordToBegin } from '../proofs/carried-records.js';
 import type { VerifiedClosing } from '../proofs/closings.js';
 import type { CeremonyDeps, NextEpoch } from './ceremony-deps.js';
 import type { CeremonyContext } from './ceremony-state.js';
@@ -70,8 +72,8 @@ export class Beginning {
     });
   }
 
-  /** The marks to begin with, and the lives of the chains that were reset. */
-  #carried(): Pick<NextEpoch, 'marks' | 'lives'> | 'waits' {
+  /** The marks and records to begin with, and the lives of the chains that were reset. */
+  #carried(): Pick<NextEpoch, 'marks' | 'lives' | 'pauses' | 'wasRecovered'> | 'waits' {
     const { named, closings } = this.#context;
     const { fromThreshold, fromMembers, chains } = named.change;
     const nowMs = this.#deps.monotonicMs();
@@ -83,14 +85,17 @@ export class Beginning {
     const { verified } = closings;
     const isNew = this.#deps.shareSet() === undefined;
     const lowersThreshold = named.change.threshold < fromThreshold;
-    const closed = verified.flatMap((each) => [...each.marks.keys(), ...(each.lives?.keys() ?? [])]);
+    const stored = this.#deps.records();
+    const pauses = new Map<string, ChainRecord>();
     const marks: MarkRecord[] = [];
     const lives = new Map<string, ChainLives>();
-    for (const chainId of new Set([
+    const known = [
       ...chains.map((each) => chainOfKeyId(each.chainId)),
-      ...closed,
+      ...store.marks.map(({ chainId }) => chainId),
+      ...(stored.pauses?.keys() ?? []),
       ...(store.lives?.keys() ?? []),
-    ])) {
+    ];
+    for (const chainId of chainsToCarry(known, verified, liars)) {
       const before = store.lives?.get(chainId);
       const own = marksByLife(store, chainId);
       const last = own.get(before?.life ?? 0);
@@ -105,12 +110,16 @@ export class Beginning {
       const mark = this.#markOf(chainId, life, { ...carrying, mayWait, own: own.get(life) });
       if (mark === 'waits') return mark;
       if (mark !== undefined) marks.push(mark);
+      const beginner = { ...carrying, own: stored.pauses?.get(chainId), life, isNew, lowersThreshold };
+      const record = recordToBegin(chainId, verified, beginner);
+      if (record !== undefined) pauses.set(chainId, record);
       const others = otherLives({ chainId, life }, own, verified, carrying);
       // From now on the floor of a reset may hide votes of the others, so nobody lowers it.
       if (before !== undefined || life > 0 || others.size > 0)
         lives.set(chainId, { ...(before ?? FIRST_LIFE), life, others, floor: 0n });
     }
-    return { marks, lives };
+    const wasRecovered = [stored, ...verified].some((each) => each.wasRecovered) || undefined;
+    return { marks, lives, pauses, wasRecovered };
   }
 
   #markOf(chainId: string, life: number, carrying: Omit<Carrying, 'signedHeight'>): MarkRecord | undefined | 'waits' {

@@ -3,6 +3,7 @@
 import type { Frost } from '@quorumsign/frost';
 import type { MarkRecord } from '@quorumsign/sign-state';
 import type { Lives } from '../../core/lives/chain-lives.js';
+import type { RestoredCore } from '../../core/storage/records.js';
 import type { CoreDeps, CoreEvent, KeyShareSet } from '../../core/types.js';
 import type {
   Ceremony as CeremonyMessage,
@@ -28,6 +29,7 @@ export interface CeremonyDeps {
   shareSetNamed(epochName: string): KeyShareSet | undefined;
   readonly marks: () => readonly MarkRecord[];
   lives(): Lives | undefined;
+  records(): Pick<RestoredCore, 'pauses' | 'wasRecovered'>;
   readonly results: () => readonly Result[];
   /** Where this cosigner's store stands; undefined while the cosigner takes no part. */
   position(): StorePosition | undefined;
@@ -64,7 +66,7 @@ export interface CeremonyDeps {
 }
 
 /** With what the next epoch begins. */
-export interface NextEpoch {
+export interface NextEpoch extends Pick<RestoredCore, 'pauses' | 'wasRecovered'> {
   readonly shareSet: KeyShareSet;
   readonly start: EpochStart;
   readonly record: ChangeRecord;

@@ -119,6 +119,7 @@ export class Closer {
     const position = this.#deps.position();
     if (share === undefined || position === undefined) return;
     const { marks, results, peerStores } = this.#deps;
+    const { pauses, wasRecovered } = this.#deps.records();
     const closing = makeClosing(
       named,
       {
@@ -127,6 +128,8 @@ export class Closer {
         peerStores: peerStores(),
         marks: marks(),
         lives: this.#deps.lives(),
+        pauses,
+        wasRecovered,
         results: results(),
         share,
       },

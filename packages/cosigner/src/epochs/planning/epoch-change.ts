@@ -11,7 +11,7 @@ import type { GroupPublic, ResharingPlan } from '@quorumsign/frost';
 import { equalBytes } from '@quorumsign/sign-state';
 import { MEMBERS_MAX } from 'raft-ts';
 import { bytesToHex } from '../../core/bytes.js';
-import { CHANGE_BYTES_MAX, KEYS_MAX } from '../../core/capacity.js';
+import { CHAIN_RECORDS_MAX, CHANGE_BYTES_MAX, KEYS_MAX } from '../../core/capacity.js';
 import type { Epoch } from '../../core/epoch.js';
 import type { CoreMember, KeyShareSet } from '../../core/types.js';
 import { EpochChange, type EpochMember, type ResharedChain } from '../../gen/cosigner/cosigner.js';
@@ -34,12 +34,10 @@ const MARKS_BYTES_MAX = 1280;
 /** Room for signatures in a closing: so much for each of so many keys. More keys share it. */
 const RESULTS_BYTES_MAX = 2816;
 const KEYS_WITH_ROOM = 32;
-/**
- * Marks of chains that a change does not pass on: how many a closing has, and the length of each at
- * most.
- */
-export const OTHER_MARKS_MAX = 16;
-const OTHER_MARK_BYTES_MAX = 96;
+/** Room for the chains that a change does not pass on, in the closings that release 0.2.0 takes. */
+const OTHERS_BYTES = 16 * 96;
+/** Length of a chain's record, without a floor or a second signer. */
+const RECORD_BYTES = 80;
 
 /** A change with its id. */
 export interface NamedChange {
@@ -103,9 +101,15 @@ export function isRenewed({ members, fromMembers }: EpochChange, name: string): 
 }
 
 /** How long the content of one closing can be. */
-export function closingBytesMax({ fromMembers, chains }: Pick<EpochChange, 'fromMembers' | 'chains'>): number {
+export function closingBytesMax(change: Pick<EpochChange, 'fromMembers' | 'chains'>): number {
+  const others = Math.max(0, CHAIN_RECORDS_MAX - change.chains.length);
+  return closingBytesUsual(change) + MARKS_BYTES_MAX * others + RECORD_BYTES * CHAIN_RECORDS_MAX;
+}
+
+/** The limit of release 0.2.0. Only the marks of very many removed chains take a closing beyond it. */
+export function closingBytesUsual({ fromMembers, chains }: Pick<EpochChange, 'fromMembers' | 'chains'>): number {
   const ofChains = MARKS_BYTES_MAX * chains.length + RESULTS_BYTES_MAX * Math.min(chains.length, KEYS_WITH_ROOM);
-  return MEMBER_BYTES_MAX * fromMembers.length + ofChains + OTHER_MARK_BYTES_MAX * OTHER_MARKS_MAX;
+  return MEMBER_BYTES_MAX * fromMembers.length + ofChains + OTHERS_BYTES;
 }
 
 /** Why a change is too large for the log, the frames or the store; undefined: it is not. */

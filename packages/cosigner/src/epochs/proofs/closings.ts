@@ -5,13 +5,14 @@
  */
 
 import type { Frost, SigningShare } from '@quorumsign/frost';
-import { type MarkRecord, tryParseSignBytes } from '@quorumsign/sign-state';
+import { CHAIN_ID_BYTES_MAX, type MarkRecord, tryParseSignBytes } from '@quorumsign/sign-state';
 import { concat } from '../../core/bytes.js';
-import { PeerInputError } from '../../core/errors.js';
+import { isMarkError, PeerInputError, readFromPeer } from '../../core/errors.js';
 import { isWellFormedPosition } from '../../core/fence/fence-rule.js';
 import { type Lives, lifeOf, marksByLife } from '../../core/lives/chain-lives.js';
 import { bareUnless, closedLives, type LaterLives, readClosedLives } from '../../core/lives/closed-lives.js';
 import { isWellFormed } from '../../core/replication/entry-data.js';
+import { afterMark, type ChainRecords, readRecord, sentRecord } from '../../core/storage/chain-record.js';
 import { decodeFromPeer } from '../../core/wire/peer-decoding.js';
 import { rawField } from '../../core/wire/raw-fields.js';
 import { markFromPeer, reportedMark } from '../../core/wire/reported-mark.js';
@@ -24,7 +25,7 @@ import {
   type Result,
   type StorePosition,
 } from '../../gen/cosigner/cosigner.js';
-import { byChainId, closingBytesMax, type NamedChange, OTHER_MARKS_MAX } from '../planning/epoch-change.js';
+import { byChainId, closingBytesMax, closingBytesUsual, type NamedChange } from '../planning/epoch-change.js';
 import { oldMember } from './agreements.js';
 
 /** Signatures that a closing has for each chain. They serve nodes that ask again. */
@@ -37,6 +38,8 @@ export interface ClosingMember {
   readonly peerStores: ReadonlyMap<string, StorePosition>;
   readonly marks: readonly MarkRecord[];
   readonly lives?: Lives | undefined;
+  readonly pauses?: ChainRecords | undefined;
+  readonly wasRecovered?: boolean | undefined;
   readonly results: readonly Result[];
   /** Its share of the change's first chain in the old epoch. */
   readonly share: SigningShare;
@@ -51,6 +54,9 @@ export interface VerifiedClosing {
   readonly marks: ReadonlyMap<string, MarkRecord>;
   /** By chain that was reset. */
   readonly lives?: ReadonlyMap<string, LaterLives> | undefined;
+  /** Undefined: its release has none. */
+  readonly records?: ChainRecords | undefined;
+  readonly wasRecovered?: boolean | undefined;
   readonly results: readonly Result[];
 }
 
@@ -62,15 +68,17 @@ interface ClosingDeps {
 export function makeClosing({ change, idBytes }: NamedChange, member: ClosingMember, deps: ClosingDeps): Closing {
   const signedLast = member.marks.toSorted((a, b) => b.timeMs - a.timeMs).map(({ chainId }) => chainId);
   const passedOn = byChainId(change.chains);
-  const others = [...new Set([...signedLast, ...(member.lives?.keys() ?? [])])]
-    .filter((chainId) => !passedOn.has(chainId))
-    .slice(0, OTHER_MARKS_MAX);
+  const others = [...new Set([...signedLast, ...(member.lives?.keys() ?? [])])].filter(
+    (chainId) => !passedOn.has(chainId),
+  );
   const results = resultsByChain(member.results);
   const bytesMax = closingBytesMax(change);
   let count = RESULTS_MAX;
   let content = contentOf(change, member, others, results, count);
   // Marks keep the validator safe, and signatures only save a node's vote. So these give way first.
-  while (content.length > bytesMax && count > 0) content = contentOf(change, member, others, results, --count);
+  while (content.length > closingBytesUsual(change) && count > 0)
+    content = contentOf(change, member, others, results, --count);
+  // Only chains that Byzantine members have invented over many epochs get it this far.
   while (content.length > bytesMax && others.pop() !== undefined)
     content = contentOf(change, member, others, results, count);
   return { content, attestation: deps.frost.attest(member.share, deps.sha256(concat(idBytes, content))) };
@@ -113,6 +121,13 @@ function contentOf(
     }),
     others: others.flatMap((chainId) => firstMark(chainId, false) ?? []),
     lives: closedLives(member, [...change.chains.map(({ chainId }) => chainId), ...others]),
+    records: {
+      chains: [...(member.pauses ?? [])].map(([chainId, record]) => {
+        const resumed = record.resumed && bareUnless(false, record.resumed);
+        return sentRecord(chainId, { ...afterMark(record), resumed, fileFloor: undefined, keys: [] });
+      }),
+      wasRecovered: member.wasRecovered === true,
+    },
   }).finish();
 }
 
@@ -203,14 +218,27 @@ export class Closings {
       if (mark !== undefined) marks.set(chainId, mark);
       results.push(...chain.results.slice(0, RESULTS_MAX).filter((result) => isWellFormed(result)));
     }
-    for (const mark of content.others.slice(0, OTHER_MARKS_MAX).map(markFromPeer))
+    for (const mark of content.others.map(markFromPeer))
       if (!isPassedOn(change, mark.chainId)) marks.set(mark.chainId, mark);
     const remembered = new Map(
       content.remembered.flatMap(({ peer, position: known }) => (known === undefined ? [] : [[peer, known]])),
     );
-    const others = (content.lives?.chains ?? []).filter(({ chainId }) => !isPassedOn(change, chainId));
-    if (others.length > OTHER_MARKS_MAX) throw refused(`it has resets of more than ${OTHER_MARKS_MAX} other chains`);
-    return { member, position, remembered, marks, lives: readClosedLives(content.lives), results };
+    const { chains: sent, wasRecovered } = content.records ?? {};
+    const read = sent?.map(
+      (each) => [each.chainId, readFromPeer('MARK_REFUSED', isMarkError, () => readRecord(each))] as const,
+    );
+    if (sent?.some(({ chainId }) => chainId.length > CHAIN_ID_BYTES_MAX)) throw refused('a chain id in it is too long');
+    const records = read && new Map(read);
+    return {
+      member,
+      position,
+      remembered,
+      marks,
+      lives: readClosedLives(content.lives),
+      records,
+      wasRecovered,
+      results,
+    };
   }
 }
 

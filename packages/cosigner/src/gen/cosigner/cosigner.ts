@@ -415,7 +415,17 @@ export interface ClosingContent {
   /** Of chains that the change does not pass on: they may come back. Without sign bytes. */
   others: ReportedMark[];
   /** Of the chains that were reset. The marks above are always those of the first life. */
-  lives?: ClosedLives | undefined;
+  lives?:
+    | ClosedLives
+    | undefined;
+  /** Missing: the member runs release 0.2.0 or an older one. */
+  records?: ClosedRecords | undefined;
+}
+
+export interface ClosedRecords {
+  /** Of every chain that the member has known, without what concerns only its own store. */
+  chains: PauseRecord[];
+  wasRecovered: boolean;
 }
 
 export interface ClosedLives {
@@ -3138,7 +3148,15 @@ export const Closing: MessageFns<Closing> = {
 };
 
 function createBaseClosingContent(): ClosingContent {
-  return { member: 0, position: undefined, remembered: [], chains: [], others: [], lives: undefined };
+  return {
+    member: 0,
+    position: undefined,
+    remembered: [],
+    chains: [],
+    others: [],
+    lives: undefined,
+    records: undefined,
+  };
 }
 
 export const ClosingContent: MessageFns<ClosingContent> = {
@@ -3160,6 +3178,9 @@ export const ClosingContent: MessageFns<ClosingContent> = {
     }
     if (message.lives !== undefined) {
       ClosedLives.encode(message.lives, writer.uint32(50).fork()).join();
+    }
+    if (message.records !== undefined) {
+      ClosedRecords.encode(message.records, writer.uint32(58).fork()).join();
     }
     return writer;
   },
@@ -3223,6 +3244,71 @@ export const ClosingContent: MessageFns<ClosingContent> = {
             }
 
             message.lives = ClosedLives.decode(reader, reader.uint32());
+            continue;
+          }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.records = ClosedRecords.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseClosedRecords(): ClosedRecords {
+  return { chains: [], wasRecovered: false };
+}
+
+export const ClosedRecords: MessageFns<ClosedRecords> = {
+  encode(message: ClosedRecords, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    for (const v of message.chains) {
+      PauseRecord.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.wasRecovered !== false) {
+      writer.uint32(16).bool(message.wasRecovered);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ClosedRecords {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseClosedRecords();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.chains.push(PauseRecord.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.wasRecovered = reader.bool();
             continue;
           }
         }

@@ -1,0 +1,101 @@
+import { describe, expect, it } from 'vitest';
+import { CHAIN_RECORDS_MAX } from '../../src/core/capacity.js';
+import { type ChainRecord, NO_RECORD } from '../../src/core/storage/chain-record.js';
+import { foldRecords, markRecord } from '../../src/core/storage/records.js';
+import { chainsToCarry, LONE_CHAINS_MAX, recordToBegin } from '../../src/epochs/proofs/carried-records.js';
+import type { VerifiedClosing } from '../../src/epochs/proofs/closings.js';
+import { CHAIN } from '../epochs/epoch-cluster.js';
+import { all, at, type OperatedCluster, signing, THREE } from './operated-cluster.js';
+
+const NEW = ['d', 'e', 'f'];
+
+function replaceAll(cluster: OperatedCluster) {
+  cluster.authorise(cluster.change(NEW, 2, THREE), [...THREE, ...NEW]);
+  cluster.until(() => NEW.every((name) => cluster.core(name).status().epoch.number === 2));
+  for (const name of THREE) cluster.kill(name);
+  cluster.restart();
+}
+
+describe('members that are all new', () => {
+  it.each([
+    ['operator', (cluster: OperatedCluster) => cluster.pause('a')],
+    ['second-signer', (cluster: OperatedCluster) => cluster.show(cluster.foreign(2n), THREE)],
+  ])('keep the hold "%s" until a resume', (cause, hold) => {
+    const cluster = signing(THREE, 2, NEW);
+    hold(cluster);
+    replaceAll(cluster);
+    expect(cluster.pauses()).toEqual(all(cause));
+    cluster.release('d', 5n);
+    cluster.own('e', 6n);
+  });
+
+  it('sign with standBy still in their files', () => {
+    const cluster = signing(THREE, 2, NEW);
+    cluster.standBy = true;
+    cluster.restart();
+    replaceAll(cluster);
+    cluster.own('d', 2n);
+  });
+
+  it('know that the cluster was recovered', () => {
+    const cluster = signing(THREE, 2, NEW);
+    for (const name of THREE) cluster.kill(name);
+    for (const name of THREE) cluster.recover(name, 10n, []);
+    cluster.run(1000);
+    cluster.authorise(cluster.change(NEW, 2, THREE), [...THREE, ...NEW]);
+    cluster.run(3000);
+    expect(foldRecords(cluster.member('d').disk).wasRecovered).toBe(true);
+  });
+
+  it('get the marks of all removed chains, and refuse one chain more', () => {
+    const cluster = signing(THREE, 2, NEW);
+    const marks = Array.from({ length: CHAIN_RECORDS_MAX - 1 }, (_, index) => at(70n, `removed-${index}`));
+    for (const name of THREE) cluster.member(name).disk.push(...marks.map(markRecord));
+    cluster.restart(THREE);
+    replaceAll(cluster);
+    expect(foldRecords(cluster.member('d').disk).marks).toHaveLength(CHAIN_RECORDS_MAX);
+    expect(cluster.list(NEW, { chainId: 'one-more', floor: 0n })).toMatch(/never forgets one/);
+  });
+});
+
+const record = (hold: ChainRecord['hold'], number: number): ChainRecord => ({
+  ...NO_RECORD,
+  hold,
+  number,
+  entry: 'listed',
+});
+const closing = (records: [string, ChainRecord][]) =>
+  ({ marks: new Map(), records: new Map(records) }) as unknown as VerifiedClosing;
+const [FREE, PAUSED] = [record(undefined, 1), record('operator', 50)];
+
+it.each([
+  ['a new member takes the pause that one closing has', [FREE, PAUSED], {}, PAUSED],
+  ['but not one that was ended', [record(undefined, 50), PAUSED], {}, record(undefined, 50)],
+  ['nor a hold beside t members that sign', [FREE, FREE, record('standby', 2)], {}, FREE],
+  ['a member that stays keeps its record', [FREE, PAUSED], { isNew: false, own: FREE }, FREE],
+  ['unless fewer can sign from now on', [FREE, PAUSED], { isNew: false, own: FREE, lowersThreshold: true }, PAUSED],
+  ['a Byzantine member ends no hold', [record(undefined, 99), PAUSED, PAUSED], { threshold: 3, liars: 1 }, PAUSED],
+  [
+    'and its hold neither spreads nor lasts',
+    [FREE, FREE, record('operator', 1e15)],
+    { threshold: 3, liars: 1 },
+    record('standby', 100),
+  ],
+])('%s', (_title, records, more, { hold, number }) => {
+  const carrying = {
+    threshold: 2,
+    liars: 0,
+    isNew: true,
+    lowersThreshold: false,
+    own: undefined,
+    life: 0,
+    wallMs: 100,
+  };
+  const closings = records.map((each) => closing([[CHAIN, each]]));
+  expect(recordToBegin(CHAIN, closings, { ...carrying, ...more })).toMatchObject({ hold, number });
+});
+
+it('one member cannot use up the room of the others', () => {
+  const many = (name: string) => closing(Array.from({ length: 100 }, (_, index) => [`${name}-${index}`, FREE]));
+  expect(chainsToCarry([CHAIN], [many('invented'), many('real'), many('real')], 1).size).toBe(101 + LONE_CHAINS_MAX);
+});
