@@ -21,3 +21,21 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, chain: c, validator: A }
             exp_annotations: { summary: "The cluster has stood by for c for a day, and signs nothing. Finish the move: quorumsign resume" }
+  - name: a pause only warns, and a share of another key is critical
+    interval: 1m
+    input_series:
+      - { series: 'quorumsign_paused{job="q", instance="alpha", chain="c", validator="A", cause="operator"}', values: '1x5 0x5' }
+      - { series: 'quorumsign_paused{job="q", instance="alpha", chain="d", validator="A", cause="wrong-key"}', values: '1x5 0x5' }
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: QuorumsignPaused
+        exp_alerts:
+          - exp_labels: { severity: warning, chain: c, validator: A }
+            exp_annotations: { summary: "An operator has paused c. The cluster signs nothing until quorumsign resume" }
+      - eval_time: 4m
+        alertname: QuorumsignChainHeld
+        exp_alerts:
+          - exp_labels: { severity: critical, chain: d, validator: A, cause: wrong-key }
+            exp_annotations: { summary: "A cosigner does not sign d (wrong-key): quorumsign status says what to do" }
+      - { eval_time: 10m, alertname: QuorumsignPaused }
+      - { eval_time: 10m, alertname: QuorumsignChainHeld }

@@ -375,7 +375,7 @@ export const MUTANTS = [
     tests: ['packages/store/test/store.test.ts'],
   },
   {
-    rule: 'the second gate asks the fence again',
+    rule: 'the second check asks the fence again',
     file: 'packages/cosigner/src/core/signer/signer.ts',
     from: "return signer.releases() === 'no' ? NOT_ADMITTED : undefined;",
     to: 'return undefined;',

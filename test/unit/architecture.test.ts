@@ -143,7 +143,7 @@ describe('the core of the cosigner', () => {
    * From the top down. Files outside of these folders are the core itself, or helpers and types
    * that all folders use.
    */
-  const ROOMS = ['requests', 'coordinator', 'signer', 'replication', 'fence', 'storage', 'wire'];
+  const ROOMS = ['requests', 'coordinator', 'permission', 'sight', 'signer', 'replication', 'fence', 'storage', 'wire'];
   const core = 'packages/cosigner/src/core';
   const roomOf = (path: string) => ROOMS.indexOf(relative(join(root, core), path).split('/')[0] ?? '');
 

@@ -148,7 +148,7 @@ Proposed(k, message) ==
 --------------------------------------------------------------------------------
 (* Releasing. *)
 
-(* The first gate: an intent of the current term, allowed by the mark in memory, which moves to it. *)
+(* The first check: an intent of the current term, allowed by the mark in memory, which moves to it. *)
 Take(c, message) ==
   LET same == mark[c] = message
       atOnce == Releasing = "before-sync" \/ (Releasing = "equal-at-once" /\ same)
@@ -161,7 +161,7 @@ Take(c, message) ==
   /\ released' = IF atOnce THEN [released EXCEPT ![c] = @ \cup {message}] ELSE released
   /\ UNCHANGED <<leader, heard, intents, term, termOnDisk, markOnDisk>>
 
-(* The second gate: mark and term are on disk, the term has not moved since (`EntersTerm`), and the share leaves. *)
+(* The second check: mark and term are on disk, the term has not moved since (`EntersTerm`), and the share leaves. *)
 Sync(c) ==
   /\ awaiting[c] \/ markOnDisk[c] # mark[c] \/ termOnDisk[c] # term[c]
   /\ markOnDisk' = [markOnDisk EXCEPT ![c] = mark[c]]

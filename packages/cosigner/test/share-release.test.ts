@@ -143,7 +143,7 @@ beforeEach(() => {
   scene = new Scene();
 });
 
-describe('the first gate', () => {
+describe('the first check', () => {
   it('has one mark for both keys of a chain, and refuses any other key', () => {
     const next = frost.deal({
       secret: frost.randomSecret(random),
@@ -365,7 +365,7 @@ describe('the first gate', () => {
   });
 });
 
-describe('the second gate', () => {
+describe('the second check', () => {
   it('releases shares that verify, once the mark is on disk', () => {
     scene.intent(1n, vote(1n));
     const pending = scene.ask(scene.request(1n));

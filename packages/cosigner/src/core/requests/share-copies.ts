@@ -2,7 +2,7 @@
  * Lets the follower whose node waits put the signature together itself (ADR 30). The leader names
  * it in its share requests, and each signer sends it a copy of what it has released to the leader.
  *
- * This adds no way for a share to leave: a copy is made only of shares that have passed both gates
+ * This adds no way for a share to leave: a copy is made only of shares that have passed both checks
  * of `share-release.ts`. A copy that is wrong or missing does no harm, because the signature is
  * verified, and the leader answers too.
  */

@@ -1,20 +1,20 @@
 /**
  * The only place that releases signature shares, for peers and for this cosigner's own sessions.
  *
- * There are two gates, with a disk sync between them.
+ * There are two checks, with a disk sync between them.
  *
- * `request` is the first gate, and one synchronous step. The intent's entry must be in this
+ * `request` is the first check, and one synchronous step. The intent's entry must be in this
  * cosigner's log with the leader's current term. The rule (`sign-state`) must allow the bytes, read
  * strictly from that entry. Then the nonce pair leaves the pool, and the mark moves. The caller,
  * `share-answers.ts`, writes the record of the mark in the same step, so the mark is never on disk
  * before the entry.
  *
- * `release` is the second gate, after that batch is synced. The term must be the same, the entry
+ * `release` is the second check, after that batch is synced. The term must be the same, the entry
  * must still be there, and the epoch must not be closed. The mark on disk must be exactly these
  * bytes. Only then do the shares leave. Otherwise the mark stays, the nonce pair is destroyed, and
  * no share leaves.
  *
- * Raw bytes have no height, no entry and no mark. So `releaseRaw` has only one gate: this cosigner
+ * Raw bytes have no height, no entry and no mark. So `releaseRaw` has only one check: this cosigner
  * must be allowed to release shares, and the rule of `raw-bytes.ts` in `sign-state` must allow the
  * bytes. That rule uses this cosigner's own configuration. It refuses raw bytes that could be a
  * vote or a proposal. Their nonces are guarded like all others.
@@ -91,7 +91,7 @@ export class ShareRelease {
   }
 
   /**
-   * The first gate. It is synchronous: the mark and the nonces change before any other code can
+   * The first check. It is synchronous: the mark and the nonces change before any other code can
    * run.
    *
    * @param sessions - already opened, if this cosigner asks itself; a peer's request is opened and
@@ -157,7 +157,7 @@ export class ShareRelease {
   compute(pending: PendingRelease): void {
     if (pending.shares !== undefined || pending.failure !== undefined) return;
     const known = this.#deps.chain(pending.message.chainId);
-    // An operator may have removed the key or the chain since the first gate.
+    // An operator may have removed the key or the chain since the first check.
     const chain = known && withKey(known, pending.key, pending.message.height);
     if (chain === undefined) {
       pending.failure = noSuchKey(pending.message.chainId);
@@ -172,7 +172,7 @@ export class ShareRelease {
   }
 
   /**
-   * The second gate, after the batch is synced. Checks again that shares may leave, and that term,
+   * The second check, after the batch is synced. Checks again that shares may leave, and that term,
    * leader and entry are the same. The mark on disk must be exactly this message.
    */
   release(pending: PendingRelease): ShareAnswer {
@@ -190,7 +190,7 @@ export class ShareRelease {
   }
 
   /**
-   * The only gate for raw bytes. Returns the share at once, because nothing has to be on disk
+   * The only check for raw bytes. Returns the share at once, because nothing has to be on disk
    * first.
    *
    * @param session - already opened, if this cosigner asks itself
