@@ -7,8 +7,8 @@ import { randomBytes } from 'node:crypto';
 import { connect } from 'node:http2';
 import { TestNode } from '@quorumsign/privval';
 import { systemClock } from '@quorumsign/runtime';
-import { Checker } from '../support/checker.mjs';
 import { Cluster, sleep } from '../support/cluster.mjs';
+import { ContestingChecker } from '../support/contest.mjs';
 import { blockOf } from '../support/validator.mjs';
 import { liesOf } from './lies.mjs';
 import { mutateBytes } from './mutate.mjs';
@@ -38,7 +38,7 @@ export async function runCosigner(target, goesOn) {
   );
   await node.start();
   const cluster = await Cluster.create({ chainId: CHAIN, nodesOf: { beta: [node.address], gamma: [node.address] } });
-  const checker = new Checker();
+  const checker = new ContestingChecker();
   const votes = { height: 0n, signed: 0, running: true };
   try {
     // A first store takes part only when it has heard all members.
@@ -52,8 +52,9 @@ export async function runCosigner(target, goesOn) {
     votes.running = false;
     await voting;
     const mustRecover = async (when) => {
-      if (alive() && !(await recovers(node, checker, votes)))
-        target.blame(target.cases, `no vote is signed within ${RECOVERY_MS} ms after ${when}`);
+      if (!alive()) return;
+      if (await recovers(node, checker, votes)) await checker.contest([node], when);
+      else target.blame(target.cases, `no vote is signed within ${RECOVERY_MS} ms after ${when}`);
     };
     await mustRecover('the liar has gone');
     if (alive()) {
@@ -66,14 +67,16 @@ export async function runCosigner(target, goesOn) {
     }
     for (const name of HONEST.filter((each) => !cluster.processes.has(each)))
       target.blame(target.cases, `${name} ended: ${cluster.log(name).slice(-1500)}`);
-    for (const each of checker.doubled) target.blame(target.cases, `A DOUBLE SIGNATURE at ${each}`);
+    for (const each of checker.problems()) target.blame(target.cases, each);
     for (const name of HONEST)
       for (const line of ownFaults(cluster.log(name)).slice(0, 3)) target.blame(target.cases, line);
   } finally {
     await node.stop();
     await cluster.stop({ keep: target.wrong.length > 0 });
   }
-  console.log(`cosigner: the two honest ones signed ${votes.signed} of ${votes.height} votes meanwhile`);
+  console.log(
+    `cosigner: the two honest ones signed ${votes.signed} of ${votes.height} votes meanwhile, ${checker.summary()}`,
+  );
 }
 
 async function recovers(node, checker, votes) {
@@ -84,7 +87,9 @@ async function recovers(node, checker, votes) {
 
 async function vote(node, checker, votes) {
   while (votes.running) {
-    await ask(node, checker, votes);
+    // The liar may cost the answer to a conflicting vote too.
+    if ((await ask(node, checker, votes)) === 'signed')
+      await checker.contest([node], 'a lie', { mayGoUnanswered: true });
     await sleep(200);
   }
 }

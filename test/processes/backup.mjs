@@ -6,14 +6,14 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { generateHomeKey } from '../../packages/keystore/dist/home-key.js';
-import { Checker } from '../support/checker.mjs';
 import { Cluster } from '../support/cluster.mjs';
+import { ContestingChecker } from '../support/contest.mjs';
 import { Validator } from '../support/validator.mjs';
 
 const BY_HAND = ['gamma', 'delta'];
 const ALL = ['alpha', 'beta', ...BY_HAND];
 
-const checker = new Checker();
+const checker = new ContestingChecker();
 const validator = new Validator({ chainId: 'backup-1', checker });
 const cluster = await Cluster.create({ chainId: 'backup-1', names: ALL, threshold: 3, nodes: await validator.start() });
 const problems = [];
@@ -35,6 +35,7 @@ async function untilHeldBack(epoch) {
     await vote(1);
     return ALL.some((name) => cluster.log(name).includes(words));
   }, words);
+  await checker.contest(validator.nodes, `the start of epoch ${epoch}`);
   await vote(10);
   for (const name of ALL) {
     const status = await cluster.status(name);
@@ -74,6 +75,7 @@ try {
     await cluster.must(name, 'members', 'recover', ...flags);
   }
   await cluster.startAll();
+  await checker.contest(validator.nodes, 'the recovery from backups');
   await vote(10);
   console.log('the backups of epoch 1 sign again');
 } finally {
@@ -81,7 +83,7 @@ try {
   await cluster.stop();
 }
 const { asked, missed, refused } = validator;
-console.log(`${asked} votes, ${missed.length} missed, ${refused.length} refused, ${checker.doubled.length} doubled`);
-problems.push(...missed, ...refused, ...checker.doubled);
+console.log(`${asked} votes, ${missed.length} missed, ${refused.length} refused, ${checker.summary()}`);
+problems.push(...missed, ...refused, ...checker.problems());
 for (const each of problems) console.log(`!! ${each}`);
 process.exitCode = problems.length === 0 ? 0 : 1;

@@ -4,8 +4,9 @@
 // signature. `--seconds S`, default 20. Exit code 0 only if everything verified, and nothing was
 // signed twice, missed or refused.
 
-import { Checker, percentile } from '../support/checker.mjs';
+import { percentile } from '../support/checker.mjs';
 import { Cluster } from '../support/cluster.mjs';
+import { ContestingChecker } from '../support/contest.mjs';
 import { blockOf, testNode } from '../support/validator.mjs';
 
 const argument = process.argv.indexOf('--seconds');
@@ -21,7 +22,7 @@ for (const chainId of CHAINS) {
     await node.start();
     nodes.push(node);
   }
-  chains.push({ chainId, nodes, checker: new Checker(), votes: 0, refused: [], differing: 0, latencies: [] });
+  chains.push({ chainId, nodes, checker: new ContestingChecker(), votes: 0, refused: [], differing: 0, latencies: [] });
 }
 const addressesOf = ({ nodes }) => nodes.map((node) => node.address);
 const cluster = await Cluster.create({ chainId: CHAINS[0], nodes: addressesOf(chains[0]) });
@@ -42,6 +43,7 @@ try {
   const endMs = startMs + SECONDS * 1000;
   await Promise.all(chains.map((chain) => voteUntil(chain, endMs)));
   const elapsed = (performance.now() - startMs) / 1000;
+  for (const { checker, nodes } of chains) await checker.contest(nodes, 'the load');
   const votes = chains.reduce((sum, chain) => sum + chain.votes, 0);
   const answers = chains.reduce((sum, { checker }) => sum + checker.signatures, 0);
   console.log(
@@ -50,10 +52,10 @@ try {
   for (const { chainId, checker, refused, differing, latencies } of chains) {
     const [p50, p99] = [percentile(latencies, 0.5), percentile(latencies, 0.99)];
     console.log(
-      `  ${chainId.padEnd(6)} p50 ${p50.toFixed(1)} ms  p99 ${p99.toFixed(1)} ms  ${checker.signatures} answers`,
+      `  ${chainId.padEnd(6)} p50 ${p50.toFixed(1)} ms  p99 ${p99.toFixed(1)} ms  ${checker.signatures} answers, ${checker.summary()}`,
     );
     check(`${chainId}: none refused`, refused.length === 0, refused[0]);
-    check(`${chainId}: none doubled`, checker.doubled.length === 0, checker.doubled[0]);
+    check(`${chainId}: none doubled`, checker.problems().length === 0, checker.problems()[0]);
     check(`${chainId}: all nodes got the same signature`, differing === 0 && checker.resigned === 0);
     check(`${chainId}: signed`, checker.signatures > 0);
   }
@@ -85,6 +87,7 @@ async function voteUntil(chain, endMs) {
     const signatures = new Set(await Promise.all(asked));
     if (signatures.size !== 1) chain.differing++;
     chain.votes++;
+    if (height === 1n) await chain.checker.contest(chain.nodes, 'the reload');
   }
 }
 

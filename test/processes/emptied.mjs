@@ -5,13 +5,13 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { Checker } from '../support/checker.mjs';
 import { Cluster } from '../support/cluster.mjs';
+import { ContestingChecker } from '../support/contest.mjs';
 import { Validator } from '../support/validator.mjs';
 
 const { values } = parseArgs({ options: { starts: { type: 'string', default: '8' } } });
 const starts = Number(values.starts);
-const checker = new Checker();
+const checker = new ContestingChecker();
 const validator = new Validator({ chainId: 'emptied-1', checker });
 const cluster = await Cluster.create({ chainId: 'emptied-1', nodes: await validator.start() });
 const problems = [];
@@ -41,6 +41,7 @@ try {
     const isFenced = child.ended === '3' && cluster.log(name).slice(logged).includes('FENCED');
     if (isFenced) fenced++;
     else problems.push(`start ${start}: expected FENCED and exit code 3, found ${child.ended ?? 'that it takes part'}`);
+    await checker.contest(validator.nodes, `start ${start} of ${name} on an emptied volume`);
     await cluster.kill(name);
     await vote();
   }
@@ -50,7 +51,7 @@ try {
   await cluster.stop();
 }
 const { asked, missed, refused } = validator;
-console.log(`${asked} votes, ${missed.length} missed, ${refused.length} refused, ${checker.doubled.length} doubled`);
-problems.push(...missed, ...refused, ...checker.doubled);
+console.log(`${asked} votes, ${missed.length} missed, ${refused.length} refused, ${checker.summary()}`);
+problems.push(...missed, ...refused, ...checker.problems());
 for (const each of problems) console.log(`!! ${each}`);
 process.exitCode = problems.length === 0 ? 0 : 1;

@@ -4,8 +4,9 @@
 // `--seconds S`: the length.
 
 import { parseTraceEvent, TraceChecker } from 'raft-ts/trace-check';
-import { Checker, percentile } from '../support/checker.mjs';
+import { percentile } from '../support/checker.mjs';
 import { Cluster, sleep } from '../support/cluster.mjs';
+import { ContestingChecker } from '../support/contest.mjs';
 import { prng } from '../support/prng.mjs';
 import { Validator } from '../support/validator.mjs';
 
@@ -17,7 +18,7 @@ const numbers = prng(seed);
 const random = (bound) => Math.floor(numbers() * bound);
 
 console.log(`seed ${seed}, ${seconds} s`);
-const checker = new Checker();
+const checker = new ContestingChecker();
 const validator = new Validator({ chainId: 'kill-1', checker });
 const cluster = await Cluster.create({ chainId: 'kill-1', nodes: await validator.start() });
 cluster.isTraced = true;
@@ -33,6 +34,7 @@ try {
   // No vote is asked for until all cosigners are back. This pause does not count as a gap.
   validator.lastSignedMs = undefined;
   await cluster.untilReady(...cluster.names);
+  await checker.contest(validator.nodes, 'the last restart');
   if ((await validator.vote('prevote', ++heights)) === undefined) problems.push('no signature after the last restart');
   await readMarks();
   for (const name of cluster.names) await cluster.kill(name);
@@ -50,10 +52,10 @@ console.log(
   `latency p50 ${percentile(latencies, 0.5).toFixed(1)} p99 ${percentile(latencies, 0.99).toFixed(1)} ms, longest gap ${longestGapMs.toFixed(0)} ms`,
 );
 console.log(
-  `${checker.signatures} signatures checked, ${checker.doubled.length} doubled, ${checker.resigned} signed again over equal bytes`,
+  `${checker.signatures} signatures checked, ${checker.summary()}, ${checker.resigned} signed again over equal bytes`,
 );
 checkTrace();
-problems.push(...checker.doubled.map((each) => `double sign at ${each}`));
+problems.push(...checker.problems());
 problems.push(...refused.map((each) => `refused: ${each}`));
 problems.push(...missed.map((each) => `missed: ${each}`));
 for (const each of problems) console.log(`!! ${each}`);
@@ -70,15 +72,17 @@ async function load(endMs) {
 
 /** Kills one cosigner at a time. With two of three down, nothing can be signed. */
 async function chaos(endMs) {
+  await cluster.until(() => checker.signatures > 0, 'a vote to contest');
   while (performance.now() < endMs - 3000) {
     await sleep(300 + random(1500));
     await readMarks();
     const name = cluster.names[random(cluster.names.length)];
     await cluster.kill(name);
     kills++;
-    await sleep(random(1000));
+    await Promise.all([sleep(random(1000)), checker.contest(validator.nodes, `the kill of ${name}`)]);
     cluster.start(name);
     await cluster.untilReady(name);
+    await checker.contest(validator.nodes, `the restart of ${name}`);
   }
 }
 

@@ -6,8 +6,8 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
-import { Checker } from '../support/checker.mjs';
 import { Cluster, program, sleep } from '../support/cluster.mjs';
+import { ContestingChecker } from '../support/contest.mjs';
 import { files } from '../support/horcrux.mjs';
 import { refreshShares } from '../support/members.mjs';
 import { Validator } from '../support/validator.mjs';
@@ -15,7 +15,7 @@ import { Validator } from '../support/validator.mjs';
 const CHAINS = 33;
 const BLOCK_MS = 250;
 
-const checker = new Checker();
+const checker = new ContestingChecker();
 const validator = new Validator({ chainId: 'chain-0', checker });
 const nodes = await validator.start();
 const cluster = new Cluster({ names: ['alpha', 'beta', 'gamma'], command: [program] });
@@ -51,6 +51,7 @@ async function startBesideDamage() {
   writeFileSync(file, 'damaged');
   cluster.start('gamma');
   await cluster.untilReady('gamma');
+  await checker.contest(validator.nodes, 'a start beside a damaged share');
   const { chains, badChains } = await cluster.status('gamma');
   assert.deepEqual([chains.length, badChains.map(({ chainId }) => chainId)], [CHAINS - 1, ['chain-7']]);
   const doctor = await cluster.runBeside('gamma', 'doctor');
@@ -58,6 +59,7 @@ async function startBesideDamage() {
   assert.match(doctor.stdout, /ERROR +chain-7 +is not served/);
   writeFileSync(file, content);
   assert.match(await cluster.must('gamma', 'config', 'reload'), /chain chain-7 added/);
+  await checker.contest(validator.nodes, 'the repair of the share');
 }
 
 async function removeForGood() {
@@ -65,12 +67,15 @@ async function removeForGood() {
   for (const name of new Set([leader, ...cluster.names])) {
     configure(name, (text) => text.replace('  - chainId: "chain-9"\n    nodes: []\n', ''));
     assert.equal((await cluster.must(name, 'config', 'reload')).trim(), 'chain chain-9 removed');
+    await checker.contest(validator.nodes, `the removal of a chain on ${name}`);
   }
   for (const name of cluster.names) {
     for (const file of filesOf(name, /chain-9\./)) rmSync(file);
     assert.match(await cluster.must(name, 'config', 'reload'), /chain-9 is forgotten/);
+    await checker.contest(validator.nodes, `the removal of its shares on ${name}`);
   }
   await refreshShares(cluster);
+  await checker.contest(validator.nodes, 'the refresh');
   for (const name of cluster.names) {
     await cluster.until(() => hasOneEpoch(name), `the shares of ${name}`);
     assert.equal(filesOf(name, /\.age$/).length, CHAINS - 1);
@@ -98,6 +103,7 @@ try {
   await cluster.until(() => cluster.names.every(hasOneEpoch), 'the old shares to go');
   const voting = vote();
   try {
+    await cluster.until(() => checker.signatures > 0, 'a vote to contest');
     await startBesideDamage();
     await removeForGood();
   } finally {
@@ -109,9 +115,7 @@ try {
   await cluster.stop();
 }
 const { asked, missed, refused } = validator;
-console.log(
-  `many chains: ${asked} votes, ${missed.length} missed, ${refused.length} refused, ${checker.doubled.length} doubled`,
-);
-const problems = [...missed, ...refused, ...checker.doubled];
+console.log(`many chains: ${asked} votes, ${missed.length} missed, ${refused.length} refused, ${checker.summary()}`);
+const problems = [...missed, ...refused, ...checker.problems()];
 for (const each of problems) console.log(`!! ${each}`);
 process.exitCode = problems.length === 0 ? 0 : 1;

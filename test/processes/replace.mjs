@@ -5,14 +5,14 @@
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Checker } from '../support/checker.mjs';
 import { Cluster, sleep } from '../support/cluster.mjs';
+import { ContestingChecker } from '../support/contest.mjs';
 import { changeMembers, refreshShares } from '../support/members.mjs';
 import { blockOf, testNode, untilNextVote, Validator } from '../support/validator.mjs';
 
 const PACE_MS = 150;
 
-const checker = new Checker();
+const checker = new ContestingChecker();
 const validator = new Validator({ chainId: 'replace-1', checker });
 const cluster = await Cluster.create({ chainId: 'replace-1', nodes: await validator.start() });
 const problems = [];
@@ -24,7 +24,9 @@ await second.start();
 try {
   await cluster.startAll();
   const voting = vote();
+  await untilNextVote(cluster, [validator]);
   await cluster.lose('gamma');
+  await checker.contest(validator.nodes, 'the loss of gamma');
   await during('gamma is gone, delta takes its place', () =>
     changeMembers(cluster, { flags: ['--remove', 'gamma'], added: ['delta'] }),
   );
@@ -37,6 +39,7 @@ try {
   const checked = await cluster.must('beta', 'config', 'check', '-o', 'json');
   if (!checked.includes('margin is 0: with 3 of 5')) problems.push(`config check at 3-of-5: ${checked}`);
   await cluster.lose('epsilon');
+  await checker.contest(validator.nodes, 'the loss of epsilon');
   await during('epsilon has lost its disk', () => changeMembers(cluster, { renewed: ['epsilon'] }));
   await during('back to 2-of-3', () =>
     changeMembers(cluster, { flags: ['--threshold', '2', '--remove', 'epsilon', '--remove', 'alpha'] }),
@@ -44,11 +47,13 @@ try {
   await cluster.kill('beta');
   cluster.start('beta');
   await cluster.untilReady('beta');
+  await checker.contest(validator.nodes, 'the restart of beta');
   await cluster.until(
     () => oldShares().length === 0,
     () => `${oldShares().join(', ')} to be destroyed`,
   );
   await cluster.kill('delta');
+  await checker.contest(validator.nodes, 'the kill of delta');
   const before = height;
   await cluster.until(async () => height > before + 5n, 'votes without delta');
   isVoting = false;
@@ -64,9 +69,9 @@ try {
 }
 const { asked, missed, refused, longestGapMs } = validator;
 console.log(
-  `${asked} votes, ${missed.length} missed, ${refused.length} refused, ${checker.doubled.length} doubled, longest gap ${longestGapMs.toFixed(0)} ms`,
+  `${asked} votes, ${missed.length} missed, ${refused.length} refused, ${checker.summary()}, longest gap ${longestGapMs.toFixed(0)} ms`,
 );
-problems.push(...missed, ...refused, ...checker.doubled);
+problems.push(...missed, ...refused, ...checker.problems());
 for (const each of problems) console.log(`!! ${each}`);
 process.exitCode = problems.length === 0 ? 0 : 1;
 
@@ -83,6 +88,7 @@ async function vote() {
 async function during(what, change) {
   validator.longestGapMs = 0;
   const epoch = await change();
+  await checker.contest(validator.nodes, `"${what}"`);
   await untilNextVote(cluster, [validator]);
   const gap = validator.longestGapMs.toFixed(0);
   console.log(`${what}: epoch ${epoch}, ${cluster.names.join(', ')}; longest gap ${gap} ms`);

@@ -4,12 +4,12 @@
 
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { Checker } from '../support/checker.mjs';
 import { Cluster } from '../support/cluster.mjs';
+import { ContestingChecker } from '../support/contest.mjs';
 import { changeMembers } from '../support/members.mjs';
 import { Validator } from '../support/validator.mjs';
 
-const checker = new Checker();
+const checker = new ContestingChecker();
 const validator = new Validator({ chainId: 'rollback-1', checker });
 const cluster = await Cluster.create({ chainId: 'rollback-1', nodes: await validator.start() });
 const problems = [];
@@ -33,6 +33,7 @@ try {
   const image = join(cluster.directory, 'image');
   await restartOn(name, () => cpSync(store, image, { recursive: true }));
   await ready(name);
+  await checker.contest(validator.nodes, `the restart of ${name}`);
   await vote(20);
   // The other cosigners remember how far this store was, and write that to disk with the next vote.
   // A rollback of the newest batches only may go unnoticed.
@@ -49,15 +50,19 @@ try {
   console.log(`${name} on an older disk ended with ${child.ended}: ${said.slice(0, 400)}`);
   if (child.ended !== '3') problems.push(`expected exit code 3, found ${child.ended}`);
   if (!said.includes(`members change --renew ${name}`)) problems.push('the message does not name the way out');
+  await checker.contest(validator.nodes, `the start of ${name} on an older disk`);
   await vote(5);
 
   await cluster.lose(name);
   await changeMembers(cluster, { renewed: [name] });
+  await checker.contest(validator.nodes, `the renewal of ${name}`);
   // Without the third cosigner every signature needs the one that is back.
   await cluster.kill(other);
   await vote(10);
+  await checker.contest(validator.nodes, `the kill of ${other}`);
   cluster.start(other);
   await ready(other);
+  await checker.contest(validator.nodes, `the restart of ${other}`);
   const { peers } = await cluster.status(leader);
   if (peers.some(({ fenced }) => fenced)) problems.push(`still refused: ${JSON.stringify(peers)}`);
 } finally {
@@ -66,8 +71,8 @@ try {
 }
 const { asked, missed, delayed, refused, late } = validator;
 console.log(
-  `${asked} votes, ${missed.length} missed, ${delayed.length} late on a busy machine, ${refused.length} refused, ${late.length} asked again too late by the other sentry, ${checker.doubled.length} doubled`,
+  `${asked} votes, ${missed.length} missed, ${delayed.length} late on a busy machine, ${refused.length} refused, ${late.length} asked again too late by the other sentry, ${checker.summary()}`,
 );
-problems.push(...missed, ...refused, ...checker.doubled);
+problems.push(...missed, ...refused, ...checker.problems());
 for (const each of problems) console.log(`!! ${each}`);
 process.exitCode = problems.length === 0 ? 0 : 1;

@@ -1,11 +1,12 @@
 // Runs `leader transfer` several times, and stops each cosigner gracefully in turn, all under load.
 // No vote may be missed or refused.
 
-import { Checker, percentile } from '../support/checker.mjs';
+import { percentile } from '../support/checker.mjs';
 import { Cluster, sleep } from '../support/cluster.mjs';
+import { ContestingChecker } from '../support/contest.mjs';
 import { Validator } from '../support/validator.mjs';
 
-const checker = new Checker();
+const checker = new ContestingChecker();
 const validator = new Validator({ chainId: 'transfer-1', checker });
 const cluster = await Cluster.create({ chainId: 'transfer-1', nodes: await validator.start() });
 const problems = [];
@@ -24,6 +25,7 @@ try {
       async () => ![undefined, leader].includes(await cluster.leader()),
       `another leader than ${leader}`,
     );
+    await checker.contest(validator.nodes, `the transfer from ${leader}`);
   }
   for (const name of cluster.names) {
     const child = cluster.processes.get(name);
@@ -31,8 +33,10 @@ try {
     child.kill('SIGTERM');
     const code = await ended;
     if (code !== 0) problems.push(`${name} ended with ${code} after SIGTERM`);
+    await checker.contest(validator.nodes, `the stop of ${name}`);
     cluster.start(name);
     await cluster.untilReady(name);
+    await checker.contest(validator.nodes, `the restart of ${name}`);
   }
   busy = false;
   await load;
@@ -47,8 +51,8 @@ try {
 }
 const { asked, missed, delayed, refused, late, latencies, longestGapMs } = validator;
 console.log(
-  `6 transfers, 3 graceful stops: ${asked} votes, ${missed.length} missed, ${delayed.length} late on a busy machine, ${refused.length} refused, ${late.length} asked again too late by the other sentry, p99 ${percentile(latencies, 0.99).toFixed(1)} ms, longest gap ${longestGapMs.toFixed(0)} ms, ${checker.doubled.length} doubled`,
+  `6 transfers, 3 graceful stops: ${asked} votes, ${missed.length} missed, ${delayed.length} late on a busy machine, ${refused.length} refused, ${late.length} asked again too late by the other sentry, p99 ${percentile(latencies, 0.99).toFixed(1)} ms, longest gap ${longestGapMs.toFixed(0)} ms, ${checker.summary()}`,
 );
-problems.push(...missed, ...refused, ...checker.doubled);
+problems.push(...missed, ...refused, ...checker.problems());
 for (const each of problems) console.log(`!! ${each}`);
 process.exitCode = problems.length === 0 ? 0 : 1;

@@ -1,8 +1,8 @@
 // An installed release makes a cluster, starts it and signs votes. Nothing of the checkout runs,
 // except the validator that asks.
 
-import { Checker } from '../support/checker.mjs';
 import { Cluster } from '../support/cluster.mjs';
+import { ContestingChecker } from '../support/contest.mjs';
 import { Validator } from '../support/validator.mjs';
 import { launchProblems } from './launch.mjs';
 
@@ -21,7 +21,7 @@ export async function signsVotes({
   prepare = (_cluster) => {},
   finish = async (_cluster) => {},
 }) {
-  const checker = new Checker();
+  const checker = new ContestingChecker();
   const validator = new Validator({ chainId: 'release-1', checker });
   const nodes = await validator.start();
   let cluster;
@@ -32,6 +32,7 @@ export async function signsVotes({
     await cluster.startAll();
     await cluster.untilLeader();
     for (let height = 1n; height <= VOTES; height++) await validator.vote('precommit', height);
+    await checker.contest(validator.nodes, `${VOTES} votes`);
     launch = launchProblems(cluster.processes.get('alpha').pid);
     await finish(cluster);
   } finally {
@@ -40,5 +41,5 @@ export async function signsVotes({
   }
   // A vote that came late says how fast this machine is.
   const missed = validator.missed.filter((each) => !/: signed after \d+ ms$/.test(each));
-  return [...launch, ...missed, ...validator.refused, ...checker.doubled];
+  return [...launch, ...missed, ...validator.refused, ...checker.problems()];
 }

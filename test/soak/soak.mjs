@@ -4,8 +4,9 @@
 // large or growing.
 
 import { residentMiB } from '../bench/usage.mjs';
-import { Checker, percentile } from '../support/checker.mjs';
+import { percentile } from '../support/checker.mjs';
 import { Cluster, sleep } from '../support/cluster.mjs';
+import { ContestingChecker } from '../support/contest.mjs';
 import { Validator } from '../support/validator.mjs';
 
 const argument = process.argv.indexOf('--minutes');
@@ -20,7 +21,7 @@ const GROWTH_MIB_MAX = 5;
 const SAMPLE_MS = 5000;
 
 if (!(MINUTES > 0)) throw new Error('expected --minutes M, a number above 0');
-const checker = new Checker();
+const checker = new ContestingChecker();
 const validator = new Validator({ chainId: 'soak-1', sentries: 2, checker });
 const nodes = await validator.start();
 const cluster = await Cluster.create({ chainId: 'soak-1', nodes });
@@ -38,6 +39,7 @@ try {
     await validator.vote(vote % 2 === 0 ? 'prevote' : 'precommit', BigInt(Math.floor(vote / 2) + 1));
     if (performance.now() < sampleMs) continue;
     sampleMs += SAMPLE_MS;
+    await checker.contest(validator.nodes, `vote ${vote}`);
     for (; told < validator.missed.length; told++)
       console.log(`   missed before ${new Date().toISOString()}: ${validator.missed[told]}`);
     for (const [name, each] of samples) each.push(residentMiB(cluster.processes.get(name)));
@@ -52,10 +54,11 @@ console.log(
   `${MINUTES} minutes: ${validator.asked} votes, ${validator.missed.length} missed, ${validator.delayed.length} late on a busy machine, ${validator.refused.length} refused, ${validator.late.length} asked again too late by the other sentry`,
 );
 console.log(
-  `latency p50 ${percentile(validator.latencies, 0.5).toFixed(1)} ms, p99 ${percentile(validator.latencies, 0.99).toFixed(1)} ms; ${checker.doubled.length} double signs in ${checker.signatures} signatures`,
+  `latency p50 ${percentile(validator.latencies, 0.5).toFixed(1)} ms, p99 ${percentile(validator.latencies, 0.99).toFixed(1)} ms; ${checker.signatures} signatures, ${checker.summary()}`,
 );
 check('no vote missed or refused', validator.missed.length + validator.refused.length === 0);
-check('no double sign', checker.doubled.length === 0);
+check('no double sign', checker.problems().length === 0);
+for (const each of checker.problems()) console.log(`!! ${each}`);
 for (const [name, each] of samples) {
   const quarter = (at) =>
     mean(each.slice(Math.floor((each.length * at) / 4), Math.floor((each.length * (at + 1)) / 4)));

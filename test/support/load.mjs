@@ -1,8 +1,9 @@
 // Chains of test nodes that ask for votes much faster than a real chain does. So they show how long
 // nothing was signed during a change of epoch.
 
-import { Checker, percentile } from './checker.mjs';
+import { percentile } from './checker.mjs';
 import { sleep } from './cluster.mjs';
+import { ContestingChecker } from './contest.mjs';
 import { untilNextVote, Validator } from './validator.mjs';
 
 const P50_GOAL_MS = 300;
@@ -26,7 +27,7 @@ export class Load {
    */
   constructor(chainIds, pace) {
     this.#chainIds = chainIds;
-    this.#validators = chainIds.map((chainId) => new Validator({ chainId, checker: new Checker() }));
+    this.#validators = chainIds.map((chainId) => new Validator({ chainId, checker: new ContestingChecker() }));
     this.#pace = pace;
   }
 
@@ -56,6 +57,9 @@ export class Load {
     const gapMs = Math.max(...this.#validators.map(({ longestGapMs }) => longestGapMs));
     console.log(`epoch ${epoch}: longest gap ${gapMs.toFixed(0)} ms`);
     this.gaps.push(gapMs);
+    await Promise.all(
+      this.#validators.map(({ checker, nodes }) => checker.contest(nodes, `the change to epoch ${epoch}`)),
+    );
   }
 
   async stop() {
@@ -67,7 +71,7 @@ export class Load {
   /**
    * Prints the figures. The goals for the gaps are not checked, because they depend on the machine.
    *
-   * @returns each vote that was missed, refused or doubled, in words
+   * @returns each vote that was missed, refused or doubled, and each contest that failed, in words
    */
   report() {
     const all = (of) =>
@@ -75,16 +79,20 @@ export class Load {
     const problems = Object.entries({
       missed: all(({ missed }) => missed),
       refused: all(({ refused }) => refused),
-      doubled: all(({ checker }) => checker.doubled),
     });
     const votes = this.#validators.reduce((sum, { asked }) => sum + asked, 0);
     const counts = problems.map(([kind, { length }]) => `${length} ${kind}`);
+    const contests = this.#validators.reduce((sum, { checker }) => sum + checker.contests, 0);
+    counts.push(`${all(({ checker }) => checker.doubled).length} doubled in ${contests} contests`);
     const late = all(({ delayed }) => delayed).length;
     console.log(
       `${this.gaps.length} refreshes, ${votes} votes of test nodes: ${counts.join(', ')}, ${late} late while the machine was busy\n` +
         `longest gap of a refresh: p50 ${percentile(this.gaps, 0.5).toFixed(0)} ms (goal ${P50_GOAL_MS}), ` +
         `max ${Math.max(...this.gaps).toFixed(0)} ms (goal ${MAX_GOAL_MS})`,
     );
-    return problems.flatMap(([kind, each]) => each.map((words) => `${kind}: ${words}`));
+    return [
+      ...problems.flatMap(([kind, each]) => each.map((words) => `${kind}: ${words}`)),
+      ...all(({ checker }) => checker.problems()),
+    ];
   }
 }

@@ -9,7 +9,7 @@ export const NAMES = ['paris', 'london', 'berlin'];
  * Gives one cosigner after the other another program.
  *
  * @param {Cluster} cluster
- * @param {{ program: string, order: readonly string[], between: () => Promise<unknown> }} options -
+ * @param {{ program: string, order: readonly string[], between: (after: string) => Promise<unknown> }} options -
  *   `between` lets the mixed cluster sign for a while
  */
 export async function roll(cluster, { program, order, between }) {
@@ -21,7 +21,7 @@ export async function roll(cluster, { program, order, between }) {
     cluster.start(name);
     await cluster.untilReady(...cluster.names);
     await untilAllConnected(cluster);
-    await between();
+    await between(`the restart of ${name}`);
   }
 }
 

@@ -25,6 +25,7 @@ export async function outage({ older, keep }) {
       await Promise.all([sleep(BLOCKS_AWAY * BLOCK_MS), ...NAMES.map((name) => stopCosigner(cluster, name))]);
       cluster.useProgram(program);
       await cluster.startAll();
+      await chain.contest('the outage');
     });
     chain.vote();
     await chain.blocks(cluster, BLOCKS_SIGNED);

@@ -52,8 +52,11 @@ export function rolledWithTestNodes(row) {
       cluster = await create(row, lock, { chainId: chain.chainId, nodes: await chain.listen(), command });
       await cluster.startAll();
       chain.vote();
-      const between = () => chain.blocks(cluster, BLOCKS_BETWEEN);
-      await between();
+      const between = async (after) => {
+        await chain.blocks(cluster, BLOCKS_BETWEEN);
+        await chain.contest(after);
+      };
+      await between('the start');
       await story(cluster, row, { lock, between, begin: async () => {} });
       return await chain.outcome();
     } finally {
@@ -73,7 +76,7 @@ async function story(cluster, { commit, older, order }, { lock, between, begin }
   } else {
     await begin('the member change');
     await changeMembers(cluster, { flags: ['--remove', 'berlin'], added: ['rome'], lock });
-    await between();
+    await between('the member change');
   }
 }
 

@@ -1,13 +1,13 @@
 // A validator of test nodes on a chain that makes its blocks at a steady pace, signed or not.
 
-import { Checker } from '../support/checker.mjs';
+import { ContestingChecker } from '../support/contest.mjs';
 import { sleep } from '../support/patience.mjs';
 import { Validator } from '../support/validator.mjs';
 
 export class TestChain {
   /** The last height that was asked for. */
   height = 0n;
-  #checker = new Checker();
+  #checker = new ContestingChecker();
   #blockMs;
   #isVoting = false;
   #voting = Promise.resolve();
@@ -56,15 +56,23 @@ export class TestChain {
     await cluster.until(async () => this.height > last, `${count} blocks`);
   }
 
+  /** Asks for a conflicting vote. @param {string} fault - what has just happened */
+  contest(fault) {
+    return this.#checker.contest(this.validator.nodes, fault);
+  }
+
   /** Ends the voting. @returns {Promise<{ summary: string, problems: string[] }>} */
   async outcome() {
     await this.pause();
     const { asked, missed, refused, delayed } = this.validator;
-    const kinds = Object.entries({ missed, refused, doubled: this.#checker.doubled });
+    const kinds = Object.entries({ missed, refused });
     const counts = kinds.map(([kind, { length }]) => `${length} ${kind}`).join(', ');
     return {
-      summary: `${asked} votes of test nodes: ${counts}, ${delayed.length} late while the machine was busy`,
-      problems: kinds.flatMap(([kind, each]) => each.map((words) => `${kind}: ${words}`)),
+      summary: `${asked} votes of test nodes: ${counts}, ${this.#checker.summary()}, ${delayed.length} late while the machine was busy`,
+      problems: [
+        ...kinds.flatMap(([kind, each]) => each.map((words) => `${kind}: ${words}`)),
+        ...this.#checker.problems(),
+      ],
     };
   }
 

@@ -23,13 +23,16 @@ export async function wayBack({ older, keep }) {
     main.vote();
     await rescue(cluster, side);
     side.vote();
-    const between = () => side.blocks(cluster, BLOCKS_BETWEEN);
-    await between();
+    const between = async (after) => {
+      await side.blocks(cluster, BLOCKS_BETWEEN);
+      for (const chain of [main, side]) await chain.contest(after);
+    };
+    await between('the rescue');
     for (const name of NAMES)
       deepEqual(JSON.parse(await cluster.must(name, 'config', 'check', '-o', 'json')).goingBack, []);
     await roll(cluster, { program: older, order: NAMES, between });
     await refreshShares(cluster);
-    await between();
+    await between('the refresh');
     const outcomes = await Promise.all([main.outcome(), side.outcome()]);
     return {
       summary: outcomes.map(({ summary }) => summary).join('; '),
