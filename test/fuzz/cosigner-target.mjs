@@ -25,6 +25,8 @@ const FRAME = 0x12;
 const PAUSE_MS = 25;
 const POOL_MAX = 64;
 const RECOVERY_MS = 20_000;
+/** Errors that an honest cosigner is right to log about altered frames. */
+const LIAR_BLAMED = new RegExp(`"peer":"${LIAR}","reason":"(NEWER_RELEASE|.*"msg":"peer refused")`);
 
 export async function planCosigner() {
   return { nodes: {}, close: () => {} };
@@ -68,8 +70,10 @@ export async function runCosigner(target, goesOn) {
     for (const name of HONEST.filter((each) => !cluster.processes.has(each)))
       target.blame(target.cases, `${name} ended: ${cluster.log(name).slice(-1500)}`);
     for (const each of checker.problems()) target.blame(target.cases, each);
-    for (const name of HONEST)
-      for (const line of ownFaults(cluster.log(name)).slice(0, 3)) target.blame(target.cases, line);
+    for (const name of HONEST) {
+      const faults = ownFaults(cluster.log(name)).filter((line) => !LIAR_BLAMED.test(line));
+      for (const line of faults.slice(0, 3)) target.blame(target.cases, line);
+    }
   } finally {
     await node.stop();
     await cluster.stop({ keep: target.wrong.length > 0 });
