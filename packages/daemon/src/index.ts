@@ -3,6 +3,7 @@ export { pausedSchema } from './admin/pause.js';
 export { resumedSchema } from './admin/resume.js';
 export { QUIET_WAIT_MS_MAX } from './chain/await-quiet.js';
 export { type BlockReport, blockReportSchema } from './chain/block-question.js';
+export { assertNewKeyClaim } from './chain/new-key-claim.js';
 export { type Cluster, clusterSchema, type Reported, reportedSchema } from './cluster/reported.js';
 export type { DaemonContext } from './context.js';
 export { DaemonError, type DaemonErrorDetail } from './errors.js';

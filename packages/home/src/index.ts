@@ -124,7 +124,7 @@ export {
 export { restoredText, staleFileWarnings } from './shares/stale-files.js';
 export { assertStopped } from './store/assert-stopped.js';
 export { checkStore } from './store/check-store.js';
-export { assertFirstEpoch, firstMarks } from './store/first-store.js';
+export { assertFirstEpoch, firstMarks, firstRecords } from './store/first-store.js';
 export { assertLast, type StoppedSigner, withStoppedSigner } from './store/last-signer.js';
 export { createHomeStore, editHomeStore, replaceHomeStore } from './store/offline-store.js';
 export { fileProblem, readFileAsIs, readTextFile } from './text-file.js';

@@ -8,7 +8,7 @@
 
 import { mkdir, readdir, rm, stat } from 'node:fs/promises';
 import { basename, extname, join, relative } from 'node:path';
-import { newcomerRecords, newStoreRecords } from '@quorumsign/cosigner';
+import { newcomerRecords } from '@quorumsign/cosigner';
 import {
   addressIn,
   chainFileName,
@@ -32,7 +32,7 @@ import { type BadChains, forChain } from './bad-chains.js';
 import type { Config } from './config/schema.js';
 import { HomeError } from './errors.js';
 import { homePaths } from './home-paths.js';
-import { assertFirstEpoch, firstMarks } from './store/first-store.js';
+import { assertFirstEpoch, firstRecords } from './store/first-store.js';
 import { createHomeStore } from './store/offline-store.js';
 
 /** Beside the mounted shares: until when they may begin a store. */
@@ -91,7 +91,7 @@ export async function beginMountedHome(
   const mounted = homePaths(from);
   const isNewcomer = await isThere(mounted.admission);
   if (!isNewcomer) await assertFirstStart(from, config, now);
-  const records = isNewcomer ? newcomerRecords() : newStoreRecords(firstMarks(config, now));
+  const records = isNewcomer ? newcomerRecords() : firstRecords(config, now);
   const isCopied = await copyFirstShares(from, home);
   if (isNewcomer) await copy(mounted.admission, from, home, false);
   const removeStore = await createHomeStore(home, config, records);

@@ -4,8 +4,14 @@
  */
 
 import { resolve } from 'node:path';
-import { newStoreRecords } from '@quorumsign/cosigner';
-import { assertFirstEpoch, assertNotRootIn, createHomeStore, firstMarks, loadConfig } from '@quorumsign/home';
+import {
+  assertFirstEpoch,
+  assertNotRootIn,
+  createHomeStore,
+  firstMarks,
+  firstRecords,
+  loadConfig,
+} from '@quorumsign/home';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
 
 /** @throws CliError `USAGE`, `FLOOR_MISSING`; StoreError `STORE_EXISTS`, … */
@@ -18,7 +24,7 @@ export async function storeInit(
   await assertNotRootIn(options.home);
   await assertFirstEpoch(options.home);
   const marks = firstMarks(config, context.now(), flags.neverSigned);
-  await createHomeStore(options.home, config, newStoreRecords(marks));
+  await createHomeStore(options.home, config, firstRecords(config, context.now(), flags.neverSigned));
   printAnswer(context, options, {
     json: {
       cosigner: config.cosigner,

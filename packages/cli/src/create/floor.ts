@@ -5,9 +5,11 @@
  * signed, or where the chain can be seen.
  */
 
-import { HEIGHT_MAX } from '@quorumsign/home';
+import { assertNewKeyClaim } from '@quorumsign/daemon';
+import { type DealtKey, HEIGHT_MAX } from '@quorumsign/home';
 import { importValidatorState, type ValidatorState } from '@quorumsign/keystore';
 import { floorMark, formatHrs, type MarkRecord } from '@quorumsign/sign-state';
+import type { CommandContext } from '../context.js';
 import { CliError, usageError } from '../errors.js';
 import type { CreateFlags } from './create-options.js';
 
@@ -15,11 +17,28 @@ export interface Floor {
   /** Undefined: nothing was ever signed. */
   readonly mark: MarkRecord | undefined;
   readonly warning: string | undefined;
+  /** The signed message of a state file. */
+  readonly proof?: ValidatorState['proof'];
   /** The old signer goes on. The floor comes later, with `resume`. */
   readonly standBy?: true;
 }
 
 export const STANDBY: Floor = { mark: undefined, warning: undefined, standBy: true };
+
+/** The floor of a key, if the gate grants it. @throws as {@link readFloor}; DaemonError `REFUSED` */
+export async function grantedFloor(
+  flags: Parameters<typeof readFloor>[0],
+  chainId: string,
+  { group, state }: Pick<DealtKey, 'group' | 'state'>,
+  context: CommandContext,
+): Promise<Floor> {
+  const floor = await readFloor(flags, chainId, context.now(), state);
+  // A key that was made just now has nothing to claim.
+  if (floor.standBy || (flags.key === undefined && floor.mark === undefined)) return floor;
+  const key = { chainId, floor: floor.mark, proof: floor.proof, publicKey: group.groupKey, rpc: flags.rpc ?? [] };
+  for (const warning of await assertNewKeyClaim(key, context)) context.stderr.write(`warning: ${warning}\n`);
+  return floor;
+}
 
 /**
  * @param inKeyFile - the state that the file with the key has inside
@@ -35,7 +54,8 @@ export async function readFloor(
   if (given > 1) throw usageError('give only one of --state, --floor and --never-signed');
   if (flags.state !== undefined) {
     if (flags.key === undefined) throw usageError('--state needs --key; a new key has no state');
-    return floorOfState(flags.state, await importValidatorState(flags.state), chainId, now);
+    const state = await importValidatorState(flags.state);
+    return { ...floorOfState(flags.state, state, chainId, now), proof: state.proof };
   }
   if (flags.floor !== undefined) {
     const height = parseHeight(flags.floor, { hint: '; for a key that never signed, --never-signed says so' });

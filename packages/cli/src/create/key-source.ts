@@ -9,7 +9,7 @@ import { dealKey } from '@quorumsign/home';
 import type { CommandContext } from '../context.js';
 import { usageError } from '../errors.js';
 import type { CreateFlags } from './create-options.js';
-import { type Floor, readFloor, STANDBY } from './floor.js';
+import { type Floor, grantedFloor, readFloor, STANDBY } from './floor.js';
 import { readShards } from './read-shards.js';
 
 export interface KeySource {
@@ -35,7 +35,7 @@ export async function findKey(
   if (plan.noKey) return { kind: 'none', floor: await readFloor(flags, plan.chainId, context.now()), dealt: undefined };
   const identifiers = plan.cosigners.map(({ id }) => id);
   const dealt = await dealKey({ keyFile: flags.key, threshold: plan.threshold, identifiers, epoch: 1 }, frost, context);
-  const floor = await readFloor(flags, plan.chainId, context.now(), dealt.state);
+  const floor = await grantedFloor(flags, plan.chainId, dealt, context);
   return { kind: flags.key === undefined ? 'new' : 'split', floor, dealt };
 }
 

@@ -2,7 +2,7 @@
 
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { heightBudgetRecord, neverSignedBudget, newStoreRecords } from '@quorumsign/cosigner';
+import { firstStoreRecords, heightBudgetRecord, neverSignedBudget } from '@quorumsign/cosigner';
 import type { SigningShare } from '@quorumsign/frost';
 import {
   createHomeKey,
@@ -108,7 +108,7 @@ async function writeHome(
   }
   const budget = neverSignedBudget(context.now().getTime());
   await createHomeStore(join(root, own.name), { cluster: plan.cluster, cosigner: own.name }, [
-    ...newStoreRecords(chains.flatMap(({ floor }) => floor ?? [])),
+    ...firstStoreRecords(chains.map(({ plan: { chainId, standBy }, floor }) => ({ chainId, floor, standBy }))),
     ...chains.flatMap((chain) => (chain.neverSigned ? [heightBudgetRecord(chain.plan.chainId, budget)] : [])),
   ]);
   await writePrivateFile(

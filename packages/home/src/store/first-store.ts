@@ -1,5 +1,6 @@
 /** What the first store of a cosigner begins with. */
 
+import { type CoreRecord, firstStoreRecords } from '@quorumsign/cosigner';
 import { listEpochs } from '@quorumsign/keystore';
 import { floorMark, type MarkRecord } from '@quorumsign/sign-state';
 import type { Config } from '../config/schema.js';
@@ -18,6 +19,14 @@ export function firstMarks(config: Config, now: Date, neverSigned = false): Mark
       throw new HomeError({ code: 'CHAIN_FLOOR_MISSING', chainId });
     return floor === undefined || floor === 0n ? [] : floorMark(floor, chainId, now.getTime());
   });
+}
+
+/** The records of that store. @throws as {@link firstMarks} */
+export function firstRecords(config: Config, now: Date, neverSigned = false): CoreRecord[] {
+  const floors = new Map(firstMarks(config, now, neverSigned).map((mark) => [mark.chainId, mark]));
+  return firstStoreRecords(
+    config.chains.map(({ chainId, standBy }) => ({ chainId, standBy, floor: floors.get(chainId) })),
+  );
 }
 
 /**

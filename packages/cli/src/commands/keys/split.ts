@@ -23,7 +23,7 @@ import { listShares, shareSetFolder, writePrivateFile, writeShare } from '@quoru
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { forEachListed, readChainList } from '../../create/chain-list.js';
 import type { CreateFlags, ListedChain } from '../../create/create-options.js';
-import { readFloor } from '../../create/floor.js';
+import { grantedFloor } from '../../create/floor.js';
 import { planRpc } from '../../create/plan-rpc.js';
 import { locksForHomes, type ShareLocks } from '../../create/share-locks.js';
 import { CliError, usageError } from '../../errors.js';
@@ -85,7 +85,7 @@ export async function keysSplit(
     const rpc = planRpc(chain.rpc);
     const plan = { keyFile: chain.key, threshold, identifiers, epoch: epoch.number };
     const dealt = await (rescue?.(plan, frost) ?? dealKey(plan, frost, context));
-    const floor = await readFloor(chain, chain.chainId, context.now(), dealt.state);
+    const floor = await grantedFloor(chain, chain.chainId, dealt, context);
     return { ...dealt, keyId: chain.chainId, floor, entry: renderEntry(chain.chainId, floor, rpc, chain.node) };
   });
   const names = members.map(({ name }) => name);

@@ -1,0 +1,68 @@
+/** Asks the gate about the floor of a key that is being split, before any share of it is written. */
+
+import { lookOnce } from '@quorumsign/chain-watch';
+import {
+  askGate,
+  type Claim,
+  chainEvidence,
+  createVerifier,
+  type Evidence,
+  refusalText,
+  warningText,
+} from '@quorumsign/cosigner';
+import { readEndpoints } from '@quorumsign/home';
+import { compareHrs, parseSignBytes } from '@quorumsign/sign-state';
+import type { DaemonContext } from '../context.js';
+import { DaemonError } from '../errors.js';
+import { openNames } from '../names.js';
+import { testimonyOf } from './testimony.js';
+
+/** The machine with the whole key may have no network. The cosigners look again when they start. */
+const LOOK_MS_MAX = 3000;
+
+export interface NewKey extends Pick<Claim, 'chainId' | 'floor' | 'proof'> {
+  readonly publicKey: Uint8Array;
+  /** URLs. */
+  readonly rpc: readonly string[];
+}
+
+/** @returns warnings @throws DaemonError `REFUSED` */
+export async function assertNewKeyClaim(key: NewKey, context: Pick<DaemonContext, 'environment'>): Promise<string[]> {
+  const { chainId, floor, proof, publicKey, rpc } = key;
+  const verify = createVerifier();
+  const shown = rpc.length === 0 ? {} : await look(key, context);
+  const verdict = askGate(
+    { chainId, by: 'operator', floor, proof },
+    { ...shown, isOfKey: (signBytes, signature) => verify(publicKey, signBytes, signature) },
+  );
+  if (verdict.kind === 'granted')
+    return rpc.length === 0 ? [] : verdict.warnings.map((each) => warningText(chainId, each));
+  const { refusal } = verdict;
+  const standBy =
+    'tip' in refusal
+      ? '. Those flags belong to quorumsign resume: give only --rpc here, so that the chain stands by'
+      : '';
+  const problem = `${refusal.code}: ${refusalText(chainId, refusal)}${standBy}. Nothing was written`;
+  throw new DaemonError({ code: 'REFUSED', problem });
+}
+
+async function look(
+  { chainId, publicKey, rpc }: NewKey,
+  context: Pick<DaemonContext, 'environment'>,
+): Promise<Evidence> {
+  const endpoints = await readEndpoints('.', { rpc: rpc.map((url) => ({ url })) });
+  const { addressBook, close } = openNames(context);
+  const chains = [{ chainId, endpoints, publicKeys: [publicKey] }];
+  const { views, precommits } = await lookOnce(chains, { addressBook, msMax: LOOK_MS_MAX }).finally(close);
+  const [view] = views;
+  const live = chainEvidence(testimonyOf(view));
+  // A signature far above the live endpoints is from before the chain began again.
+  const signed = precommits.filter(({ height }) => height <= (live?.farAbove ?? height));
+  return {
+    chain: { ...live, isNeeded: view?.isNeeded, isActive: view?.isActive },
+    signed: signed
+      .map(({ signBytes }) => parseSignBytes(signBytes))
+      .sort(compareHrs)
+      .at(-1),
+  };
+}
