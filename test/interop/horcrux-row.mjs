@@ -2,12 +2,15 @@
 // which sign on and get new shares. The steps are those of docs/operation/from-horcrux.md.
 
 import { match, ok } from 'node:assert/strict';
-import { rmSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { SENTRIES } from '../support/chain/net.mjs';
 import { listenForSigner, onNet } from '../support/chain/served-row.mjs';
 import { CHAIN, clusterOfShards, files, importShards, LAST_HEIGHT, runnableHomes } from '../support/horcrux.mjs';
 import { refreshShares } from '../support/members.mjs';
 import { assertAddress, COMMIT, checkAndStart, floorOf, Move, passphraseFlags } from './move.mjs';
 import { resume, rpcFlags, takeOver } from './standby-rows.mjs';
+import { needsUs, takeOverHalted } from './state-rows.mjs';
 
 const KEY = files['priv_validator_key.json'];
 const INITIAL_HEIGHT = Number(LAST_HEIGHT) + 1;
@@ -56,8 +59,12 @@ export function fromHorcrux({ program, horcrux, keep }) {
 }
 
 /** With `--rpc`, all is made and started while Horcrux signs. */
-export function besideHorcrux({ program, horcrux, keep }) {
-  return onNet({ program, commit: COMMIT, genesis, keep }, async (net, adopt) => {
+export function besideHorcrux({ program, horcrux, keep, halts = false }) {
+  const change = (content) => {
+    genesis(content);
+    if (halts) needsUs(content);
+  };
+  return onNet({ program, commit: COMMIT, genesis: change, keep }, async (net, adopt) => {
     const nodes = listenForSigner(net);
     const lock = passphraseFlags(net);
     const move = new Move(net, KEY.address, INITIAL_HEIGHT);
@@ -69,10 +76,20 @@ export function besideHorcrux({ program, horcrux, keep }) {
     await checkAndStart(cluster, lock);
     await move.untilSigned();
     await move.signedByOther('Horcrux, while the cluster stands by');
+    if (halts) await Promise.all(SENTRIES.map((at) => net.end(`node${at}`)));
     await Promise.all(homes.map((_home, at) => net.end(`horcrux${at}`)));
+    if (halts) return takeOverHalted(net, cluster, move, { state: highestState(homes), nodes: SENTRIES });
     await takeOver(move, resume(cluster, net), await net.height());
     return move.outcome();
   });
+}
+
+/** Each machine of Horcrux has this file, and some may be behind. */
+function highestState(homes) {
+  const states = homes
+    .map((home) => join(home, 'state', `${CHAIN}_priv_validator_state.json`))
+    .map((file) => ({ file, ...JSON.parse(readFileSync(file, 'utf8')) }));
+  return states.sort((a, b) => b.height - a.height || b.round - a.round || b.step - a.step)[0].file;
 }
 
 /** Returns the homes. */

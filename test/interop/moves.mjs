@@ -6,6 +6,7 @@ import { generated } from './generated-row.mjs';
 import { isolated, noIsolation } from './isolated.mjs';
 import { runRows } from './run-rows.mjs';
 import { fromKeyFile, fromTmkms } from './standby-rows.mjs';
+import { haltedKeyFile, haltedTmkms, rolledBack } from './state-rows.mjs';
 import { throughTmkms } from './tmkms-row.mjs';
 
 const [TMKMS, HORCRUX] = ['tmkms 0.15.0', 'Horcrux 3.3.2'];
@@ -54,6 +55,34 @@ await runRows([
     transport: 'tcp, Horcrux',
     lacking: () => noIsolation() ?? install(HORCRUX).reason,
     run: (each) => isolated('./horcrux-row.mjs', 'fromHorcrux', { ...each, horcrux: install(HORCRUX).program }),
+  },
+  {
+    ...ON,
+    name: 'a chain that halts without the validator goes on after a move from a key file',
+    transport: 'tcp, halted',
+    run: haltedKeyFile,
+  },
+  {
+    ...ON,
+    name: 'a chain that halts without the validator goes on after a move from tmkms',
+    transport: 'tcp, halted, tmkms',
+    lacking: () => install(TMKMS).reason,
+    run: (each) => haltedTmkms({ ...each, tmkms: install(TMKMS).program }),
+  },
+  {
+    ...ON,
+    name: 'a chain that halts without the validator goes on after a move from Horcrux',
+    transport: 'tcp, halted, Horcrux',
+    lacking: () => noIsolation() ?? install(HORCRUX).reason,
+    run: (each) =>
+      isolated('./horcrux-row.mjs', 'besideHorcrux', { ...each, horcrux: install(HORCRUX).program, halts: true }),
+  },
+  {
+    ...ON,
+    name: 'a move is rolled back with pause, and made again',
+    transport: 'tcp, pause, tmkms',
+    lacking: () => install(TMKMS).reason,
+    run: (each) => rolledBack({ ...each, tmkms: install(TMKMS).program }),
   },
   together(2, ['alpha', 'beta', 'gamma']),
   together(3, ['alpha', 'beta', 'gamma', 'delta', 'epsilon']),

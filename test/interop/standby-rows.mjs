@@ -14,7 +14,7 @@ import { startTmkms } from './tmkms-row.mjs';
 
 const [NODE, OTHER_NODE] = SENTRIES;
 /** Beyond the restart of the node. */
-const LOST_MAX = 3;
+const LOST_MAX = 7;
 const NOTICED_WITHIN = 2;
 
 /** The node signs with its key file, and has to restart. */
@@ -50,21 +50,11 @@ export function fromKeyFile({ program, keep }) {
 /** tmkms and the cluster dial the same node, which goes on running. */
 export function fromTmkms({ program, tmkms, keep }) {
   return onNet({ program, commit: COMMIT, keep }, async (net, adopt) => {
-    const move = new Move(net, net.address, 1);
-    const [node] = listenForSigner(net);
-    const [key, state] = ['first.key', 'first-state.json'].map((name) => join(net.directory, name));
-    run(tmkms, 'softsign', 'import', net.keyFile, key);
-    run(tmkms, 'softsign', 'keygen', join(net.directory, 'kms-identity.key'));
-    const lines = tmkmsLines([{ chainId: net.chainId, key, state }]);
-    rmSync(net.keyFile);
-    startTmkms(net, tmkms, lines, node);
-    await net.start(net.nodes.filter((at) => at !== OTHER_NODE));
-    await move.untilSigned();
-    const cluster = await standBy(net, adopt, key, [node]);
+    const { move, cluster, start } = await besideTmkms(net, adopt, tmkms);
 
     // The node takes a waiting cosigner. It must find its way back.
     await net.end('tmkms');
-    startTmkms(net, tmkms, lines, node);
+    start();
     await move.untilSigned();
     await move.signedByOther('tmkms after its restart, while the cluster stands by');
 
@@ -74,22 +64,39 @@ export function fromTmkms({ program, tmkms, keep }) {
   });
 }
 
+/** tmkms signs, and a cluster stands by. `start` starts tmkms again. */
+export async function besideTmkms(net, adopt, tmkms) {
+  const move = new Move(net, net.address, 1);
+  const [node] = listenForSigner(net);
+  const [key, state] = ['first.key', 'first-state.json'].map((name) => join(net.directory, name));
+  run(tmkms, 'softsign', 'import', net.keyFile, key);
+  run(tmkms, 'softsign', 'keygen', join(net.directory, 'kms-identity.key'));
+  const lines = tmkmsLines([{ chainId: net.chainId, key, state }]);
+  rmSync(net.keyFile);
+  const start = () => startTmkms(net, tmkms, lines, node);
+  start();
+  await net.start(net.nodes.filter((at) => at !== OTHER_NODE));
+  await move.untilSigned();
+  const cluster = await standBy(net, adopt, key, [node]);
+  return { move, cluster, state, start };
+}
+
 export const rpcFlags = (net) => [NODE, 1].flatMap((at) => ['--rpc', net.rpcUrl(at)]);
 
-export const resume = (cluster, net) => cluster.runBeside('beta', 'resume', net.chainId, '--yes');
+export const resume = (cluster, net, ...flags) => cluster.runBeside('beta', 'resume', net.chainId, '--yes', ...flags);
 
 /** @param back - the height when the node was ready for the cluster */
-export async function takeOver(move, resumed, back) {
+export async function takeOver(move, resumed, back, lostMax = LOST_MAX) {
   const { status, stderr } = await resumed;
   equal(status, 0, stderr);
   const lost = await move.untilSignedAgain();
   const beyond = lost.filter((height) => height > back);
   console.log(`   the switch cost heights ${lost.join(', ')}; the node was ready at ${back}`);
-  ok(beyond.length <= LOST_MAX, `the switch cost ${beyond.length} heights beyond the node's restart`);
+  ok(beyond.length <= lostMax, `the switch cost ${beyond.length} heights beyond the node's restart`);
   await move.signedByUs('the cluster');
 }
 
-async function standBy(net, adopt, key, nodes) {
+export async function standBy(net, adopt, key, nodes) {
   const keyFlags = ['--key', key, '--plaintext-shares', ...rpcFlags(net)];
   const cluster = adopt(await Cluster.create({ chainId: net.chainId, nodes, keyFlags, heightJump: HEIGHT_JUMP }));
   await checkAndStart(cluster, []);

@@ -125,7 +125,7 @@ export const MUTANTS = [
   {
     rule: 'an older report never overwrites a newer one',
     file: REPORTS,
-    from: 'if (before !== undefined && compareHrs(mark, before) < 0) continue;',
+    from: 'if (before?.signBytes !== undefined && compareHrs(mark, before) < 0) continue;',
     to: '',
     tests: ['packages/cosigner/test/mark-reports.test.ts'],
   },

@@ -6,7 +6,8 @@ import { Checker } from './checker.mjs';
 import { blockOf } from './validator.mjs';
 
 /** A refusal for another reason, such as a missing quorum, says nothing about the rule. */
-const BY_THE_RULE = /conflicting-data|(height|round|step)-regression|have signed other data at or above/;
+const BY_THE_RULE =
+  /conflicting-data|(height|round|step)-regression|have signed other data at or above|was resumed above/;
 const NO_ANSWER = ['NO_CONNECTION', 'CONNECTION_LOST', 'READ_TIMEOUT'];
 
 export class ContestingChecker extends Checker {

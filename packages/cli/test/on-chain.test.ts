@@ -112,6 +112,9 @@ describe('recent blocks', () => {
       `quorumsign_rpc_height{endpoint="${RPC}"} 106`,
       'quorumsign_paused{cause="second-signer"} 0',
       'quorumsign_paused{cause="standby"} 1',
+      'quorumsign_paused{cause="operator"} 0',
+      'quorumsign_paused{cause="recovery"} 0',
+      'quorumsign_paused{cause="wrong-key"} 0',
     ]);
   });
 });

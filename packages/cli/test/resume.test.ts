@@ -1,10 +1,11 @@
 /** A standby, a second signer and a recovery, with real cosigners and an endpoint that the test plays. */
 
-import { generateKeyPairSync } from 'node:crypto';
+import { generateKeyPairSync, sign } from 'node:crypto';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { adminRequest } from '@quorumsign/console';
+import { encodeVoteSignBytes } from '@quorumsign/sign-state';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { parse } from 'yaml';
 import { MockChain, MockEndpoint, type MockInclusion } from '../../../test/support/mock-rpc.mjs';
@@ -58,6 +59,32 @@ it('cluster create and keys split stand by with --rpc, and give no floor', async
   expect([helm.standBy, helm.floor]).toEqual([true, undefined]);
 });
 
+it('no command takes the state of another key, or a floor below a signature', async () => {
+  const vote = { height: 900n, round: 0, blockId: undefined, timestamp: { seconds: 1n, nanos: 0 }, chainId: 'main-1' };
+  const bytes = Buffer.from(encodeVoteSignBytes({ type: 'prevote', ...vote }));
+  const signature = sign(null, bytes, generateKeyPairSync('ed25519').privateKey).toString('base64');
+  const state = join(folder, 'state.json');
+  await writeFile(
+    state,
+    JSON.stringify({ height: '900', round: 0, step: 2, signature, signbytes: bytes.toString('hex') }),
+  );
+  const create = [
+    'cluster',
+    'create',
+    '--chain-id',
+    'main-1',
+    '--threshold',
+    '1',
+    '--cosigner',
+    'a=127.0.0.1:1',
+    ...keyFlags,
+  ];
+  create.push('--plaintext-shares', '--out', join(folder, 'refused'));
+  expect((await cluster.command('alpha', 'resume', 'main-1', '--yes', '--state', state)).err).toContain('OTHER_KEY');
+  expect((await cluster.command('alpha', ...create, '--state', state)).err).toContain('OTHER_KEY');
+  expect((await cluster.command('alpha', ...create, '--never-signed')).err).toContain('SIGNED_ABOVE');
+});
+
 it.each([
   [['main-1'], /something still signs .* Nothing was changed/],
   [['main-1', '--floor', '2'], /shows a signature of this key .* above the floor/],
@@ -94,6 +121,19 @@ it('the old signer comes back: all pause, and a floor resumes them without a wai
   inclusion = 'missed';
   const floor = `${chain.height + 1}`;
   await cluster.must('gamma', 'resume', 'main-1', '--floor', floor, '--yes');
+  await everywhere({ cause: undefined, height: floor });
+});
+
+it('pause prints the state for another signer, and a mistyped floor is refused or corrected', async () => {
+  const resume = (...flags: string[]) => cluster.command('alpha', 'resume', 'main-1', '--yes', ...flags);
+  const { height, state } = JSON.parse(await cluster.must('beta', 'pause', 'main-1', '-o', 'json'));
+  expect(JSON.parse(state.cometbft).height).toBe(height);
+  await everywhere({ cause: 'operator', height });
+  expect((await resume('--floor', '9000000')).err).toMatch(/ABOVE_CHAIN.*--accept-floor 9000000/);
+  const [floor, typo] = [`${chain.height}`, `${chain.height + 50}`];
+  expect((await resume('--floor', typo)).code).toBe(0);
+  expect((await resume('--floor', floor)).err).toContain('--replaces');
+  expect((await resume('--floor', floor, '--replaces', typo)).code).toBe(0);
   await everywhere({ cause: undefined, height: floor });
 });
 

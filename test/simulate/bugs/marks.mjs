@@ -60,7 +60,7 @@ export const MARKS_BUGS = [
     { faults: ['isolate', 'isolate', 'power-loss'] },
   ),
   bug('a snapshot of the store is without marks', [
-    { file: RECORDS, from: '...marks.map(markRecord),\n    ...[...heights]', to: '...[...heights]' },
+    { file: RECORDS, from: '...marks.map(markRecord),\n    ...storedRecords', to: '...storedRecords' },
   ]),
   bug(
     'a snapshot from the leader lowers the marks',

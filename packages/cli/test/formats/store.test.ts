@@ -47,7 +47,7 @@ const CASES: readonly { format: Format; by: string; make(home: Home): Promise<vo
   // The record before the version would be damage in a store of this release.
   { format: 'storeRecord', by: 'its version', make: append({ ...MARK, payload: Uint8Array.of(1) }, epochOf(2)) },
   { format: 'storeRecord', by: 'its type', make: append({ type: 14, payload: Uint8Array.of(1) }) },
-  { format: 'pause', by: 'its version', make: append({ type: 13, payload: Uint8Array.of(8, 2) }) },
+  { format: 'pause', by: 'its version', make: append({ type: 13, payload: Uint8Array.of(8, 3) }) },
   { format: 'reset', by: 'its version', make: append({ type: 12, payload: Uint8Array.of(8, 2) }) },
   {
     format: 'storeRecord',
