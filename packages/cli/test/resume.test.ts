@@ -68,17 +68,8 @@ it('no command takes the state of another key, or a floor below a signature', as
     state,
     JSON.stringify({ height: '900', round: 0, step: 2, signature, signbytes: bytes.toString('hex') }),
   );
-  const create = [
-    'cluster',
-    'create',
-    '--chain-id',
-    'main-1',
-    '--threshold',
-    '1',
-    '--cosigner',
-    'a=127.0.0.1:1',
-    ...keyFlags,
-  ];
+  const create = ['cluster', 'create', '--chain-id', 'main-1', '--threshold', '2', ...keyFlags];
+  create.push('--cosigner', 'a=127.0.0.1:1', '--cosigner', 'b=127.0.0.1:2');
   create.push('--plaintext-shares', '--out', join(folder, 'refused'));
   expect((await cluster.command('alpha', 'resume', 'main-1', '--yes', '--state', state)).err).toContain('OTHER_KEY');
   expect((await cluster.command('alpha', ...create, '--state', state)).err).toContain('OTHER_KEY');

@@ -57,7 +57,7 @@ describe('a closing', () => {
 
   it('is refused if it is longer than the store can keep of all members', () => {
     const remembered = Array.from({ length: 10_000 }, (_, at) => [`peer ${at}`, positionOf(2, 1, 0, 5)] as const);
-    expect(() => collect(closingOf(1, { peerStores: new Map(remembered) }))).toThrow(/expected at most 6400 bytes/);
+    expect(() => collect(closingOf(1, { peerStores: new Map(remembered) }))).toThrow(/expected at most 701440 bytes/);
   });
 
   const bad: [string, Partial<ReportedMark>, RegExp][] = [

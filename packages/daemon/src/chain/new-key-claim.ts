@@ -40,7 +40,7 @@ export async function assertNewKeyClaim(key: NewKey, context: Pick<DaemonContext
   const { refusal } = verdict;
   const standBy =
     'tip' in refusal
-      ? '. Those flags belong to quorumsign resume: give only --rpc here, so that the chain stands by'
+      ? '. Only resume has those flags. To get there, let the chain stand by: give neither a floor nor a state'
       : '';
   const problem = `${refusal.code}: ${refusalText(chainId, refusal)}${standBy}. Nothing was written`;
   throw new DaemonError({ code: 'REFUSED', problem });
