@@ -12,4 +12,5 @@ keepMemoryOutOfCores();
 // The launcher does this even earlier. Without a handler, SIGUSR1 would open Node's debugger at any
 // later time.
 for (const signal of ['SIGUSR1', 'SIGUSR2']) process.on(signal, () => {});
-await main(process.argv.slice(2), systemContext(), (code) => process.exit(code));
+const context = systemContext();
+await main(process.argv.slice(2), context, (code) => void context.exit(code));

@@ -9,7 +9,7 @@ import { run } from './program.js';
  * stopped for safety would keep its connections with nodes. It would answer their pings but sign
  * nothing, and no supervisor would restart it.
  *
- * @param exit - ends the process at once
+ * @param exit - ends the process
  */
 export async function main(
   args: readonly string[],

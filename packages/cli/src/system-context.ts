@@ -8,19 +8,38 @@ import { homedir } from 'node:os';
 import { createInterface } from 'node:readline/promises';
 import tls from 'node:tls';
 import { createCosigner } from '@quorumsign/cosigner';
-import type { CommandContext, TextSink } from './context.js';
+import type { CommandContext } from './context.js';
 import { usageError } from './errors.js';
-import { EXIT_FAILED } from './exit-code.js';
+import { EXIT_FAILED, type ExitCode } from './exit-code.js';
 import { assertUnexposed } from './exposure.js';
+import { outputOf } from './output.js';
 import { promptSecret } from './prompt-secret.js';
 
+/** A cosigner that has stopped for safety must not hold its nodes while nobody reads its log. */
+const LAST_LOG_MS_MAX = 200;
+
+export interface SystemContext extends CommandContext {
+  /** Ends the process when its output has left. */
+  exit(code: ExitCode): Promise<void>;
+}
+
 /** Called once, by `bin.ts`. */
-export function systemContext(): CommandContext {
+export function systemContext(): SystemContext {
+  const [stdout, stderr] = [outputOf(process.stdout), outputOf(process.stderr)];
+  let isCosigner = false;
   return {
+    exit: async (code) => {
+      if (isCosigner) setTimeout(() => process.exit(code), LAST_LOG_MS_MAX);
+      const failure = await stdout.drained();
+      if (failure !== undefined && code === 0)
+        stderr.write(`quorumsign: cannot write the output: ${failure.message}\n`);
+      await stderr.drained();
+      process.exit(failure === undefined ? code : code || EXIT_FAILED);
+    },
     environment: process.env,
     userDirectory: userDirectory(),
-    stdout: sink(process.stdout),
-    stderr: sink(process.stderr),
+    stdout,
+    stderr,
     now: () => new Date(),
     randomBytes: (length) => randomBytes(length),
     promptSecret: process.stdin.isTTY ? (question) => promptSecret(question, process.stdin, process.stderr) : undefined,
@@ -29,7 +48,7 @@ export function systemContext(): CommandContext {
       const timer = setInterval(callback, intervalMs);
       return () => clearInterval(timer);
     },
-    stopRequested,
+    stopRequested: () => Promise.race([stopRequested(), stdout.closed.then(() => 'SIGPIPE')]),
     onStop: (callback) => {
       process.on('SIGTERM', callback).on('SIGINT', callback);
       return () => process.off('SIGTERM', callback).off('SIGINT', callback);
@@ -38,7 +57,10 @@ export function systemContext(): CommandContext {
       process.on('SIGHUP', callback);
       return () => process.off('SIGHUP', callback);
     },
-    createCosigner,
+    createCosigner: (config, deps) => {
+      isCosigner = true;
+      return createCosigner(config, deps);
+    },
     assertUnexposed: () => {
       // This module is missing if Node was built without its debugger.
       const debuggerUrl = process.getBuiltinModule('node:inspector')?.url();
@@ -61,21 +83,6 @@ function userDirectory(): string | undefined {
   } catch {
     return undefined;
   }
-}
-
-function sink(stream: NodeJS.WriteStream): TextSink {
-  return {
-    isTerminal: stream.isTTY === true,
-    write: (text) => {
-      stream.write(text);
-    },
-    writeAndWait: (text) =>
-      new Promise((resolve, reject) => {
-        // Without a listener, the error of a full disk would end the process with a stack trace.
-        stream.once('error', reject);
-        stream.write(text, (error) => (error ? reject(error) : resolve()));
-      }),
-  };
 }
 
 async function promptLine(question: string): Promise<string> {
