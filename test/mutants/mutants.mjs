@@ -16,6 +16,8 @@ const waiting = MUTANTS.filter(({ rule }) => only === undefined || rule.includes
 const count = waiting.length;
 const survivors = [];
 const copies = [];
+/** By test file: its run without a mutant. */
+const unchanged = new Map();
 
 try {
   await Promise.all(Array.from({ length: Math.min(availableParallelism(), count) }, work));
@@ -33,8 +35,6 @@ async function work() {
   copies.push(copy);
   // Built packages are out of date once a source is changed.
   copyTree(copy, TREE, (path) => !(path[0] === 'packages' && path[2] === 'dist'));
-  const untouched = await runTests(copy, ['packages/sign-state']);
-  if (untouched.status !== 0) throw new Error(`the tests do not run in the copy: ${untouched.output}`);
   for (let mutant = waiting.shift(); mutant !== undefined; mutant = waiting.shift()) await plant(copy, mutant);
 }
 
@@ -43,6 +43,7 @@ async function plant(copy, { rule, file, from, to, tests }) {
   const original = readFileSync(path, 'utf8');
   const found = original.split(from).length - 1;
   if (found !== 1) throw new Error(`${rule}: expected its line once in ${file}, found it ${found} times`);
+  for (const test of tests) await assertPasses(copy, test);
   writeFileSync(
     path,
     original.replace(from, () => to),
@@ -55,6 +56,13 @@ async function plant(copy, { rule, file, from, to, tests }) {
   console.log(
     `${isFound ? 'found   ' : 'SURVIVED'} ${rule}\n           ${failing ?? output.trim().split('\n').at(-1)}`,
   );
+}
+
+/** A test that fails in the copy anyway would seem to find every mutant. */
+async function assertPasses(copy, test) {
+  if (!unchanged.has(test)) unchanged.set(test, runTests(copy, [test]));
+  const { status, output } = await unchanged.get(test);
+  if (status !== 0) throw new Error(`${test} fails without a mutant: ${output}`);
 }
 
 /** A mutant may run for ever: `timeout` ends the test runner's own processes too. */
