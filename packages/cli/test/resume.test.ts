@@ -134,5 +134,4 @@ it('recover reads its height from the chain', async () => {
   const recovered = ALL.map((name) => cluster.command(name, 'recover', '--yes'));
   const said = (await Promise.all(recovered)).map(({ code, err }) => (code === 0 ? err : expect.fail(err))).join('');
   expect(Number(/main-1 has passed height (\d+)/.exec(said)?.[1])).toBeGreaterThan(last + 1);
-  expect((await cluster.command('alpha', 'state', 'reset', 'main-1', '--yes')).err).toContain('remove standBy');
 });

@@ -101,14 +101,12 @@ describe('state reset', () => {
     expect((await restored()).marks).toHaveLength(2);
   });
 
-  it('is refused if quorumsign.yaml has a higher floor, which the next start would restore', async () => {
+  it('leaves a higher floor of quorumsign.yaml behind in the life that ends', async () => {
     const file = join(home(), 'quorumsign.yaml');
     const text = await readFile(file, 'utf8');
     await writeFile(file, text.replace('    nodes:', '    floor: "900"\n    nodes:'));
-    expect(await state('reset', 'one', '--floor', '3')).toBe(2);
-    expect(context.err).toMatch(/quorumsign.yaml has the floor 900 for one, .* Remove/);
-    expect(await stores()).toEqual(['store', 'store.retired-1']);
-    expect(await state('reset', 'one', '--floor', '900')).toBe(0);
+    expect(await state('reset', 'one', '--floor', '3')).toBe(0);
+    expect((await restored()).lives?.get('one')?.others.get(0)?.height).toBeGreaterThanOrEqual(900n);
   });
 
   it('is refused while the cosigner runs', async () => {

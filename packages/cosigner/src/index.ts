@@ -8,7 +8,7 @@ export { type Lives, lifeOf } from './core/lives/chain-lives.js';
 export type { ChainEvidence, Claim, Evidence, GateRefusal, Grant } from './core/permission/claims.js';
 export { firstChainRecords, firstStoreRecords } from './core/permission/first-records.js';
 export { askGate } from './core/permission/gate.js';
-export { refusalText, warningText } from './core/permission/gate-words.js';
+export { holdText, refusalText, secondSignerText, warningText } from './core/permission/gate-words.js';
 export type { Order, OrderDone, OrderOutcome } from './core/permission/orders.js';
 export {
   type DatedHeight,

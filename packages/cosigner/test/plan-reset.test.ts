@@ -2,16 +2,18 @@ import { floorMark, type MarkRecord, parseSignBytes } from '@quorumsign/sign-sta
 import { describe, expect, it } from 'vitest';
 import { LIVES_APART_MAX } from '../src/core/lives/chain-lives.js';
 import { encodeIntent } from '../src/core/replication/entry-data.js';
+import { NO_RECORD, storedRecord } from '../src/core/storage/chain-record.js';
 import { admissionRecord, foldRecords, markRecord, RECORD_ENTRY } from '../src/core/storage/records.js';
 import type { CoreRecord } from '../src/core/types.js';
 import { Admission, LogEntry } from '../src/gen/cosigner/cosigner.js';
 import { planReset, type ResetClaim, type ResetVerdict } from '../src/recovery/reset.js';
+import type { ResetEvidence } from '../src/recovery/reset-evidence.js';
 import { CHAIN, markAt } from './epochs/a-change.js';
 import { voteOf } from './epochs/epoch-cluster.js';
 
 /** Plans a reset, and appends its records. */
-function reset(disk: CoreRecord[], claim: Partial<ResetClaim> = {}): ResetVerdict {
-  const verdict = planReset(foldRecords(disk), { chainId: CHAIN, floor: undefined, nowMs: 7, ...claim });
+function reset(disk: CoreRecord[], claim: Partial<ResetClaim> = {}, shown?: ResetEvidence): ResetVerdict {
+  const verdict = planReset(foldRecords(disk), { chainId: CHAIN, floor: undefined, nowMs: 7, ...claim }, shown);
   if (verdict.kind === 'plan') disk.push(...verdict.records);
   return verdict;
 }
@@ -70,7 +72,6 @@ describe('planReset', () => {
   });
 
   it.each([
-    ['a higher floor in the configuration', { configuredFloor: 9n, floor: 8n }, 'CONFIGURED_FLOOR'],
     ['a life whose mark it may have dropped', { life: 2 + LIVES_APART_MAX }, 'TOO_FAR'],
     ['the way back from a life with votes', { life: 0 }, 'SIGNED_SINCE'],
   ])('refuses %s', (_, claim, code) => {
@@ -79,5 +80,68 @@ describe('planReset', () => {
 
   it('goes as far as it keeps marks', () => {
     expect(reset(resetOnce(), { life: 1 + LIVES_APART_MAX })).toMatchObject({ kind: 'plan' });
+  });
+});
+
+describe('beside a chain that makes blocks', () => {
+  const VOTED_MS = 4_000_000_000_000;
+  const voted = (): CoreRecord[] => [markRecord({ ...markAt(900n), timeMs: VOTED_MS })];
+  const chain = (height: bigint, laterMs: number): ResetEvidence => ({
+    tip: height + 1n,
+    farAbove: height + 100n,
+    votes: [{ height, timeMs: VOTED_MS + laterMs }],
+  });
+  const passed = (laterMs: number): ResetEvidence => ({
+    ...chain(2000n, 99_000),
+    header: { height: 899n, timeMs: VOTED_MS + laterMs },
+  });
+
+  it('a reset is refused while the chain goes on with our votes', () => {
+    for (const shown of [chain(900n, 60_000), chain(880n, -20_000), chain(950n, 50_000), passed(-1000)])
+      for (const claim of [{}, { life: 1 }, { floor: 5n }, { forgets: 899n }])
+        expect(reset(voted(), claim, shown)).toMatchObject({ refusal: { code: 'CHAIN_GOES_ON', height: 900n } });
+  });
+
+  it('a member that missed a reset catches up beside the running chain', () => {
+    for (const shown of [chain(5n, 0), chain(880n, 60_000), passed(60_000)])
+      expect(reset(voted(), { life: 1 }, shown)).toMatchObject({ life: 1, mark: undefined });
+  });
+
+  it.each([
+    ['the number that the store has', { life: 0 }],
+    ['a rollback to the last vote that the chain has kept', { life: 1, floor: 890n }],
+    ['the word that those votes are of a chain that has ended', { life: 1, forgets: 900n }],
+    ['a far floor that is named twice', { life: 1, floor: 9000n, accepts: 9000n }],
+  ])('takes %s', (_, claim) => {
+    expect(reset(voted(), claim, chain(890n, -10_000)).kind).toBe('plan');
+  });
+
+  it('refuses a floor far above it', () => {
+    expect(reset(voted(), { floor: 9000n }, chain(5n, 60_000))).toMatchObject({ refusal: { code: 'FLOOR_REFUSED' } });
+  });
+});
+
+describe('the entry of a chain that is reset', () => {
+  const recordOf = (disk: CoreRecord[]) => foldRecords(disk).pauses?.get(CHAIN);
+
+  it('has its floor covered by an earlier life, however many follow', () => {
+    const disk: CoreRecord[] = [];
+    for (let life = 1; life <= 2 + LIVES_APART_MAX; life++) {
+      expect(reset(disk, { life, configuredFloor: 5000n })).toMatchObject({ mark: undefined });
+      expect([...(foldRecords(disk).lives?.get(CHAIN)?.others.values() ?? [])]).toMatchObject([{ height: 5000n }]);
+    }
+  });
+
+  it('stands by afterwards only if it did before, also in a store without records', () => {
+    expect(recordOf(resetOnce({ standBy: true }))).toMatchObject({ hold: undefined, number: 1, entry: 'unknown' });
+    const unused: CoreRecord[] = [];
+    reset(unused, { standBy: true, floor: 5n });
+    expect(recordOf(unused)?.hold).toBe('standby');
+  });
+
+  it('stays paused', () => {
+    const disk = [markRecord(markAt(9n)), storedRecord(CHAIN, { ...NO_RECORD, hold: 'operator', number: 4 }, true)];
+    reset(disk);
+    expect(recordOf(disk)).toMatchObject({ hold: 'operator', number: 4 });
   });
 });

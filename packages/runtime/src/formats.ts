@@ -35,7 +35,7 @@ export const FORMATS = {
   question: { title: 'question or answer', version: 1 },
   keyGeneration: { title: 'key generation message', version: 1 },
   admin: { title: 'admin message', version: 1 },
-  homeKnowledge: { title: 'home summary', version: 1 },
+  homeKnowledge: { title: 'home summary', version: 2 },
 } as const;
 
 export type Format = keyof typeof FORMATS;

@@ -32,12 +32,7 @@ export const RECOVERY_BUGS = [
     'encodeKnowledge(stated), encodeKnowledge(own)',
     'encodeKnowledge(stated), encodeKnowledge(stated)',
   ),
-  planted(
-    'a height below a signature is taken',
-    'recovered-marks.ts',
-    'mark.height > height + 1n',
-    'mark.height > height + 100n',
-  ),
+  planted('a height below a signature is taken', 'recovered-marks.ts', 'height: height + 1n', 'height: height + 100n'),
   planted(
     'what the homes know of a halted height does not count',
     'recovered-marks.ts',

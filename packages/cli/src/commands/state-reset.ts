@@ -3,7 +3,7 @@
  * store. This file has the flags, the question and the words.
  */
 
-import { planReset, type ResetClaim, type ResetPlan, type ResetRefusal } from '@quorumsign/cosigner';
+import { planReset, type ResetClaim, type ResetPlan, type ResetRefusal, refusalText } from '@quorumsign/cosigner';
 import {
   assertNotRootIn,
   type Config,
@@ -44,14 +44,11 @@ export async function stateReset(
     const found = chains.map((each) => each.chainId).join(', ');
     throw usageError(`there is no chain ${chainId}; quorumsign.yaml has ${found}`);
   }
-  if (chain.standBy === true) {
-    const problem = `${chainId} has standBy in quorumsign.yaml, so the chain that begins again would not be signed. Make sure that the old signer is stopped for good, remove standBy on every cosigner, and run this again. Nothing was changed`;
-    throw new CliError({ code: 'REFUSED', problem });
-  }
   const claim = {
     chainId,
     floor: flags.floor === undefined ? undefined : parseFloor(flags.floor),
     configuredFloor: chain.floor,
+    standBy: chain.standBy,
     life: flags.resetNumber === undefined ? undefined : parseResetNumber(flags.resetNumber),
     nowMs: context.now().getTime(),
   };
@@ -134,6 +131,21 @@ function refusalError(refusal: ResetRefusal, chainId: string, cosigner: string):
         `quorumsign.yaml has the floor ${refusal.floor} for ${chainId}, so the chain that begins again would not be signed up to there. ` +
           'Remove chains[].floor on every cosigner, then run this again. Nothing was changed',
       );
+    case 'CHAIN_GOES_ON':
+      return new CliError({
+        code: 'REFUSED',
+        problem: `${chainId} goes on: an RPC endpoint shows new blocks, and this validator's vote at height ${refusal.shown}. After a reset, the votes up to height ${refusal.height} could be signed twice. ${cosigner} has reset number ${refusal.from}: if that is the number of the chain that runs, just start it. Only if those votes are of a chain that has ended, give the new --reset-number and --forget-up-to ${refusal.height}. Nothing was changed`,
+      });
+    case 'HIDDEN_VOTES':
+      return new CliError({
+        code: 'REFUSED',
+        problem: `${chainId} was recovered or resumed at height ${refusal.height} under reset number ${refusal.from}, so it may have votes up to there. To give ${cosigner} the number of the others, add --floor ${refusal.height}. Only if the chain has begun again since, add --forget-up-to ${refusal.height}. Nothing was changed`,
+      });
+    case 'FLOOR_REFUSED':
+      return new CliError({
+        code: 'REFUSED',
+        problem: `${refusalText(chainId, refusal.refusal)}. Nothing was changed`,
+      });
     case 'TOO_FAR':
       return new CliError({
         code: 'REFUSED',

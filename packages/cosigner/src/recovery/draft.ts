@@ -16,6 +16,8 @@ import {
 import { countedEpochs } from './known-epochs.js';
 import type { RecoveryDraft, RecoveryRefusal, RecoveryWarning } from './outcome.js';
 import { bystandersSuffice } from './outside.js';
+import { liarsAmong } from './recovered-chains.js';
+import { carriedHold } from './recovered-holds.js';
 import { inLastLife, signedBy, type Witness } from './recovered-marks.js';
 import type { KnownEpoch, RecoveryInput } from './types.js';
 
@@ -52,6 +54,7 @@ export function draftOf(
   const { from, attendance } = choice;
   const { takers, copies, gone } = attendance;
   const here = input.homes.map(({ cosigner }) => cosigner);
+  const carrying = { liars: liarsAmong(input, from), wallMs: 0 };
   return {
     cluster: input.homes[0]?.cluster ?? '',
     from: from.epoch,
@@ -64,6 +67,7 @@ export function draftOf(
     chains: signedChains(from).map(({ chainId, holders }) => ({
       chainId,
       signed: signedBy(inLastLife(witnesses.get(chainId) ?? [], from, input.answers))[0]?.mark.height,
+      isHeld: carriedHold(witnesses.get(chainId) ?? [], carrying).hold !== 'recovery' || undefined,
       lacking: from.shares.flatMap(({ cosigner }) => (holders.includes(cosigner) ? [] : cosigner)),
     })),
     leftOut: from.leftOut,

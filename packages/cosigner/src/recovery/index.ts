@@ -2,7 +2,14 @@
 
 export { epochLabel } from './held-shares.js';
 export { knowledgeOf } from './knowledge.js';
-export { decodeKnowledge, encodeKnowledge, KNOWLEDGE_BYTES_MAX, KnowledgeError } from './knowledge-codec.js';
+export {
+  decodeKnowledge,
+  decodeStandings,
+  encodeKnowledge,
+  encodeStandings,
+  KNOWLEDGE_BYTES_MAX,
+  KnowledgeError,
+} from './knowledge-codec.js';
 export type {
   CopiedHome,
   DraftChain,
@@ -18,7 +25,10 @@ export type {
 } from './outcome.js';
 export { approveRecovery, planRecovery } from './plan-recovery.js';
 export { type RecoveredHome, recoveredRecords } from './recovered-records.js';
+export type { DatedHeight, ResetEvidence } from './reset-evidence.js';
+export { isBinding, standingsOf } from './standings.js';
 export type {
+  ChainStanding,
   ClaimedSignature,
   HomeContents,
   HomeKnowledge,

@@ -15,9 +15,10 @@ import {
 } from '@quorumsign/sign-state';
 import { z } from 'zod';
 import { isMarkError } from '../core/errors.js';
+import { LIVES_APART_MAX } from '../core/lives/chain-lives.js';
 import { DIGEST_DIGITS, INTENTS_MAX, SIGNED_MAX } from './known-chains.js';
 import { distinct } from './lists.js';
-import type { HomeKnowledge } from './types.js';
+import type { ChainStanding, HomeKnowledge } from './types.js';
 
 /** A home needs about 1 KB for each chain, and 150 bytes more for each further folder with its share. */
 export const KNOWLEDGE_BYTES_MAX = 4 * 1024 * 1024;
@@ -25,6 +26,8 @@ export const KNOWLEDGE_BYTES_MAX = 4 * 1024 * 1024;
 const CHAINS_MAX = 1024;
 /** Folders, stores and members. Each recovery that is begun adds a folder and a store. */
 const LIST_MAX = 256;
+/** A precommit has under 200 bytes. */
+const PRECOMMIT_CHARS_MAX = 1024;
 const INT64_MAX = 2n ** 63n - 1n;
 const UINT32_MAX = 2 ** 32 - 1;
 
@@ -125,8 +128,28 @@ const chain = z
   .refine(({ chainId: id, floor }) => floor === undefined || (floor.chainId === id && isFloor(floor)))
   .refine(({ chainId: id, signed }) => signed.every((each) => each.mark.chainId === id));
 
+const life = z.int().min(0).max(UINT32_MAX);
+const signBytes = z.codec(z.base64().max(PRECOMMIT_CHARS_MAX), z.custom<Uint8Array>(), {
+  decode: fromBase64,
+  encode: toBase64,
+});
+const standing = z.strictObject({
+  chainId,
+  life,
+  resetMs: z.int().min(0),
+  earlier: list(z.strictObject({ life, height }), LIVES_APART_MAX),
+  hold: z.enum(['new', 'standby', 'operator', 'recovery']).optional(),
+  number: z.int().min(0),
+  foreign: z.strictObject({ signBytes, signature: bytes(64) }).optional(),
+  isEveryKey: z.literal(true).optional(),
+  withdrawn: whole(2n ** 64n - 1n).optional(),
+  isGone: z.literal(true).optional(),
+  keys: list(bytes(32), 2).optional(),
+});
+const standings = list(standing, CHAINS_MAX).refine(isEachOnce((each: { chainId: string }) => each.chainId));
+
 const knowledge = z.strictObject({
-  version: z.literal(FORMATS.homeKnowledge.version),
+  version: z.literal([1, FORMATS.homeKnowledge.version]),
   cluster: text(200),
   cosigner: name,
   shareSets: list(shares),
@@ -134,11 +157,23 @@ const knowledge = z.strictObject({
   hasStore: z.boolean(),
   stores: list(store).refine((stores) => stores.filter(({ isCurrent }) => isCurrent).length <= 1),
   chains: list(chain, CHAINS_MAX).refine(isEachOnce((each: { chainId: string }) => each.chainId)),
+  standings: standings.optional(),
 });
+
+/** As JSON, for a backup. */
+export function encodeStandings(all: readonly ChainStanding[]): unknown {
+  return z.encode(standings, all);
+}
+
+/** @returns undefined if they are malformed */
+export function decodeStandings(found: unknown): readonly ChainStanding[] | undefined {
+  return standings.safeParse(found).data;
+}
 
 /** @throws KnowledgeError if no other machine would take it */
 export function encodeKnowledge(home: HomeKnowledge): Uint8Array {
-  const encoded = z.safeEncode(knowledge, { ...home, version: FORMATS.homeKnowledge.version });
+  const version = home.standings === undefined ? 1 : FORMATS.homeKnowledge.version;
+  const encoded = z.safeEncode(knowledge, { ...home, version });
   if (!encoded.success) throw malformed(encoded.error);
   return withinLimit(new TextEncoder().encode(JSON.stringify(encoded.data)));
 }

@@ -6,6 +6,7 @@ import { epochOf, nameChange } from '../epochs/planning/epoch-change.js';
 import { Admission, type EpochChange } from '../gen/cosigner/cosigner.js';
 import { knownChains } from './known-chains.js';
 import { sortedBy } from './lists.js';
+import { standingsOf } from './standings.js';
 import type {
   ChangeUnderWay,
   HomeContents,
@@ -27,6 +28,7 @@ const ADMISSIONS = new Map<Admission, KnownStore['admission']>([
 /** Copies field by field, so that nothing else of a caller's objects gets to another machine. */
 export function knowledgeOf(contents: HomeContents, deps: KnowledgeDeps): HomeKnowledge {
   const { cluster, cosigner, shareSets, furtherChains, hasStore, stores } = contents;
+  const standings = standingsOf(contents);
   return {
     cluster,
     cosigner,
@@ -35,6 +37,7 @@ export function knowledgeOf(contents: HomeContents, deps: KnowledgeDeps): HomeKn
     hasStore,
     stores: stores.map((store) => knownStore(store, deps)).sort((a, b) => Number(b.isCurrent) - Number(a.isCurrent)),
     chains: knownChains(contents, deps),
+    ...(standings.length === 0 ? {} : { standings }),
   };
 }
 

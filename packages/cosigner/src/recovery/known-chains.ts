@@ -60,7 +60,8 @@ export function knownChains(given: HomeContents, deps: KnowledgeDeps): KnownChai
 
 /**
  * The history without what came before a reset after which the chain was signed. The reset numbers
- * do not always tell: after a recovery they begin at 0 again, and only a retired store knows of the reset.
+ * do not always tell: after a recovery by release 0.2.0 they begin at 0 again,
+ * and only a retired store knows of the reset.
  */
 function sinceResets({ stores, history }: HomeContents): ClaimedSignature[] {
   const ofChains = grouped(history.signatures, ({ signBytes }) => tryParseSignBytes(signBytes)?.chainId ?? '');
@@ -86,12 +87,16 @@ function inCurrentLives(contents: HomeContents, deps: KnowledgeDeps): KnownChain
   const current = logs.find(({ isCurrent }) => isCurrent)?.state;
   // What retired stores and the history know from before a reset is of a chain that has ended.
   const lifeHere = (chainId: string): number => lifeOf(current ?? {}, chainId);
+  const isOfLife = (retired: RestoredStore, chainId: string): boolean => {
+    const isCarried = current?.wasRecovered === true && current.lives?.get(chainId)?.batches === 0;
+    return lifeHere(chainId) === 0 || (isCarried && lifeOf(retired, chainId) === lifeHere(chainId));
+  };
   const sources: Source[] = logs.map(({ place, isCurrent, state, results }) => {
     // A floor does not count, because it may have been a typing mistake. But it may have taken the
     // place of a mark, in an earlier recovery. The store that was retired then still has that mark.
     const marks = state.marks.filter((mark) => !isFloor(mark)).map((mark) => ({ mark }));
     const all = [...marks, ...lastVerified(results, contents, deps)];
-    const signed = byChain(all.filter(({ mark }) => isCurrent || lifeHere(mark.chainId) === 0));
+    const signed = byChain(all.filter(({ mark }) => isCurrent || isOfLife(state, mark.chainId)));
     return { place: isCurrent ? undefined : place, isRetired: !isCurrent, signed };
   });
   const { place } = contents.history;

@@ -2,6 +2,9 @@
 
 import type { Hrs, MarkRecord } from '@quorumsign/sign-state';
 import type { Epoch } from '../core/epoch.js';
+import type { Lives } from '../core/lives/chain-lives.js';
+import type { GateRefusal } from '../core/permission/claims.js';
+import type { ChainRecords } from '../core/storage/chain-record.js';
 import type { ClaimedSignature, KnownMember } from './types.js';
 
 export type RecoveryOutcome =
@@ -47,6 +50,8 @@ export interface DraftChain {
   readonly signed: bigint | undefined;
   /** Those that take part without a share of it. */
   readonly lacking: readonly string[];
+  /** It stands by or is paused, and stays so at any height. */
+  readonly isHeld?: true | undefined;
 }
 
 /** What the homes settle among themselves. */
@@ -98,6 +103,9 @@ export interface RecoveryPlan extends RecoveryDraft {
   readonly chains: readonly PlannedChain[];
   /** Of chains that are not recovered. They may come back. */
   readonly otherMarks: readonly MarkRecord[];
+  /** Of all chains, recovered or not. */
+  readonly records?: ChainRecords | undefined;
+  readonly lives?: Lives | undefined;
   readonly shares: readonly PlannedShares[];
 }
 
@@ -205,4 +213,6 @@ export type RecoveryRefusal =
   | { readonly kind: 'other-cluster'; readonly cosigner: string; readonly cluster: string; readonly expected: string }
   | { readonly kind: 'home-twice'; readonly cosigner: string }
   | { readonly kind: 'home-omitted'; readonly cosigner: string }
-  | { readonly kind: 'home-misstated'; readonly cosigner: string };
+  | { readonly kind: 'home-misstated'; readonly cosigner: string }
+  /** By what the endpoints show. */
+  | { readonly kind: 'height-refuted'; readonly chainId: string; readonly refusal: GateRefusal };

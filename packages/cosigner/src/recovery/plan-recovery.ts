@@ -14,16 +14,9 @@ import { uncountedEpoch } from './known-epochs.js';
 import { distinct, sortedBy } from './lists.js';
 import type { PlannedChain, RecoveryDraft, RecoveryOutcome, RecoveryQuestion, RecoveryRefusal } from './outcome.js';
 import { judgeOutside } from './outside.js';
+import { carriedChains } from './recovered-chains.js';
 import { pooledEpoch, typedEpoch } from './recovered-epoch.js';
-import {
-  inLastLife,
-  markAfter,
-  otherMarks,
-  tooLow,
-  type Witness,
-  warningsOf,
-  witnessesByChain,
-} from './recovered-marks.js';
+import { inLastLife, markAfter, tooLow, type Witness, warningsOf, witnessesByChain } from './recovered-marks.js';
 import type { HomeKnowledge, RecoveryDeps, RecoveryInput } from './types.js';
 
 /** What is settled before the heights count. */
@@ -98,7 +91,8 @@ function planWith(input: RecoveryInput, settled: Settled, deps: RecoveryDeps): R
   const terms = { ...draft, chains, restored: draft.copies.map(({ cosigner }) => cosigner) };
   const epoch = isPooled ? pooledEpoch(input, terms, counted, deps) : typedEpoch(input, terms, deps);
   if ('kind' in epoch) return refused(epoch);
-  const others = [...witnesses].filter(([chainId]) => chains.every((each) => each.chainId !== chainId));
+  const carried = carriedChains(input, from, witnesses, deps);
+  if ('kind' in carried) return refused(carried);
   const warnings = chains.flatMap((each) => warningsOf(each, witnesses.get(each.chainId) ?? [], { isPooled, wallMs }));
   const plan = {
     ...terms,
@@ -106,10 +100,7 @@ function planWith(input: RecoveryInput, settled: Settled, deps: RecoveryDeps): R
     isPooled,
     timeMs: wallMs,
     recoveredFrom: epochsThatEnd(input, settled).filter(({ name }) => name !== epoch.name),
-    otherMarks: otherMarks(
-      others.map(([, known]) => known),
-      wallMs,
-    ),
+    ...carried,
     shares: from.shares,
     warnings: [...draft.warnings, ...warnings],
   };
@@ -143,7 +134,9 @@ function problemOfHomes(homes: readonly HomeKnowledge[]): RecoveryRefusal | unde
 function unknownChain({ answers, homes, isPooled }: RecoveryInput, draft: RecoveryDraft): RecoveryRefusal | undefined {
   const chainIds = draft.chains.map(({ chainId }) => chainId);
   const others = isPooled ? homes.flatMap(({ chains }) => chains.map(({ chainId }) => chainId)) : [];
-  const chainId = [...answers.heights.keys()].find((each) => !chainIds.includes(each) && !others.includes(each));
+  const chainId = [...answers.heights.keys(), ...(answers.resetNumbers?.keys() ?? [])].find(
+    (each) => !chainIds.includes(each) && !others.includes(each),
+  );
   return chainId === undefined ? undefined : { kind: 'no-such-chain', chainId, chainIds };
 }
 

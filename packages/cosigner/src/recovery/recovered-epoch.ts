@@ -18,12 +18,13 @@ type Terms = Pick<RecoveryPlan, 'cluster' | 'from' | 'gone' | 'restored' | 'chai
  * number is above those of all known epochs, so that a later recovery can tell which is the latest.
  */
 export function pooledEpoch(
-  { homes, nonce = '' }: RecoveryInput,
+  { homes, answers, nonce = '' }: RecoveryInput,
   terms: Terms,
   counted: readonly KnownEpoch[],
   { sha256 }: KnowledgeDeps,
 ): Epoch {
   const said = homes.map((home) => bytesToHex(sha256(encodeKnowledge(home))));
+  said.push(...[...(answers.resetNumbers ?? [])].map(([chainId, life]) => `${chainId}=${life}`).sort());
   const { name } = recoveredEpoch(terms.from, JSON.stringify(['pooled', textOf(terms, 1), said, nonce]), sha256);
   const latest = counted.reduce((most, { epoch }) => Math.max(most, epoch.number), terms.from.number);
   return { number: Math.min(latest, terms.from.number + NUMBERS_SKIPPED_MAX) + 1, name };

@@ -4,21 +4,27 @@
  * above it. The homes can only refute that height, or add what they know of the next one.
  */
 
-import { compareHrs, floorMark, type Hrs, hrsKey, type MarkRecord } from '@quorumsign/sign-state';
+import { compareHrs, floorMark, type Hrs, hrsKey } from '@quorumsign/sign-state';
 import { DEFAULT_LIMITS } from '../core/limits.js';
+import { askGate } from '../core/permission/gate.js';
 import { safetyMargin } from '../core/safety-margin.js';
 import { timeOf } from '../core/signer/chain-heights.js';
 import { BLOCK_MS_MIN } from '../core/signer/height-budget.js';
-import { highestMark } from '../epochs/proofs/carried-marks.js';
 import type { SignedChain } from './held-shares.js';
 import { currentStore } from './knowledge.js';
 import { digestOf, STEPS_KEPT } from './known-chains.js';
 import { distinct, grouped, sortedBy } from './lists.js';
 import type { PlannedChain, RecoveryRefusal, RecoveryWarning } from './outcome.js';
-import type { HomeKnowledge, KnownChain, KnownEpoch, KnownSigned, RecoveryAnswers, RecoveryDeps } from './types.js';
-
-/** Well below the number of marks that a leader takes from a member. */
-const OTHER_MARKS_MAX = 256;
+import { sharedKeys } from './standings.js';
+import type {
+  ChainStanding,
+  HomeKnowledge,
+  KnownChain,
+  KnownEpoch,
+  KnownSigned,
+  RecoveryAnswers,
+  RecoveryDeps,
+} from './types.js';
 
 /** A height that needs more than so many times the chain's usual pace is suspicious. */
 const PACES_MAX = 3;
@@ -29,12 +35,21 @@ export interface Witness extends KnownChain {
   readonly cosigner: string;
   /** Number of the epoch of its current store. */
   readonly epoch: number;
+  readonly standing: ChainStanding | undefined;
+  /** The key that it knows for the chain, and then the next one. */
+  readonly keys: readonly Uint8Array[];
 }
 
 export function witnessesByChain(homes: readonly HomeKnowledge[]): Map<string, Witness[]> {
-  const all = homes.flatMap((home) =>
-    home.chains.map((chain) => ({ ...chain, cosigner: home.cosigner, epoch: currentStore(home)?.epoch.number ?? 0 })),
-  );
+  const all = homes.flatMap((home) => {
+    const standings = new Map(home.standings?.map((each) => [each.chainId, each]));
+    const unsigned = [...standings.keys()].map((chainId): KnownChain => ({ chainId, signed: [], intents: [] }));
+    return distinct([...home.chains, ...unsigned], ({ chainId }) => chainId).map((chain) => {
+      const standing = standings.get(chain.chainId);
+      const keys = standing?.keys ?? sharedKeys(home.shareSets, chain.chainId);
+      return { ...chain, cosigner: home.cosigner, epoch: currentStore(home)?.epoch.number ?? 0, standing, keys };
+    });
+  });
   return grouped(all, ({ chainId }) => chainId);
 }
 
@@ -61,7 +76,7 @@ export function inLastLife(
 }
 
 /**
- * The homes that were reset after the votes of one. A recovery counts the resets from 0 again, so
+ * The homes that were reset after the votes of one. A recovery may not know of every reset, so
  * the number of a store that has stayed in an earlier epoch says nothing.
  */
 function wasResetAfter(witness: Witness, all: readonly Witness[]): Witness[] {
@@ -87,7 +102,10 @@ export function tooLow(
   witnesses: readonly Witness[],
   deps: RecoveryDeps,
 ): RecoveryRefusal | undefined {
-  const above = signedBy(witnesses).filter(({ mark }) => mark.height > height + 1n);
+  const { chainId } = chain;
+  // What the homes know of the next height goes into the mark.
+  const claim = { chainId, by: 'operator', floor: { ...floorMark(height, chainId, 0), height: height + 1n } } as const;
+  const above = signedBy(witnesses).filter(({ mark }) => askGate(claim, { signed: mark }).kind === 'refused');
   // No reset explains what a current store has, so the refusal names that first.
   const proof = above.find(({ place }) => place === undefined) ?? above[0];
   if (proof === undefined) return undefined;
@@ -95,7 +113,6 @@ export function tooLow(
   const isVerified = isSignedWith(chain, proof, deps);
   const refuting = witnesses.filter((each) => above.some((one) => one.cosigner === each.cosigner));
   const isBeforeReset = refuting.every((each) => wasResetAfter(each, witnesses).length > 0);
-  const { chainId } = chain;
   return { kind: 'height-too-low', chainId, height, signed: mark.height, cosigner, place, isVerified, isBeforeReset };
 }
 
@@ -161,17 +178,6 @@ export function warningsOf(
   if (height > reachable)
     warnings.push({ kind: 'height-far-ahead', chainId, height, known: last.height, knownMs: last.timeMs, reachable });
   return warnings;
-}
-
-/** Of chains that are not recovered. Those that most homes know come first, so a liar cannot crowd them out. */
-export function otherMarks(others: readonly (readonly Witness[])[], wallMs: number): MarkRecord[] {
-  return others
-    .toSorted((a, b) => b.length - a.length)
-    .flatMap((witnesses) => {
-      const marks = witnesses.flatMap(({ floor, signed }) => [floor ?? [], signed.map(({ mark }) => mark)].flat());
-      return highestMark(marks, wallMs) ?? [];
-    })
-    .slice(0, OTHER_MARKS_MAX);
 }
 
 /** The highest height at which a home has seen the chain, and when. A floor may be a typing mistake. */

@@ -1,8 +1,11 @@
 /** What one cosigner writes for a plan: a folder of shares, and then a store. */
 
 import type { Epoch } from '../core/epoch.js';
+import { lifeOf, sentLife } from '../core/lives/chain-lives.js';
 import { encodeSnapshotData } from '../core/replication/entry-data.js';
-import { dumpRecords, foldRecords, recoveredStoreRecords } from '../core/storage/records.js';
+import { storedRecords } from '../core/storage/chain-record.js';
+import { livesRecords } from '../core/storage/lives-record.js';
+import { dumpRecords, foldRecords, markRecord, recoveredStoreRecords } from '../core/storage/records.js';
 import type { CoreRecord } from '../core/types.js';
 import type { PlannedShares, RecoveryPlan } from './outcome.js';
 
@@ -23,7 +26,13 @@ export function recoveredRecords(plan: RecoveryPlan, cosigner: string): Recovere
   const own = plan.shares.find((each) => each.cosigner === cosigner);
   if (own === undefined) return undefined;
   const { epoch, recoveredFrom, restored, gone } = plan;
-  const records = recoveredStoreRecords([...plan.otherMarks, ...plan.chains.map(({ mark }) => mark)], epoch, gone);
+  const marks = [...plan.otherMarks, ...plan.chains.map(({ mark }) => mark)];
+  const records = [
+    ...recoveredStoreRecords([], epoch, gone),
+    ...livesRecords(plan.lives),
+    ...marks.map(markRecord),
+    ...storedRecords(plan.records, marks),
+  ];
   return {
     shares: { sources: own.sources, chainIds: own.chainIds, epoch, recoveredFrom, restored },
     records: plan.isPooled ? asPooled(records, plan) : records,
@@ -37,8 +46,13 @@ export function recoveredRecords(plan: RecoveryPlan, cosigner: string): Recovere
  */
 function asPooled(records: readonly CoreRecord[], { chains, timeMs }: RecoveryPlan): CoreRecord[] {
   const store = { ...foldRecords(records), begunMs: Math.max(1, timeMs) };
-  const results = chains.flatMap(({ served }) =>
-    served.map((each) => ({ ...each, extensionHash: NOTHING, extensionSignature: NOTHING })),
+  const results = chains.flatMap(({ chainId, served }) =>
+    served.map((each) => ({
+      ...each,
+      life: sentLife(lifeOf(store, chainId)),
+      extensionHash: NOTHING,
+      extensionSignature: NOTHING,
+    })),
   );
   if (results.length === 0) return dumpRecords(store);
   const snapshot = { index: 1n, term: 1n, data: encodeSnapshotData({ results, intents: [], end: undefined }) };

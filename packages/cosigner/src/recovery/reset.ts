@@ -7,26 +7,44 @@
  * signed since its last reset stays in its life.
  */
 
-import { compareHrs, floorMark, isFloor, type MarkRecord, tryParseSignBytes } from '@quorumsign/sign-state';
+import {
+  compareHrs,
+  floorMark,
+  isFloor,
+  type MarkRecord,
+  type ParsedSignBytes,
+  tryParseSignBytes,
+} from '@quorumsign/sign-state';
 import { PeerInputError } from '../core/errors.js';
 import { FIRST_LIFE, isNear, LIFE_MAX, marksByLife, othersOf } from '../core/lives/chain-lives.js';
 import { bareUnless, readClosedLives } from '../core/lives/closed-lives.js';
+import type { GateRefusal } from '../core/permission/claims.js';
+import { askGate } from '../core/permission/gate.js';
 import { loggedIn } from '../core/replication/entry-data.js';
+import { afterMark, storedRecord } from '../core/storage/chain-record.js';
 import { livesRecord } from '../core/storage/lives-record.js';
 import { heightBudgetRecord, markRecord, type RestoredStore } from '../core/storage/records.js';
 import type { CoreRecord } from '../core/types.js';
 import { decodeFromPeer } from '../core/wire/peer-decoding.js';
 import { ClosingContent } from '../gen/cosigner/cosigner.js';
+import { type LastKnown, type ResetEvidence, voteOfThisLife } from './reset-evidence.js';
+import { recordAtReset } from './reset-record.js';
 
 /** What the operator says. */
 export interface ResetClaim {
   readonly chainId: string;
   /** Nothing up to this height is signed in the new life. 0 takes a mistyped floor back. */
   readonly floor: bigint | undefined;
-  /** The floor of the configuration, to which each start raises the mark. */
+  /** The floor of the configuration. It is of the life that ends. */
   readonly configuredFloor?: bigint | undefined;
   /** The life to go to, if the other cosigners show which. Default: the next one. */
   readonly life?: number | undefined;
+  /** The chain's entry has `standBy`. */
+  readonly standBy?: boolean | undefined;
+  /** The floor once more, if it is right although the endpoints are far below it. */
+  readonly accepts?: bigint | undefined;
+  /** The height that a refusal has named: the votes up to it are of a chain that has ended. */
+  readonly forgets?: bigint | undefined;
   /** Wall clock, ms since 1970. */
   readonly nowMs: number;
 }
@@ -44,19 +62,26 @@ export interface ResetPlan {
   readonly forgets: bigint | undefined;
   /** The mark with which the store goes on. */
   readonly mark: MarkRecord | undefined;
+  /** The chain may have been signed in that life. */
+  readonly isUsed?: boolean;
 }
 
 export type ResetRefusal =
-  /** The next start would raise the mark to this floor again. */
+  /** Never returned, because a start ignores the floor of an earlier life. */
   | { readonly code: 'CONFIGURED_FLOOR'; readonly floor: bigint }
   /** The store may have dropped the mark of that life. */
   | { readonly code: 'TOO_FAR'; readonly from: number; readonly life: number }
   /** The chain was signed in the current life, so the reset to it was no lone mistake. */
-  | { readonly code: 'SIGNED_SINCE'; readonly from: number; readonly life: number; readonly height: bigint };
+  | { readonly code: 'SIGNED_SINCE'; readonly from: number; readonly life: number; readonly height: bigint }
+  /** The chain makes blocks, and has a vote at `shown`. The store would forget those up to `height`. */
+  | { readonly code: 'CHAIN_GOES_ON'; readonly from: number; readonly shown: bigint; readonly height: bigint }
+  /** The mark is from a recovery or a resume, and the wanted number may be one of the chain that runs. */
+  | { readonly code: 'HIDDEN_VOTES'; readonly from: number; readonly height: bigint }
+  | { readonly code: 'FLOOR_REFUSED'; readonly refusal: GateRefusal };
 
 export type ResetVerdict = ResetPlan | { readonly kind: 'refused'; readonly refusal: ResetRefusal };
 
-export function planReset(known: RestoredStore, claim: ResetClaim): ResetVerdict {
+export function planReset(known: RestoredStore, claim: ResetClaim, shown?: ResetEvidence): ResetVerdict {
   const { chainId, configuredFloor = 0n, nowMs } = claim;
   const before = known.lives?.get(chainId) ?? FIRST_LIFE;
   const from = before.life;
@@ -68,8 +93,8 @@ export function planReset(known: RestoredStore, claim: ResetClaim): ResetVerdict
   // A command without a floor corrects nothing.
   const given = claim.floor ?? (isOwnFloor && (claim.life ?? from) === from ? before.floor : undefined);
   const floor = given ?? 0n;
-  if (configuredFloor > floor) return refused({ code: 'CONFIGURED_FLOOR', floor: configuredFloor });
-  const signed = highestSigned(known, chainId, own);
+  const logged = loggedVotes(known, chainId);
+  const signed = highest([own === undefined || isFloor(own) ? undefined : own, ...logged])?.height;
   const isRepeated = from > 0 && signed === undefined && (marks.get(from)?.height ?? 0n) <= floor;
   const life = claim.life ?? (isRepeated ? from : from + 1);
   if (!isNear(from, life) || life > LIFE_MAX) return refused({ code: 'TOO_FAR', from, life });
@@ -77,30 +102,77 @@ export function planReset(known: RestoredStore, claim: ResetClaim): ResetVerdict
 
   const kept = marks.get(life) ?? inClosings(known, chainId, life);
   const stays = (life === from ? given : claim.floor) ?? 0n;
-  const mark = highest([kept, stays === 0n ? undefined : floorMark(stays, chainId, nowMs)]);
+  const last = life === from ? undefined : lastKnown(marks.get(from), logged);
+  const atStake = last?.height === claim.forgets ? undefined : last;
+  const isHiding = atStake !== undefined && logged.length === 0 && mayHideVotes(known, claim, from);
+  if (isHiding && stays < atStake.height) return refused({ code: 'HIDDEN_VOTES', from, height: atStake.height });
+  // A reset claims that the chain which runs has no vote above the floor.
+  const vote = shown && atStake && life > from ? voteOfThisLife(shown, atStake, claim.life !== undefined) : undefined;
+  const verdict = askGate(
+    {
+      chainId,
+      by: 'operator',
+      floor: stays === 0n ? undefined : floorMark(stays, chainId, nowMs),
+      accepts: claim.accepts,
+    },
+    { own: { mark: kept }, signed: vote, chain: claim.floor === undefined ? undefined : shown },
+  );
+  if (verdict.kind === 'refused') {
+    const { refusal } = verdict;
+    return refusal.code === 'SIGNED_ABOVE'
+      ? refused({ code: 'CHAIN_GOES_ON', from, shown: refusal.signed.height, height: last?.height ?? 0n })
+      : refused({ code: 'FLOOR_REFUSED', refusal });
+  }
+  const mark = verdict.floor;
+  // A start ignores the file's floor only up to the marks of earlier lives.
+  const isCovered = [...othersOf(marks, life)].some(([of, { height }]) => of < life && height >= configuredFloor);
+  if (life > from && configuredFloor > floor && !isCovered) marks.set(from, floorMark(configuredFloor, chainId, nowMs));
+  const facts = { chainId, standBy: claim.standBy === true, hasMark: own !== undefined, isLogged: logged.length > 0 };
+  const record = recordAtReset(known, facts, verdict);
   const lives = {
     life,
     others: othersOf(marks, life),
     resetMs: life === from ? before.resetMs : nowMs,
-    floor: kept === undefined ? stays : 0n,
+    floor: kept === undefined && !isHiding ? stays : 0n,
     batches: before.batches + 1,
   };
   const budget = life === from && signed !== undefined ? known.heights.get(chainId) : undefined;
   const records = [
     livesRecord(chainId, lives),
     ...(mark === undefined ? [] : [markRecord(mark)]),
+    ...(record === undefined
+      ? []
+      : [storedRecord(chainId, mark === kept ? record : afterMark(record), mark !== undefined)]),
     ...(budget === undefined ? [] : [heightBudgetRecord(chainId, budget)]),
   ];
   const forgets = life === from ? undefined : signed;
-  return { kind: 'plan', records, from, life, earlierMs: before.resetMs, forgets, mark };
+  const isUsed = kept !== undefined || (life === from && signed !== undefined);
+  return { kind: 'plan', records, from, life, earlierMs: before.resetMs, forgets, mark, isUsed };
 }
 
 /** A cosigner that was not needed for a signature has no mark there. So its log counts too. */
-function highestSigned(known: RestoredStore, chainId: string, own: MarkRecord | undefined): bigint | undefined {
+function loggedVotes(known: RestoredStore, chainId: string): ParsedSignBytes[] {
   const { intents, results } = loggedIn(known.raft, known.lives);
-  const logged = [...intents, ...results].map(({ signBytes }) => tryParseSignBytes(signBytes));
-  const all = [own === undefined || isFloor(own) ? undefined : own, ...logged];
-  return highest(all.filter((each) => each?.chainId === chainId))?.height;
+  const logged = [...intents, ...results].flatMap(({ signBytes }) => tryParseSignBytes(signBytes) ?? []);
+  return logged.filter((each) => each.chainId === chainId);
+}
+
+function lastKnown(own: MarkRecord | undefined, logged: readonly ParsedSignBytes[]): LastKnown | undefined {
+  const vote = highest([own?.signBytes, ...logged]);
+  const top = highest([own, vote]);
+  const timeMs = Math.max(own?.timeMs ?? 0, Number(vote?.timestamp.seconds ?? 0n) * 1000);
+  return top && { height: top.height, timeMs, isVote: top.height === vote?.height };
+}
+
+/**
+ * Whether the mark may stand for votes of the chain that runs. A lower number never means a new chain.
+ * A higher one need not either, because homes that recover alone can end with different numbers.
+ */
+function mayHideVotes({ wasRecovered, begunMs, pauses }: RestoredStore, claim: ResetClaim, from: number): boolean {
+  if (claim.life === undefined) return false;
+  if (claim.life > from) return wasRecovered === true && begunMs === 0;
+  const record = pauses?.get(claim.chainId);
+  return wasRecovered === true || (record?.life === from && record.resumed !== undefined);
 }
 
 /**

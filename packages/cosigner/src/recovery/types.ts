@@ -5,7 +5,9 @@
 
 import type { Hrs, MarkRecord } from '@quorumsign/sign-state';
 import type { Epoch } from '../core/epoch.js';
+import type { Hold } from '../core/storage/chain-record.js';
 import type { RestoredStore } from '../core/storage/records.js';
+import type { ResetEvidence } from './reset-evidence.js';
 
 export interface KnownMember {
   readonly name: string;
@@ -62,6 +64,25 @@ export interface ReadStore {
   readonly state: RestoredStore;
 }
 
+/** What outlives a store of a chain's lives (`ChainLives`) and of its record (`ChainRecord`). */
+export interface ChainStanding {
+  readonly chainId: string;
+  readonly life: number;
+  readonly resetMs: number;
+  /** The heights of the marks of earlier lives. */
+  readonly earlier: readonly { readonly life: number; readonly height: bigint }[];
+  /** Also `new` if the home knows nothing but an entry with `standBy`. */
+  readonly hold?: Hold | undefined;
+  readonly number: number;
+  readonly foreign?: Pick<ClaimedSignature, 'signBytes' | 'signature'> | undefined;
+  readonly isEveryKey?: true | undefined;
+  readonly withdrawn?: bigint | undefined;
+  /** The chain had no entry at the last load. */
+  readonly isGone?: true | undefined;
+  /** Undefined: those of the home's shares. */
+  readonly keys?: readonly Uint8Array[] | undefined;
+}
+
 /** What is read from a home whose cosigner is stopped. */
 export interface HomeContents {
   readonly cluster: string;
@@ -74,6 +95,10 @@ export interface HomeContents {
   /** Those that can be read. */
   readonly stores: readonly ReadStore[];
   readonly history: { readonly place: string; readonly signatures: readonly ClaimedSignature[] };
+  /** From the backup of which this home was restored. */
+  readonly backedUp?: readonly ChainStanding[] | undefined;
+  /** The chains whose entries have `standBy`. */
+  readonly standBy?: readonly string[] | undefined;
 }
 
 /** A change of the members that a store has on disk, and that is not over. */
@@ -132,9 +157,10 @@ export interface KnownChain {
 }
 
 /** What a home tells the others. It has no secret, and does not depend on a clock. */
-export interface HomeKnowledge extends Omit<HomeContents, 'stores' | 'history'> {
+export interface HomeKnowledge extends Omit<HomeContents, 'stores' | 'history' | 'backedUp' | 'standBy'> {
   readonly stores: readonly KnownStore[];
   readonly chains: readonly KnownChain[];
+  readonly standings?: readonly ChainStanding[] | undefined;
 }
 
 /** What the operator says. The flags of `members recover` are these answers. */
@@ -154,6 +180,10 @@ export interface RecoveryAnswers {
   readonly copies?: readonly string[] | undefined;
   /** Chains that have begun again from their genesis. Votes from before a reset refute no height of these. */
   readonly beganAgain?: readonly string[] | undefined;
+  /** By chain: its reset number, if that is higher than the homes know. */
+  readonly resetNumbers?: ReadonlyMap<string, number> | undefined;
+  /** Heights that are right although the endpoints are far below them. */
+  readonly accepted?: readonly bigint[] | undefined;
   /** Beginning of the label of the epoch whose shares are used. */
   readonly epoch?: string | undefined;
   readonly attempt?: number | undefined;
@@ -171,6 +201,8 @@ export interface RecoveryInput {
    * the same backups with the same answers would begin the same epoch.
    */
   readonly nonce?: string | undefined;
+  /** By chain: what this machine's endpoints show; `tip` is of the live ones. It can refuse a plan, and changes none. */
+  readonly shown?: ReadonlyMap<string, Partial<ResetEvidence>> | undefined;
 }
 
 export interface KnowledgeDeps {

@@ -65,8 +65,9 @@ export async function readKnowledge({ home, config, reading }: RecoveringHome): 
   );
   const signatures = await signaturesIn(paths.history, [...chainIds], reading);
   const history = { place: paths.history, signatures };
+  const standBy = config.chains.flatMap((chain) => (chain.standBy === true ? chain.chainId : []));
   const knowledge = knowledgeOf(
-    { cluster, cosigner, shareSets, furtherChains, hasStore: await hasStore(paths.store), stores, history },
+    { cluster, cosigner, shareSets, furtherChains, hasStore: await hasStore(paths.store), stores, history, standBy },
     { sha256: hashes.sha256, verify: createVerifier() },
   );
   const changes = stores.flatMap(({ state }) => state.changes.changes.flatMap(({ change }) => change ?? []));

@@ -3,10 +3,12 @@
 import {
   type CopiedHome,
   epochLabel,
+  holdText,
   type RecoveryAnswers,
   type RecoveryDraft,
   type RecoveryPlan,
   type RecoveryWarning,
+  secondSignerText,
 } from '@quorumsign/cosigner';
 import type { Config } from '@quorumsign/home';
 import { addressOf } from '@quorumsign/keystore';
@@ -31,10 +33,12 @@ export function draftText(draft: RecoveryDraft | RecoveryPlan, answers?: Recover
   const chains = draft.chains.map((chain) => {
     const floor = 'height' in chain ? `; signs only above height ${chain.height}` : '';
     const lacking = chain.lacking.length === 0 ? '' : `; without ${chain.lacking.join(', ')}, which has no share of it`;
+    const life = 'lives' in draft ? draft.lives?.get(chain.chainId)?.life : undefined;
+    const number = life === undefined ? '' : `; reset number ${life}`;
     const reset = answers?.beganAgain?.includes(chain.chainId) ? '; it has BEGUN AGAIN from its genesis' : '';
     return [
       chain.chainId,
-      `${chain.signed === undefined ? 'no vote is known' : `last known vote at height ${chain.signed}`}${reset}${floor}${lacking}`,
+      `${chain.signed === undefined ? 'no vote is known' : `last known vote at height ${chain.signed}`}${reset}${number}${floor}${lacking}`,
     ] as const;
   });
   const leftOut = draft.leftOut.map(
@@ -74,16 +78,16 @@ function copyText({ reason, witness }: CopiedHome): string {
 export function warningTexts(plan: RecoveryPlan, { chains }: Config): string[] {
   const floors = plan.chains.flatMap(({ chainId, height }) => {
     const floor = chains.find((each) => each.chainId === chainId)?.floor ?? 0n;
-    return floor > height
+    const isLeftOver = [...(plan.lives?.get(chainId)?.others.values() ?? [])].some((mark) => mark.height >= floor);
+    return floor > height && !isLeftOver
       ? `quorumsign.yaml has the floor ${floor} for ${chainId}, so this cosigner misses the votes up to there. If that floor is from before a reset of the chain, remove it before you start.`
       : [];
   });
-  const standbys = plan.chains.flatMap(({ chainId, signed }) =>
-    signed === undefined && chains.some((each) => each.chainId === chainId && each.standBy === true)
-      ? `This ENDS THE STANDBY of ${chainId}: the cluster signs from its start on. Stop the old signer for good first.`
-      : [],
-  );
-  return [...new Set(plan.warnings.map((warning) => warningText(warning, plan))), ...floors, ...standbys];
+  const holds = [...(plan.records ?? [])].flatMap(([chainId, { hold, foreign, entry }]) => {
+    const why = hold === undefined ? foreign && secondSignerText(chainId, foreign.message) : holdText(chainId, hold);
+    return why === undefined || entry === 'gone' ? [] : `${chainId} IS NOT SIGNED after the start: ${why}.`;
+  });
+  return [...new Set(plan.warnings.map((warning) => warningText(warning, plan))), ...floors, ...holds];
 }
 
 function warningText(warning: RecoveryWarning, { from }: RecoveryDraft): string {
@@ -136,6 +140,9 @@ export function writtenLines(plan: RecoveryPlan, cosigner: string, retired: stri
       : `the old store is kept in ${retired}. It must never be used again, but keep it until the shares are refreshed: a further recovery reads what it has signed`,
     ...plan.chains.map(
       ({ chainId, height }) => `${chainId}: nothing at or below height ${height} is ever signed by ${cosigner}`,
+    ),
+    ...[...(plan.lives ?? [])].map(
+      ([chainId, { life }]) => `${chainId} has reset number ${life}. It must be the same on every machine`,
     ),
   ];
 }

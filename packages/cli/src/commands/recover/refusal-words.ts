@@ -1,6 +1,6 @@
 /** Why the planner of a recovery refuses, and what to do. */
 
-import { epochLabel, type HeldEpoch, type RecoveryRefusal } from '@quorumsign/cosigner';
+import { epochLabel, refusalText as gateText, type HeldEpoch, type RecoveryRefusal } from '@quorumsign/cosigner';
 import { shellWord } from '@quorumsign/home';
 import { CliError } from '../../errors.js';
 
@@ -60,12 +60,18 @@ export function refusalText(refusal: RecoveryRefusal): string {
       const { chainId, height, signed, cosigner, place, isBeforeReset } = refusal;
       const reset = isBeforeReset
         ? `give --began-again ${shellWord(chainId)}`
-        : `first run quorumsign state reset ${shellWord(chainId)} on ${cosigner}, which has missed that`;
+        : `first run quorumsign state reset ${shellWord(chainId)} on ${cosigner}, which has missed that, with the --reset-number of the others`;
       const keep =
         place === undefined
           ? `That is in the store of ${cosigner}. Do not delete the store`
           : `That is in ${place} of ${cosigner}. Move it aside only if it is from before a state reset of ${chainId}`;
       return `${height} is not the newest height of ${chainId}: the validator has signed at ${signed}. Read the height again, from a node of somebody else that has caught up. ${keep}. Only if the chain has begun again from its genesis since that vote, ${reset}`;
+    }
+    case 'height-refuted': {
+      const { chainId, refusal: found } = refusal;
+      return found.code === 'SIGNED_ABOVE'
+        ? `${found.height} is not the newest height of ${chainId}: an RPC endpoint shows a signature of the validator at ${found.signed.height}. Stop every cosigner and every other signer, then read the height again. Only if that endpoint is of a chain that has ended, take it out of quorumsign.yaml`
+        : gateText(chainId, found);
     }
     case 'attempt-used':
       return `this cosigner was recovered with this command already, and has taken part since. After another disaster, give the height of today. If the chain has stood still since, keep the height, and add --attempt ${refusal.attempt} on every machine`;
