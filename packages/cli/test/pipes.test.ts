@@ -15,8 +15,12 @@ const shell = (line: string) =>
   });
 
 it('a slow reader gets the whole output', () => {
-  const { stdout, status } = shell(`{ ${FILL}; qs completion bash; } | { sleep 2; tail -c +65537; }`);
-  expect([status, stdout]).toEqual([0, shell('qs completion bash').stdout]);
+  const startMs = performance.now();
+  const whole = shell('qs completion bash').stdout;
+  // A command that does not wait has ended by then.
+  const seconds = (2 * (performance.now() - startMs)) / 1000;
+  const { stdout, status } = shell(`{ ${FILL}; qs completion bash; } | { sleep ${seconds}; tail -c +65537; }`);
+  expect([status, stdout]).toEqual([0, whole]);
   expect(stdout).toContain('quorumsign');
 });
 

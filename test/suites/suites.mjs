@@ -1,0 +1,147 @@
+// The suites of `.ci/run`, in their order. `npx vitest run suites -u` writes them into test/SUITES.md.
+//
+// A form is `[seconds, command]`. The time only ends a check that hangs. A submission must pass the
+// `short` forms, `--all` runs the `long` ones, and `both` is in either.
+
+export const SUITES = [
+  { name: 'install', shows: 'the dependencies install from the lock file', both: [600, 'npm ci --no-audit --no-fund'] },
+  {
+    name: 'test',
+    shows: 'the tests of each package, the architecture and the public surface',
+    both: [900, 'npm test'],
+  },
+  { name: 'lint', shows: 'the style of all code', both: [120, 'npm run lint'] },
+  { name: 'typecheck', shows: 'the types', both: [300, 'npm run typecheck'] },
+  {
+    name: 'generated',
+    shows: 'generated files are current, and released messages still fit',
+    both: [300, 'npm run check:generated'],
+  },
+  { name: 'demo', shows: 'the demo of the README', both: [300, 'npm run demo -- --plain'] },
+  {
+    name: 'clusters',
+    shows: 'whole clusters, also on the homes of each release',
+    both: [600, 'npm run test:clusters'],
+  },
+  {
+    name: 'kills',
+    shows: 'real cosigners are killed under load',
+    short: [300, 'node test/processes/kill.mjs --seconds 15'],
+  },
+  { name: 'replace', shows: 'a machine is replaced', short: [300, 'node test/processes/replace.mjs'] },
+  { name: 'recover', shows: 'too few stores are left', short: [300, 'node test/processes/recover.mjs'] },
+  { name: 'dns', shows: 'DNS is slow or down', short: [300, 'node test/processes/dns.mjs'] },
+  {
+    name: 'processes',
+    shows: 'those four, and restores, emptied volumes and backups',
+    long: [1200, 'npm run test:processes'],
+  },
+  {
+    name: 'fleet-of-3',
+    shows: '256 chains with encrypted shares',
+    long: [1200, 'node test/processes/fleet.mjs --encrypted'],
+  },
+  {
+    name: 'fleet-of-5',
+    shows: '256 chains on five cosigners',
+    long: [1200, 'node test/processes/fleet.mjs --members 5'],
+  },
+  { name: 'horcrux', shows: 'real files of Horcrux become a cluster', both: [300, 'npm run test:horcrux'] },
+  { name: 'grpc', shows: 'gRPC in three modes, with another client', both: [300, 'npm run test:grpc'] },
+  { name: 'certs', shows: 'certificates for nodes, against OpenSSL', long: [300, 'npm run test:certs'] },
+  { name: 'secrets', shows: 'the recipes for Vault, PKCS#11, a TPM and KMS', long: [900, 'npm run test:secrets'] },
+  {
+    name: 'redis',
+    shows: 'a real Redis hangs, dies, empties and fills',
+    short: [400, 'npm run test:redis'],
+    long: [600, 'npm run test:redis -- --doctor'],
+  },
+  {
+    name: 'redis-failovers',
+    shows: 'Redis and Valkey fail over under load',
+    long: [1800, 'npm run test:redis-failovers'],
+  },
+  { name: 'monitoring', shows: 'a real Prometheus raises the alerts', both: [600, 'npm run test:monitoring'] },
+  { name: 'browser', shows: 'the page in Chromium', both: [400, 'npm run test:browser'] },
+  {
+    name: 'chaos',
+    shows: 'faults beside a voting validator; late votes are allowed, because the machine may be busy',
+    short: [300, 'npm run chaos -- --rounds 1 --may-miss --only leader-killed --only all-killed'],
+    long: [900, 'npm run chaos -- --rounds 1 --may-miss'],
+  },
+  {
+    name: 'chaos-judges',
+    shows: 'that suite finds a planted bug',
+    long: [300, 'npm run chaos -- --bug --only all-killed --rounds 30'],
+  },
+  { name: 'fuzz', shows: '[bad input at every port](fuzz/README.md)', long: [1200, 'npm run fuzz -- --minutes 10'] },
+  { name: 'installs', shows: 'each way to install, until it signs', both: [600, 'npm run test:installs'] },
+  { name: 'release', shows: 'a release is made and installed', long: [600, 'npm run test:release'] },
+  {
+    name: 'upgrade',
+    shows: 'rolling upgrades from each release, and back',
+    short: [600, 'npm run test:upgrade -- --quick'],
+    long: [3600, 'npm run test:upgrade'],
+  },
+  { name: 'renderings', shows: 'the Helm chart renders', both: [600, 'node test/kubernetes/chart.mjs'] },
+  {
+    name: 'kubernetes',
+    shows: 'real pods in three zones',
+    short: [600, "npm run test:kubernetes -- --only 'no event'"],
+    long: [1800, 'npm run test:kubernetes'],
+  },
+  { name: 'conformance', shows: 'the protocol, beside the reference signer', both: [600, 'npm run test:conformance'] },
+  {
+    name: 'interop',
+    shows: '[real nodes of every family](interop/README.md)',
+    short: [600, "npm run test:interop -- --only '0.38.25 tcp'"],
+    long: [3600, 'npm run test:interop'],
+  },
+  { name: 'vectors', shows: 'our test vectors come out the same', long: [1800, 'npm run vectors -- --check'] },
+  { name: 'moves', shows: 'validators move from a key file, tmkms and Horcrux', long: [3600, 'npm run test:moves'] },
+  { name: 'bench', shows: 'the benchmark runs', long: [600, 'npm run bench -- --quick'] },
+  {
+    name: 'soak-fleet',
+    shows: '200 chains with conflicting nodes, a kill and a refresh',
+    long: [2400, 'npm run test:soak-fleet -- --minutes 30 --chains 200'],
+  },
+  { name: 'bench-rpc', shows: 'what watching a chain costs', long: [600, 'npm run bench:rpc -- --quick'] },
+  {
+    name: 'mutants',
+    shows: 'each safety rule has a test that fails without it',
+    short: [600, 'npm run test:mutants -- mark'],
+    long: [3600, 'npm run test:mutants'],
+  },
+  {
+    name: 'model',
+    shows: '[the safety argument in TLA+](../docs/internals/model.md)',
+    short: [400, "npm run model -- --only '2 of 3, two HRSs'"],
+    long: [1800, 'npm run model'],
+  },
+  {
+    name: 'simulate',
+    shows: '[whole clusters under seeds](../docs/internals/simulator.md)',
+    short: [600, 'npm run simulate -- --schedules 1000'],
+    long: [14400, 'npm run simulate -- --schedules 100000'],
+  },
+  {
+    name: 'simulate-raft-broken',
+    shows: 'safety does not rest on Raft',
+    short: [300, 'npm run simulate -- --schedules 400 --raft broken'],
+    long: [3600, 'npm run simulate -- --schedules 10000 --raft broken'],
+  },
+  {
+    name: 'simulate-recoveries',
+    shows: 'disasters, and operators who recover',
+    short: [300, 'npm run simulate -- --schedules 200 --recoveries 1'],
+    long: [10800, 'npm run simulate -- --schedules 20000 --recoveries 1'],
+  },
+  {
+    name: 'simulate-careless',
+    shows: 'a careless operator beside another signer',
+    short: [300, 'npm run simulate -- --schedules 400 --careless 1'],
+    long: [3600, 'npm run simulate -- --schedules 20000 --careless 1'],
+  },
+  { name: 'simulate-mutants', shows: 'the simulator finds planted bugs', long: [7200, 'npm run simulate:mutants'] },
+  { name: 'every-step', shows: 'a fault at every step of a change of epoch', long: [3600, 'npm run test:every-step'] },
+];
