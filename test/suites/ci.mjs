@@ -15,7 +15,8 @@ const steps = SUITES.filter(({ name }) => only?.includes(name) ?? true).flatMap(
   const form = both ?? (all || release ? long : short) ?? (only && (short ?? long));
   return form === undefined ? [] : { name, seconds: form[0], command: form[1] };
 });
-if (!process.env.QUORUMSIGN_VECTORS && only === undefined)
+const { QUORUMSIGN_VECTORS } = process.env;
+if (!QUORUMSIGN_VECTORS && only === undefined)
   steps.push({ name: 'published-vectors', seconds: 10, command: "echo '!! SKIPPED QUORUMSIGN_VECTORS is not set'" });
 const isGood = await runSteps(steps, { maySkip: !release, write: (text) => process.stdout.write(text) });
 process.exitCode = isGood ? 0 : 1;

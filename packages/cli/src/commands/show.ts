@@ -51,7 +51,11 @@ export async function stateShow(options: GlobalOptions, context: CommandContext)
   // If the folder is no home, the operator needs the right folder, not a new store.
   await assertHome(options.home);
   const store = await readStore(homePaths(options.home).store);
-  const marks = foldRecords(store.records).marks.map(({ chainId, height, round, step }) => ({
+  const restored = foldRecords(store.records);
+  const holds = [...(restored.pauses ?? [])].flatMap(([chainId, { hold, entry }]) =>
+    hold === undefined || entry === 'gone' ? [] : { chainId, cause: hold },
+  );
+  const marks = restored.marks.map(({ chainId, height, round, step }) => ({
     chainId,
     height: height.toString(),
     round,
@@ -60,8 +64,11 @@ export async function stateShow(options: GlobalOptions, context: CommandContext)
   const position = { store: publicStoreName(store.position.storeId), batches: store.position.batches.toString() };
   const lines = marks.map((mark) => `${mark.chainId}  ${formatHrs(mark)}`);
   printAnswer(context, options, {
-    json: { position, chains: marks },
-    text: lines.join('\n') || 'nothing signed, no floor',
+    json: { position, chains: marks, holds },
+    text: [
+      lines.join('\n') || 'nothing signed, no floor',
+      ...holds.map(({ chainId, cause }) => `${chainId}  held (${cause}), until quorumsign resume`),
+    ].join('\n'),
   });
 }
 

@@ -90,6 +90,8 @@ export function createComponents(
       answerSelf: (reply) => coordinator.sessions.shareReplied(self, reply),
       copy: (released, shares) => requests.copies.released(released, shares),
       ...common,
+      // The share of another key signs no raw bytes either.
+      chain: (chainId) => (permission.permits.hasWrongKey(chainId) ? undefined : chain(chainId)),
     },
     restored,
   );

@@ -38,5 +38,7 @@ export function recordAtReset(known: RestoredStore, before: BeforeReset, grant: 
   const record: ChainRecord = isUpgrade ? { ...judged, entry: 'unknown' } : judged;
   if (record.number > 0) return record;
   // Number 1 is the first stand-by. The floor is of another life, so it covers no second signer.
-  return hasSigned && !record.isUntried ? released(record, { ...grant, floor: undefined }, standBy ? 1 : 0) : stored;
+  return hasSigned && !record.isUntried
+    ? { ...released(record, grant, standBy ? 1 : 0), foreign: record.foreign, isEveryKey: record.isEveryKey }
+    : stored;
 }

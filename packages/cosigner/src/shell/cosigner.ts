@@ -358,6 +358,8 @@ class CosignerShell implements Cosigner {
       case 'event':
         this.#events.tell(effect.event);
         if (effect.event.kind === 'epoch') this.#epochChanged(effect.event);
+        if (effect.event.kind === 'resumed')
+          this.#chains.resumed(effect.event.chainId).catch((error: unknown) => this.#fail(error));
         if (effect.event.kind === 'held' || effect.event.kind === 'entry-ignored')
           this.#reloadNotes?.push(effect.event.text);
         break;

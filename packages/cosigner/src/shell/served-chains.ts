@@ -15,13 +15,15 @@ type Chain = CosignerConfig['chains'][number];
 type Blame = (chainId: string) => void;
 
 export interface ServedChainsDeps extends Pick<CosignerDeps, 'logger' | 'signed' | 'leftOut'> {
-  readonly core: Pick<CoreHost, 'ask' | 'input' | 'publicKey' | 'keys'>;
+  readonly core: Pick<CoreHost, 'ask' | 'input' | 'publicKey' | 'keys' | 'status'>;
   nodes(): Pick<NodeEndpoints, 'set'>;
 }
 
 export class ServedChains {
   readonly #deps: ServedChainsDeps;
   #config: CosignerConfig;
+  /** Chains whose nodes wait until an operator has confirmed the key. */
+  #unmet: readonly string[] = [];
 
   constructor(config: CosignerConfig, deps: ServedChainsDeps) {
     this.#config = config;
@@ -59,11 +61,19 @@ export class ServedChains {
 
   /**
    * Connects only the nodes of chains that have a key. Other nodes would wait for this cosigner in
-   * vain.
+   * vain. With the share of another key, a node would be told that key, and would not vote.
    */
   meetNodes(blame?: Blame): Promise<string[]> {
-    const keyed = this.#config.chains.filter(({ chainId }) => this.#hasKey(chainId));
+    const wrong = this.#deps.core
+      .status()
+      .chains.flatMap(({ chainId, pause }) => (pause?.cause === 'wrong-key' ? chainId : []));
+    this.#unmet = wrong;
+    const keyed = this.#config.chains.filter(({ chainId }) => this.#hasKey(chainId) && !wrong.includes(chainId));
     return this.#deps.nodes().set(keyed, blame);
+  }
+
+  async resumed(chainId: string): Promise<void> {
+    if (this.#unmet.includes(chainId)) await this.meetNodes();
   }
 
   /** See `Cosigner.reload`. */

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { DEFAULT_LIMITS } from '../../src/core/limits.js';
 import { RECORD_PAUSE } from '../../src/core/storage/chain-record.js';
 import { livesRecord } from '../../src/core/storage/lives-record.js';
 import { CHAIN, START_MS } from '../epochs/epoch-cluster.js';
@@ -119,7 +120,22 @@ it('a share of another key is not used until resume names that key', () => {
   cluster.release('a', 10n);
   const key = cluster.swapKey();
   expect(cluster.pauses()).toEqual(all('wrong-key'));
+  const chain = { chainId: CHAIN, limits: DEFAULT_LIMITS, rawBytes: { 'sign-bytes': ['not-a-vote'] } };
+  for (const name of THREE) cluster.input(name, (core) => core.setChain(chain));
+  const raw = () => {
+    let kind: string | undefined;
+    const request = { chainId: CHAIN, kind: 'sign-bytes', bytes: new TextEncoder().encode('not-a-vote') } as const;
+    cluster.input('a', (core) =>
+      core.signRaw(request, (outcome) => {
+        kind = outcome.kind;
+      }),
+    );
+    cluster.until(() => kind !== undefined);
+    return kind;
+  };
+  expect(raw()).not.toBe('signed');
   expect(cluster.release('a', 20n)).toMatchObject({ code: 'WRONG_KEY' });
   expect(cluster.release('a', 20n, { key })).toMatchObject({ missing: [] });
   cluster.own('b', 21n);
+  expect(raw()).toBe('signed');
 });

@@ -71,7 +71,7 @@ export class Signer {
       {
         mark: (chainId) => this.marks.latest(chainId),
         signed: (chainId) => signer.state().highestResult(chainId)?.message,
-        heightJump: (chainId) => signer.chain(chainId)?.limits.heightJump ?? 0,
+        heightJump: (chainId) => signer.chains.get(chainId)?.limits.heightJump ?? 0,
         wallMs: () => deps.wallMs(),
         monotonicMs: () => deps.monotonicMs(),
         remember: (chainId) =>
