@@ -16,6 +16,7 @@ import type { EndpointKind, Plan, SightPlan } from './plan.js';
 import type { Random } from './random.js';
 import { readSignBytes } from './read-sign-bytes.js';
 import { signBytesOf, withTime } from './votes.js';
+import { signWhole } from './whole-key.js';
 import type { Tell, WorldEvent } from './world-events.js';
 
 const POLL_MS = 120;
@@ -95,7 +96,8 @@ export class Endpoints {
     queue.after(GOES_ON_MS, () => {
       this.#state = 'signer-stopped';
       tell({ kind: 'second-signer-stopped' });
-      for (let ms = 0; ms < RESUMING_MS; ms += RESUME_EVERY_MS) queue.after(ms, () => this.#resumeOne());
+      for (let ms = 0; ms < RESUMING_MS; ms += RESUME_EVERY_MS)
+        queue.after(ms, () => this.#resumeOne(ms / RESUME_EVERY_MS));
       queue.after(RESUMING_MS, end);
     });
   }
@@ -136,33 +138,29 @@ export class Endpoints {
       if (!this.#plan.chains.includes(chainId)) continue;
       const timeMs = this.#world.wallMs();
       const signBytes = signBytesOf({ chainId, height, round: 0, step: 'precommit', block: 99, timeMs });
-      const signers = shares.map((share) => ({ share, pair: frost.generateNonces(share, (n) => random.bytes(n)) }));
-      const commitments = signers.map(({ share, pair }) => ({
-        identifier: share.identifier,
-        commitment: pair.commitment,
-      }));
-      const bound = frost.openSession(group, commitments).bind(signBytes);
-      const parts = new Map(signers.map(({ share, pair }) => [share.identifier, bound.signShare(share, pair)]));
-      this.#precommits.push({ signBytes, signature: bound.aggregate(parts) });
+      this.#precommits.push({ signBytes, signature: signWhole(frost, { group, shares }, signBytes, random) });
       tell({ kind: 'second-signer', signBytes });
     }
   }
 
-  /** One cosigner of each chain at a time, so that the others have to follow by themselves. */
-  #resumeOne(): void {
-    const { members, random, tell } = this.#world;
+  /**
+   * One cosigner at a time, so that the others have to follow by themselves. With a safety margin the
+   * command needs further machines, also ones that have not paused.
+   */
+  #resumeOne(turn: number): void {
+    const { members, tell } = this.#world;
+    const running = members
+      .flatMap((name) => this.#world.process(name) ?? [])
+      .filter(({ epochs }) => epochs?.chains.length);
+    const process = running[turn % running.length];
     for (const chainId of this.#plan.chains) {
-      const paused = members.flatMap((name) => {
-        const process = this.#world.process(name);
-        const chain = process?.epochs?.chains.find((each) => each.chainId === chainId);
-        return process === undefined || chain?.pause === undefined ? [] : { process, seen: chain.seen?.height ?? 0n };
-      });
-      if (paused.length === 0) continue;
-      const { process, seen } = random.pick(paused);
+      const chains = running.flatMap(({ epochs }) => epochs?.chains.find((each) => each.chainId === chainId) ?? []);
+      if (process === undefined || chains.every(({ pause }) => pause === undefined)) continue;
+      const seen = chains.map((each) => each.seen?.height ?? 0n).reduce((a, b) => (a > b ? a : b));
       const floor = floorMark(seen > this.#foreign ? seen : this.#foreign, chainId, this.#world.wallMs());
       tell({ kind: 'fault', text: `the operator of ${process.name} resumes ${chainId} above ${floor.height}` });
       process.operate(
-        (core, durable) => core.resume(floor, durable),
+        (core) => void core.order({ kind: 'resume', chainId, hold: undefined, claim: { floor } }, () => {}),
         () => {},
       );
     }

@@ -1,9 +1,11 @@
 /**
  * Only a second signer pauses a chain, whatever the endpoints say. A paused cosigner releases no
- * share until it is resumed, also after a restart. A healthy cluster notices a second signer.
+ * share of that key until it is resumed, also after a restart. A healthy cluster notices a second
+ * signer.
  */
 
 import { type CoreRecord, PauseRecord, RECORD_PAUSE } from '@quorumsign/cosigner/core';
+import { keyIdOf } from '../next-keys.js';
 import { mayReplace, type Plan, struckBy } from '../plan.js';
 import { readSignBytes } from '../read-sign-bytes.js';
 import { hex } from '../watched-frost.js';
@@ -34,7 +36,9 @@ export class SecondSigners implements Checker {
     if (event.kind === 'share-made' && !this.#plan.chains.every((each) => this.#paused.has(`${cosigner} ${each}`)))
       this.#madeBefore.add(event.nonce);
     if (event.kind !== 'share-left' || (event.to === cosigner && this.#madeBefore.has(event.nonce))) return;
-    if (this.#paused.has(`${cosigner} ${readSignBytes(event.message)?.chainId}`))
+    // The second signer has only the first key, whose id is that of its chain.
+    const keyId = keyIdOf(this.#plan, event.message) ?? readSignBytes(event.message)?.chainId;
+    if (this.#paused.has(`${cosigner} ${keyId}`))
       throw new Violation('a paused cosigner gives no share', `${cosigner} gave one to ${event.to}`);
   }
 
