@@ -58,6 +58,21 @@ describe('pause', () => {
     expect(versions().at(-1)).toBe(2);
   });
 
+  it('with a safety margin does not count the holds that a waiting resume names', () => {
+    const cluster = signing(FOUR, 3);
+    for (const name of ['a', 'b']) cluster.pause(name);
+    for (const name of ['a', 'b']) cluster.order(name, { kind: 'survey', chainId: CHAIN });
+    expect(cluster.pause('c')).toMatchObject({ code: 'UNCONFIRMED' });
+    for (const name of ['d', 'a', 'a']) expect(cluster.pause(name)).toMatchObject({ kind: 'done', missing: [] });
+  });
+
+  it('on one cosigner of four is ended by a resume there, and then on another', () => {
+    const cluster = signing(FOUR, 3);
+    cluster.pause('a');
+    for (const name of ['a', 'b']) cluster.release(name, 9n);
+    expect(cluster.states()).toEqual(all('9', 4));
+  });
+
   it('and resume take the word of two cosigners of four', () => {
     const cluster = signing(FOUR, 3);
     expect(cluster.pause('a')).toMatchObject({ code: 'UNCONFIRMED' });
@@ -121,6 +136,14 @@ describe('resume', () => {
     expect(cluster.release('a', 10n)).toMatchObject({ code: 'SIGNED_ABOVE' });
   });
 
+  it('is refuted by a signature, also when a lagging node has answered since', () => {
+    const cluster = standingBy();
+    cluster.witness(50n);
+    cluster.show(cluster.foreign(50n, -5000));
+    cluster.witness(30n);
+    expect(cluster.release('a', 45n)).toMatchObject({ code: 'SIGNED_ABOVE' });
+  });
+
   it('is not followed beside a signature that no member accounts for', () => {
     const cluster = standingBy();
     cluster.kill('c');
@@ -174,6 +197,13 @@ describe('a mistyped floor', () => {
     cluster.release('a', 9n, { replaces: 900n });
     cluster.list(THREE, { floor: 900n });
     expect(cluster.states()).toEqual(all('9'));
+  });
+
+  it('is not reported as corrected if one member has it for a vote', () => {
+    const cluster = standingBy();
+    cluster.list(['a'], { floor: 900n });
+    cluster.input('b', (core) => core.remember(at(900n)));
+    expect(cluster.release('a', 9n, { replaces: 900n })).toMatchObject({ code: 'NOT_CORRECTABLE' });
   });
 
   it('stays after a change of epoch, where it may cover the votes of others', () => {

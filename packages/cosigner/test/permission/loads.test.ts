@@ -30,6 +30,17 @@ describe('standBy', () => {
     expect(cluster.member('a').events).toContainEqual(expect.objectContaining({ kind: 'entry-ignored' }));
   });
 
+  it('that was left in the file does not hold the chain after a reset', () => {
+    const cluster = signing();
+    cluster.list(THREE, { standBy: true });
+    for (const name of THREE) cluster.kill(name);
+    const lives = { life: 1, others: new Map([[0, at(1n)]]), resetMs: START_MS, floor: 0n, batches: 0 };
+    for (const name of THREE) cluster.member(name).disk.push(livesRecord(CHAIN, lives));
+    cluster.standBy = true;
+    cluster.restart(THREE);
+    expect(cluster.pauses()).toEqual(all('-'));
+  });
+
   it('does not hold what an earlier release has signed', () => {
     const cluster = signing();
     for (const name of THREE) {

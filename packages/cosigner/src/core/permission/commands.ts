@@ -9,10 +9,11 @@
 import { keysOf } from '../keys/chain-keys.js';
 import type { ChainRecord } from '../storage/chain-record.js';
 import { highestSigned, ownEvidence, type PermissionContext } from './context.js';
-import { believed, isAbove, isSameKey } from './following.js';
+import { isAbove, isSameKey } from './following.js';
 import { askGate } from './gate.js';
 import { holdText, refusalText } from './gate-words.js';
 import { highestOf } from './highest-of.js';
+import { HoldNumbers } from './hold-numbers.js';
 import {
   type Asking,
   COMMAND_MS,
@@ -51,12 +52,14 @@ interface Command extends Asking {
 export class Commands {
   readonly #context: PermissionContext;
   readonly #notes: Notes;
+  readonly #numbers: HoldNumbers;
   /** By chain. A later command takes the place of an earlier one. */
   readonly #commands = new Map<string, Command>();
 
   constructor(context: PermissionContext, notes: Notes) {
     this.#context = context;
     this.#notes = notes;
+    this.#numbers = new HoldNumbers(context, notes);
   }
 
   get isAwaited(): boolean {
@@ -80,7 +83,8 @@ export class Commands {
     const question = PLAIN_QUESTION + 1 + deps.randomInteger(QUESTIONS);
     this.#commands.set(chainId, { order, question, begunMs: deps.monotonicMs(), offer: undefined, answer });
     // It holds here even if nobody answers.
-    if (order.kind === 'pause') this.#pause(chainId, []);
+    if (order.kind === 'pause') this.#numbers.pause(chainId, []);
+    else this.#numbers.withdraw(chainId);
     this.#notes.tell(chainId);
     this.advance(chainId);
   }
@@ -96,6 +100,7 @@ export class Commands {
   }
 
   advance(chainId: string): void {
+    this.#numbers.second(chainId);
     const command = this.#commands.get(chainId);
     if (command === undefined) return;
     const ageMs = this.#context.deps.monotonicMs() - command.begunMs;
@@ -114,7 +119,7 @@ export class Commands {
   /** Holds a resume against what this cosigner and these peers know. It changes nothing. */
   judge(order: ResumeOrder, answers: readonly Note[]): Resume | OrderRefused {
     const { permits, chains } = this.#context;
-    const { chainId, claim, hold = this.#number(chainId, answers) } = order;
+    const { chainId, claim, hold = this.#numbers.last(chainId, answers) } = order;
     const chain = chains.get(chainId);
     if (chain === undefined) return notServed(chainId);
     const own = permits.record(chainId);
@@ -137,10 +142,14 @@ export class Commands {
       },
     );
     if (verdict.kind === 'refused') return refused(verdict.refusal.code, refusalText(chainId, verdict.refusal));
+    const { replaces } = verdict;
+    // A member with a new store has taken that floor for a vote. The correction would change nothing.
+    if (replaces !== undefined && verdict.floor?.height === replaces && isAbove(verdict.floor, claim?.floor))
+      return refused('NOT_CORRECTABLE', refusalText(chainId, { code: 'NOT_CORRECTABLE', height: replaces }));
     // A member that joins a signing cluster needs its floor too.
     const floors = answers.filter(vouches).flatMap(({ resumed, fileFloor }) => highestOf([resumed, fileFloor]) ?? []);
     const joined = floors.sort((a, b) => Number(b.height - a.height))[this.#context.liars];
-    const isCorrection = verdict.replaces !== undefined;
+    const isCorrection = replaces !== undefined;
     const grant = isSigning && !isCorrection ? { ...verdict, floor: highestOf([verdict.floor, joined]) } : verdict;
     // With a number of its own, no peer that has missed it can bring the old floor or key back.
     return { grant, keys, number: hold + Number(isCorrection || keys !== undefined) };
@@ -154,7 +163,8 @@ export class Commands {
     const atMs = this.#context.deps.monotonicMs();
     const wasHeld = !this.#isSigning(chainId, answers);
     if (order.kind !== 'resume') {
-      const number = order.kind === 'pause' ? this.#pause(chainId, answers) : this.#number(chainId, answers);
+      const number =
+        order.kind === 'pause' ? this.#numbers.pause(chainId, answers) : this.#numbers.last(chainId, answers);
       command.decided = { number, wasHeld, atMs };
       return undefined;
     }
@@ -210,25 +220,8 @@ export class Commands {
           (note.isOlder || note.number >= decided.number) &&
           !isAbove(resume.grant.floor, highestOf([note.resumed, note.mark])),
       );
-    const held = answers.filter(({ hold }) => hold !== undefined);
-    // With a safety margin several operators pause, and the others take the lowest of their numbers.
-    const least = Math.min(decided.number, believed([decided, ...held], this.#context.liars)?.number ?? 0);
-    return held.filter(({ number, hold }) => hold === 'operator' && number >= least);
-  }
-
-  /** The clock puts a pause that nobody has heard of after the holds that it has missed. */
-  #pause(chainId: string, answers: readonly Note[]): number {
-    const number = Math.max(this.#number(chainId, answers) + 1, Math.floor(this.#context.deps.wallMs()));
-    this.#context.permits.hold(chainId, 'operator', number);
-    return number;
-  }
-
-  /** The number of the last hold. A Byzantine member cannot push it above the clock. */
-  #number(chainId: string, answers: readonly Note[]): number {
-    const { permits, liars, deps } = this.#context;
-    const past = answers.filter(({ number, hold }) => hold !== undefined && number <= deps.wallMs());
-    const sure = believed(answers, liars)?.number ?? 0;
-    return Math.max(permits.record(chainId).number, sure, ...past.map(({ number }) => number));
+    // A lower hold does not count, because a resume that names it may be under way.
+    return answers.filter(({ number, hold }) => hold === 'operator' && number >= decided.number);
   }
 
   #isSigning(chainId: string, answers: readonly Note[]): boolean {

@@ -38,7 +38,9 @@ export function judgeEntry(stored: ChainRecord | undefined, entry: Entry, facts:
     entry: entry.standBy ? 'standby' : 'listed',
     keys: keysAfter(before, entry, facts),
   };
-  const isUnused = before.number === 0 && (!facts.hasSigned || before.isUntried);
+  // A reset takes the mark away. A line that had no effect before it gets none by that.
+  const isInUse = facts.hasSigned || (before.entry === 'standby' && before.hold === undefined);
+  const isUnused = before.number === 0 && (!isInUse || before.isUntried);
   if (entry.standBy && (before.entry === 'gone' || isUnused)) {
     // The lowest number that will do, so that a resume which this cosigner has missed ends the hold.
     // Number 1 is the first stand-by, and the only hold that an older release can end.

@@ -78,7 +78,7 @@ export class SecondSigner {
   /** The highest precommit that was seen, whoever made it. */
   highest(chainId: string): Sighting | undefined {
     const [earlier, since] = [this.#highest.earlier.get(chainId), this.#highest.since.get(chainId)];
-    if (earlier === undefined || this.#isOfOldChain(chainId, earlier)) return since;
+    if (earlier === undefined || this.#isOutdated(chainId, earlier)) return since;
     return since !== undefined && compareHrs(since, earlier) > 0 ? since : earlier;
   }
 
@@ -86,6 +86,13 @@ export class SecondSigner {
   #isOfOldChain(chainId: string, { height }: Hrs): boolean {
     const reach = this.#deps.witnesses.of(chainId)?.reach;
     return reach === undefined ? this.#deps.permits.record(chainId).life > 0 : height > reach;
+  }
+
+  /** The same for one that has counted. Behind a balancer, a lagging node may have answered since. */
+  #isOutdated(chainId: string, earlier: Hrs): boolean {
+    const { witnesses, permits } = this.#deps;
+    const farAbove = permits.record(chainId).life > 0 ? undefined : witnesses.evidence(chainId)?.farAbove;
+    return farAbove === undefined ? this.#isOfOldChain(chainId, earlier) : earlier.height > farAbove;
   }
 
   /** The precommits that this cosigner disowns, and that are not decided yet. */
@@ -112,7 +119,7 @@ export class SecondSigner {
     if (isEarlier && this.#isOfOldChain(chainId, sighting)) return;
     const highest = this.#highest[isEarlier ? 'earlier' : 'since'];
     const before = highest.get(chainId);
-    if (before === undefined || compareHrs(sighting, before) > 0 || (isEarlier && this.#isOfOldChain(chainId, before)))
+    if (before === undefined || compareHrs(sighting, before) > 0 || (isEarlier && this.#isOutdated(chainId, before)))
       highest.set(chainId, sighting);
     if (permits.holdsKeyOf(precommit) || this.mayBeOurs(message) || (isEarlier && wasReset)) return;
     if (isEarlier) this.#deps.signedBefore({ ...sighting, chainId, signBytes: message });

@@ -1,0 +1,72 @@
+/** Finds the number that a resume has to name, and gives a pause one that no earlier resume can end. */
+
+import type { ChainRecord } from '../storage/chain-record.js';
+import type { PermissionContext } from './context.js';
+import { believed, isSameKey } from './following.js';
+import { type Note, type Notes, offerMs } from './notes.js';
+
+/** A pause has its number from the clock of its machine, which may have the wrong time zone. */
+const CLOCKS_APART_MS = 86_400_000;
+/** A correction takes the number after the hold that it ends, so a pause leaves that one out. */
+const PAUSE_STEP = 2;
+
+export class HoldNumbers {
+  readonly #context: PermissionContext;
+  readonly #notes: Notes;
+  /** By chain: when the operator has paused it on this machine. */
+  readonly #pausedMs = new Map<string, number>();
+
+  constructor(context: PermissionContext, notes: Notes) {
+    this.#context = context;
+    this.#notes = notes;
+  }
+
+  /** The number of the last hold. */
+  last(chainId: string, answers: readonly Note[]): number {
+    const { permits, liars } = this.#context;
+    const own = permits.record(chainId);
+    const holds = answers.filter((note) => namesHold(note, own));
+    return Math.max(own.number, believed(answers, liars)?.number ?? 0, this.#highest(holds));
+  }
+
+  /** The clock puts a pause that nobody has heard of after the holds that it has missed. */
+  pause(chainId: string, answers: readonly Note[]): number {
+    const { permits, deps } = this.#context;
+    const number = Math.max(this.last(chainId, answers) + PAUSE_STEP, Math.floor(deps.wallMs()));
+    permits.hold(chainId, 'operator', number);
+    this.#pausedMs.set(chainId, deps.monotonicMs());
+    return number;
+  }
+
+  /**
+   * With a safety margin, the others take a number only from several members. So a machine that has
+   * the operator's word takes the number of the next one. That ends after a while, because a Byzantine
+   * member could outbid every resume in this way.
+   */
+  second(chainId: string): void {
+    const { permits, deps, liars } = this.#context;
+    const pausedMs = this.#pausedMs.get(chainId);
+    if (pausedMs === undefined) return;
+    const own = permits.record(chainId);
+    const number = this.#highest(this.#notes.of(chainId).filter(({ hold }) => hold === 'operator'));
+    if (own.hold !== 'operator' || deps.monotonicMs() - pausedMs >= offerMs(liars)) this.withdraw(chainId);
+    else if (number > own.number) permits.hold(chainId, 'operator', number);
+  }
+
+  /** The operator's word for a pause counts no more on this machine. The hold stays. */
+  withdraw(chainId: string): void {
+    this.#pausedMs.delete(chainId);
+  }
+
+  /** A Byzantine member cannot push it far above the clock. */
+  #highest(notes: readonly Note[]): number {
+    const limit = this.#context.deps.wallMs() + CLOCKS_APART_MS;
+    return Math.max(0, ...notes.map(({ number }) => number).filter((number) => number <= limit));
+  }
+}
+
+/** An offer has the number of the hold that it would end, unless it replaces a floor or a key. */
+function namesHold({ hold, isOffer, withdrawn, keys }: Note, own: ChainRecord): boolean {
+  if (!isOffer) return hold !== undefined;
+  return (withdrawn === 0n || withdrawn === own.withdrawn) && isSameKey(keys[0], own.keys[0]);
+}
