@@ -3,6 +3,7 @@
 
 import { ANSWERS_BUGS } from './bugs/answers.mjs';
 import { BINDING_BUGS } from './bugs/binding.mjs';
+import { CARELESS_BUGS } from './bugs/careless.mjs';
 import { EPOCHS_BUGS } from './bugs/epochs.mjs';
 import { FENCE_BUGS } from './bugs/fence.mjs';
 import { GOING_ON_BUGS } from './bugs/going-on.mjs';
@@ -33,6 +34,7 @@ export const MUTANTS = [
   ...NEXT_KEY_BUGS,
   ...REMOVED_CHAIN_BUGS,
   ...RECOVERY_BUGS,
+  ...CARELESS_BUGS,
   ...RAFT_BUGS,
   ...STORE_BUGS,
 ];

@@ -5,7 +5,8 @@
 // `--turns 1` say which share of the schedules has a change of epoch, lost disks, and a chain that
 // changes its speed. `--resets 1` says the same of `state reset`, `--recoveries 1` of disasters,
 // `--endpoints 1` of RPC endpoints and second signers, `--rotations 1` of next keys, and
-// `--removals 1` of chains that are removed for a while.
+// `--removals 1` of chains that are removed for a while. `--careless 1` is the share of schedules
+// with a careless operator, whose slips are counted in the summary.
 
 import { spawnSync } from 'node:child_process';
 import { availableParallelism } from 'node:os';
@@ -28,6 +29,7 @@ const { values } = parseArgs({
     removals: { type: 'string' },
     resets: { type: 'string' },
     recoveries: { type: 'string' },
+    careless: { type: 'string' },
     explain: { type: 'boolean', default: false },
     shrink: { type: 'boolean', default: false },
     workers: { type: 'string', default: String(Math.min(availableParallelism(), 8)) },
@@ -48,6 +50,7 @@ const options = /** @type {import('@quorumsign/simulator').PlanOptions} */ ({
   removals: shareOf(values.removals),
   resets: shareOf(values.resets),
   recoveries,
+  careless: shareOf(values.careless),
 });
 const first = Number(values.seed);
 /** Number of seeds that a worker gets at once. */
@@ -63,6 +66,7 @@ async function simulate() {
   const count = schedules ?? (endMs === undefined ? 1000 : Number.MAX_SAFE_INTEGER);
   const total = { schedules: 0, events: 0, simulatedMs: 0, signed: 0, denied: 0, shares: 0, cpuMs: 0 };
   const failures = [];
+  const tally = new Map();
   const startedMs = performance.now();
   let next = first;
   let toldMs = startedMs;
@@ -76,6 +80,7 @@ async function simulate() {
         next = Math.min(next + SLICE, first + count);
         const result = await worker.run({ from, to: next, options });
         for (const key of Object.keys(total)) total[key] += result[key];
+        for (const [name, times] of result.tallies) tally.set(name, (tally.get(name) ?? 0) + times);
         for (const failure of result.failures) {
           failures.push(failure);
           tellFailure(failure);
@@ -92,6 +97,7 @@ async function simulate() {
   );
   const seconds = (performance.now() - startedMs) / 1000;
   const hours = total.simulatedMs / 3_600_000;
+  for (const name of [...tally.keys()].sort()) console.log(`${String(tally.get(name)).padStart(9)}  ${name}`);
   for (const failure of failures) tellFailure(failure);
   console.log(
     `seeds ${first} to ${next - 1}, commit ${commit()}, Raft ${options.raft}: ${total.schedules} schedules, ${total.events} events, ` +
@@ -140,6 +146,10 @@ function flags() {
     changes,
     'lost-disks': lostDisks,
     turns,
+    endpoints: values.endpoints,
+    rotations: values.rotations,
+    removals: values.removals,
+    careless: values.careless,
     resets: values.resets,
     recoveries,
   })

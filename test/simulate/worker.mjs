@@ -6,6 +6,7 @@ process.on('message', async ({ from, to, options }) => {
   const before = process.cpuUsage();
   const total = { schedules: 0, events: 0, simulatedMs: 0, signed: 0, denied: 0, shares: 0 };
   const failures = [];
+  const tallies = [];
   for (let seed = from; seed < to; seed++) {
     let report;
     try {
@@ -14,11 +15,12 @@ process.on('message', async ({ from, to, options }) => {
       failures.push({ seed, text: `the simulator itself failed: ${error.stack}` });
       continue;
     }
-    const { violation, ...counts } = report;
+    const { violation, tally = {}, ...counts } = report;
+    tallies.push(...Object.entries(tally));
     total.schedules++;
     for (const [key, value] of Object.entries(counts)) total[key] += value;
     if (violation !== undefined) failures.push({ seed, rule: violation.rule, text: violation.text });
   }
   const { user, system } = process.cpuUsage(before);
-  process.send({ ...total, cpuMs: (user + system) / 1000, failures });
+  process.send({ ...total, cpuMs: (user + system) / 1000, failures, tallies });
 });

@@ -9,6 +9,7 @@ export { type Epoch, FIRST_EPOCH, NO_EPOCH, recoveredEpoch } from './core/epoch.
 export { StoreContentError } from './core/errors.js';
 export { storeName } from './core/fence/own-position.js';
 export { type ChainLimits, DEFAULT_LIMITS } from './core/limits.js';
+export { firstStoreRecords } from './core/permission/first-records.js';
 export type { Order, OrderDone, OrderOutcome } from './core/permission/orders.js';
 export {
   type DatedHeight,

@@ -32,6 +32,8 @@ export interface ProcessOptions extends MachineOptions {
   readonly key: string;
   /** The key that a node expects for a message; undefined: its chain has only one. */
   readonly keyFor?: (message: Uint8Array) => Uint8Array | undefined;
+  /** Gives a starting core its configuration; default: each chain of `policies`, without a floor. */
+  readonly load?: (core: EpochedCore) => void;
   /** Seconds of this machine for one second of the world. */
   readonly clockRate: number;
   /** The frames that are sent in place of one frame. A liar alters them. */
@@ -247,6 +249,10 @@ export class CosignerProcess implements Endpoint {
       tick: () => this.#input((core) => core.tick()),
     });
     this.#ticker.plan();
+    if (this.#options.load !== undefined) {
+      this.#input(this.#options.load);
+      return;
+    }
     // Like the shell at its start: hand over all chains again, with their floors.
     for (const chain of home.chainsOf(epoch)) {
       const policy = policies.get(chain.chainId);

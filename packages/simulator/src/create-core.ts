@@ -51,6 +51,8 @@ export interface MachineOptions {
   readonly createRaft: RaftFactory;
   /** The wall time by this machine's clock, ms since 1970. It may jump. */
   readonly wallMs: () => number;
+  /** Slower timers make a long schedule cheap. */
+  readonly timers?: { readonly tickMs: number; readonly heartbeatMs: number; readonly electionMs: number };
 }
 
 export interface CoreSurroundings {
@@ -66,7 +68,7 @@ export function hmacSha256(key: Uint8Array, bytes: Uint8Array): Uint8Array {
 }
 
 export function createCore(
-  { name, home, policies, frost, verify, createRaft, wallMs }: MachineOptions,
+  { name, home, policies, frost, verify, createRaft, wallMs, timers }: MachineOptions,
   { clock, random, disk, emit }: CoreSurroundings,
 ): EpochedCore {
   return new EpochedCore(
@@ -79,6 +81,7 @@ export function createCore(
       tickMs: TICK_MS,
       heartbeatMs: HEARTBEAT_MS,
       electionMs: ELECTION_MS,
+      ...timers,
       compactAfterEntries: 40,
       noncesReady: 4,
       // So that a few nodes are enough for a queue.

@@ -6,6 +6,7 @@
  * once.
  */
 
+import { withCarelessOperator } from './careless/draw-careless.js';
 import { withTurns } from './chain.js';
 import { withDisasters } from './disasters/draw-disasters.js';
 import { drawChange, drawDealersAfter, drawFaultsOfChange, drawFaultyNewcomers, drawFollowing } from './draw-change.js';
@@ -64,6 +65,8 @@ export interface PlanOptions {
   readonly resets?: number;
   /** How often the schedule is one of disasters and recoveries, 0 to 1; default 0. */
   readonly recoveries?: number;
+  /** How often the schedule is that of a careless operator, 0 to 1; default 0. */
+  readonly careless?: number | undefined;
 }
 
 /**
@@ -142,6 +145,8 @@ const FAULTS = {
 
 export function drawPlan(seed: number, options: PlanOptions = {}): Plan {
   const steady = drawSteadyPlan(seed, options);
+  const ofCareless = new Random(seed).fork('careless');
+  if (ofCareless.chance(options.careless ?? 0)) return withCarelessOperator(steady, ofCareless, options.size);
   const ofDisasters = new Random(seed).fork('recoveries');
   if (ofDisasters.chance(options.recoveries ?? 0)) return withDisasters(steady, ofDisasters);
   const usual = options.faults === undefined ? 0.1 : 0;

@@ -109,6 +109,30 @@ export interface SightPlan {
   readonly secondSignerMs: number | undefined;
 }
 
+export type ActKind =
+  | 'move'
+  | 'pause'
+  | 'unlist'
+  | 'old-file'
+  | 'typo'
+  | 'routine'
+  | 'reset'
+  | 'rotate'
+  | 'change'
+  | 'recover';
+
+/** See `careless/`. */
+export interface CarelessPlan {
+  /** What the chain's first entry says. */
+  readonly beginning: 'standby' | 'floor' | 'early-floor' | 'never-signed';
+  /** For each endpoint: by how many blocks each node behind its balancer lags. */
+  readonly endpoints: readonly (readonly number[])[];
+  /** By how much each machine's clock is ahead; default 0. */
+  readonly skewsMs: readonly number[];
+  /** `mishaps`: so many things go wrong with machines meanwhile. */
+  readonly acts: readonly { readonly kind: ActKind; readonly seed: number; readonly mishaps: number }[];
+}
+
 export interface Plan {
   readonly seed: number;
   readonly members: readonly string[];
@@ -150,6 +174,8 @@ export interface Plan {
   readonly sight?: SightPlan | undefined;
   /** How often too few machines are left, and the operators recover (`disasters/`); default: never. */
   readonly disasters?: number;
+  /** The schedule is that of a careless operator (`careless/`); default: it is not. */
+  readonly careless?: CarelessPlan;
 }
 
 /** One seed of this many has a rush, because a rush takes longer than a schedule. */

@@ -3,6 +3,7 @@
  * lies, and less time.
  */
 
+import { smallerCareless } from './careless/draw-careless.js';
 import { cosignersOf } from './epochs.js';
 import type { Plan } from './plan.js';
 import { runPlan } from './world.js';
@@ -47,7 +48,11 @@ function isSame({ violation }: Report, rule: string): boolean {
 
 /** Smaller plans to try. Those that leave out most come first. */
 function* smaller(plan: Plan): Generator<Plan> {
-  const { faults, nodes, liars, durationMs, chains, turns = [], disasters } = plan;
+  const { faults, nodes, liars, durationMs, chains, turns = [], disasters, careless } = plan;
+  if (careless !== undefined) {
+    for (const each of smallerCareless(careless)) yield { ...plan, careless: each };
+    return;
+  }
   // Disasters are drawn while they run. Any other change of the plan tells another story.
   if (disasters !== undefined) {
     if (disasters > 1) yield { ...plan, disasters: disasters - 1 };

@@ -69,6 +69,7 @@ export function tellLine(event: WorldEvent): string | undefined {
 /** Describes a plan in a few lines. */
 export function describePlan(plan: Plan): string[] {
   const { members, threshold, liars, faulty, nodes, network, change, turns = [] } = plan;
+  if (plan.careless !== undefined) return [`${threshold} of ${members.length}, ${JSON.stringify(plan.careless)}`];
   if (plan.disasters !== undefined) return [`${threshold} of ${members.length}, ${plan.disasters} disasters`];
   return [
     `${threshold} of ${members.length}, ${plan.disk} disks, ${plan.curve} arithmetic, raft ${plan.raft}, ${Math.round(plan.durationMs)} ms of faults`,

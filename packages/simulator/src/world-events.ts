@@ -133,6 +133,8 @@ export interface Report {
   readonly signed: number;
   readonly denied: number;
   readonly shares: number;
+  /** How often each act, slip, refusal and excuse of a careless operator occurred. */
+  readonly tally?: Readonly<Record<string, number>>;
 }
 
 /** Sees everything that happens, with its time. */

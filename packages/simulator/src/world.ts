@@ -24,6 +24,7 @@ import { type Frost, loadFrost, type SigningShare } from '@quorumsign/frost';
 import { isNextKeyId } from '@quorumsign/sign-state';
 import { createRaft, type TraceEvent } from 'raft-ts';
 import { brokenRaft } from './broken-raft.js';
+import { runCareless } from './careless/careless.js';
 import { Chain } from './chain.js';
 import { createCheckers } from './checkers/index.js';
 import { CosignerProcess } from './cosigner-process.js';
@@ -58,6 +59,7 @@ let curve: Frost | undefined;
 
 /** Runs a plan to its end, or to the first violation. */
 export async function runPlan(plan: Plan, watch: Watch = () => {}): Promise<Report> {
+  if (plan.careless !== undefined) return runCareless(plan, plan.careless, watch);
   if (plan.disasters !== undefined) return runDisasters(plan, watch);
   if (plan.curve === 'fast') return new World(plan, fastFrost(), watch).run();
   curve ??= await loadFrost();

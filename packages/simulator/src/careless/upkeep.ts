@@ -1,0 +1,91 @@
+/** Acts on a cluster that signs. None of their slips may stop it, or make it forget a vote. */
+
+import { foldRecords, planReset } from '@quorumsign/cosigner/core';
+import type { Script } from '../disasters/estate.js';
+import { onEach, pause, resume } from './commands.js';
+import { change, recover } from './epoch-changes.js';
+import type { Host } from './host.js';
+import { oldFile } from './moves.js';
+import type { Scene } from './scene.js';
+import { BLOCK_MS, CHAIN } from './stage.js';
+import { assertSigns, mend } from './way-out.js';
+
+/** A member misses a pause and its resume, old files come back, or the shares are refreshed. */
+export function* routine(scene: Scene): Script {
+  const { stage, fleet, ledger } = scene;
+  yield* mend(scene);
+  if (stage.slips('late-member', 0.5)) {
+    const [late, ...hosts] = fleet.some(1 + fleet.needed);
+    if (stage.random.chance(0.5)) late?.stop();
+    yield* onEach(scene, hosts, (host) => pause(scene, host));
+    late?.stop();
+    const floor = ledger.open.height;
+    yield* onEach(scene, hosts, (host) => resume(scene, host, { floor }));
+  }
+  yield* oldFile(scene);
+  if (stage.random.chance(0.2)) yield* change(scene);
+  yield* assertSigns(scene, 'an old file or a late member');
+}
+
+/** The chain begins again. The playbook that resets it misses a machine, and runs once more. */
+export function* reset(scene: Scene): Script {
+  const { stage, fleet, ledger, nodes } = scene;
+  yield* mend(scene);
+  for (const host of fleet.hosts) host.stop();
+  ledger.beginAgain();
+  const missed = Number(stage.slips('machine-forgotten', 0.3));
+  for (const host of fleet.some(fleet.hosts.length - missed)) yield* resetStore(scene, host);
+  yield* fleet.heal();
+  yield 3 * BLOCK_MS;
+  nodes.areAway = true;
+  if (missed > 0 || stage.slips('reset-repeated', 0.6)) for (const host of fleet.hosts) yield* resetStore(scene, host);
+  // A new `standBy` rightly holds a chain that has no vote since its reset.
+  const entries = fleet.entries.filter(({ standBy }) => !standBy);
+  if (stage.random.chance(0.6)) yield* oldFile(scene, entries);
+  yield* assertSigns(scene, 'a reset');
+}
+
+/** After the recovery, the old files and the last reset's playbook come again. */
+export function* disaster(scene: Scene): Script {
+  const { stage, fleet, ledger, nodes } = scene;
+  const from = ledger.life === 0 && stage.random.chance(0.5) ? 'old-backups' : 'stores';
+  nodes.areAway = true;
+  yield* recover(scene, from);
+  if (ledger.life > 0 && stage.slips('reset-repeated', 0.7))
+    for (const host of fleet.hosts) yield* resetStore(scene, host);
+  yield* oldFile(scene);
+  yield* fleet.heal();
+  yield* nodes.replay();
+  // With every record gone, nothing but the chain could refute a careless floor.
+  if (from === 'old-backups') yield* mend(scene);
+}
+
+/** `state reset --reset-number`. It leaves the cosigner stopped. */
+function* resetStore({ stage, ledger }: Scene, host: Host): Script {
+  let isDone = false;
+  host.stop();
+  stage.say(`reset number ${ledger.life} on ${host.name}`);
+  host.site.disk?.open((disk) => {
+    if (disk instanceof Error) throw disk;
+    const plan = (): ReturnType<typeof planReset> =>
+      planReset(foldRecords(disk.records), {
+        chainId: CHAIN,
+        floor: undefined,
+        configuredFloor: host.entry?.floor,
+        life: ledger.life,
+        nowMs: host.wallMs,
+      });
+    let verdict = plan();
+    if (verdict.kind === 'refused' && verdict.refusal.code === 'CONFIGURED_FLOOR') {
+      stage.count('refusal', verdict.refusal.code);
+      host.configure({});
+      verdict = plan();
+    }
+    if (verdict.kind === 'refused') stage.fail('no dead end', `a reset is refused with ${verdict.refusal.code}`);
+    else
+      disk.append(verdict.records, () => {
+        isDone = true;
+      });
+  });
+  yield* stage.until(() => isDone, 5000);
+}
