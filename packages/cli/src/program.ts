@@ -158,7 +158,11 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
   verb(state, 'reset', 'forget what was signed of a chain that begins again under the same id; this cosigner stopped')
     .argument('<chain-id>', 'the chain')
     .addOption(option('--floor <height>', 'nothing at or below is ever signed'))
-    .addOption(option('--reset-number <number>', 'go to this reset number, as status advises; default: the next one'))
+    .addOption(
+      option('--reset-number <number>', '1 for the first reset, then 2, …; with it the command is safe to repeat'),
+    )
+    .option('--forget-up-to <height>', 'the height that a refusal names, if those votes are of a chain that has ended')
+    .option('--accept-floor <height>', 'set this floor although the RPC endpoints speak against it')
     .action(async (chainId: string, flags: ResetFlags, command: Command) =>
       stateReset(chainId, flags, globals(command), context),
     );

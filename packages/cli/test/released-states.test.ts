@@ -83,7 +83,7 @@ it('a home signs with the new key after a finished rotation', async () => {
   for (const name of ALL) expect(await cluster.onDisk(name), name).toEqual([`1 ${CHAIN}`]);
 });
 
-it('its backup restores', async () => {
+it('a backup of 0.2.0 restores and recovers', async () => {
   await prepare('backed-up');
   for (const name of ALL) {
     const file = join(cluster.folder, `${name}.tar.age`);

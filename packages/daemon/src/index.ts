@@ -23,6 +23,8 @@ export { type Names, openNames } from './names.js';
 export { type ReadHeight, readChainHeights } from './recovery/chain-heights.js';
 export { type Meeting, openMeeting } from './recovery/meeting.js';
 export { inputOf, type MeetingMessage, type Proposal, proposalOf, reasonOf } from './recovery/messages.js';
+export { keysInHomes, lookAtChains } from './recovery/shown-chains.js';
+export { type WatchedReset, watchReset } from './recovery/watched-reset.js';
 export { askForSets } from './rotation/ask-for-sets.js';
 export { checkRemoval } from './rotation/check-removal.js';
 export { type DaemonOptions, runCosigner } from './run-cosigner.js';

@@ -7,6 +7,7 @@ export { type OpenedBackup, openBackup } from './backup/open.js';
 export { hasBackupOf, isBackupRequired, lastBackupNeedsPassphrase, stampOfBackupRecord } from './backup/record.js';
 export { assertRestorable, type Relock, restoreBackup } from './backup/restore.js';
 export { type Snapshot, takeSnapshot } from './backup/snapshot.js';
+export { readStandings } from './backup/standings.js';
 export { type BadChain, BadChains, forChain } from './bad-chains.js';
 export {
   type ChangeFile,

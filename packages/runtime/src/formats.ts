@@ -27,7 +27,7 @@ export const FORMATS = {
   publicShard: { title: 'public shard', version: 1 },
   retirement: { title: 'retirement file', version: 1 },
   firstStart: { title: 'first-start file', version: 1 },
-  backup: { title: 'backup', version: 1 },
+  backup: { title: 'backup', version: 2 },
   lastBackup: { title: 'record of the last backup', version: 1 },
   switchHeights: { title: 'record of key switches', version: 1 },
   event: { title: 'history event', version: 1 },

@@ -3,12 +3,22 @@
  * store. This file has the flags, the question and the words.
  */
 
-import { planReset, type ResetClaim, type ResetPlan, type ResetRefusal, refusalText } from '@quorumsign/cosigner';
+import {
+  planReset,
+  type ResetClaim,
+  type ResetEvidence,
+  type ResetPlan,
+  type ResetRefusal,
+  type ResetVerdict,
+  refusalText,
+} from '@quorumsign/cosigner';
+import { watchReset } from '@quorumsign/daemon';
 import {
   assertNotRootIn,
   type Config,
   editHomeStore,
   readCurrentEpoch,
+  readEndpoints,
   readNextKey,
   resetNotes,
   shellWord,
@@ -27,6 +37,8 @@ const NOT_RETIRED = null as string | null;
 export interface ResetFlags {
   readonly floor?: string;
   readonly resetNumber?: string;
+  readonly forgetUpTo?: string;
+  readonly acceptFloor?: string;
 }
 
 /** @throws CliError `USAGE`, `REFUSED`; StoreError `STORE_LOCKED` while the cosigner runs, … */
@@ -50,11 +62,19 @@ export async function stateReset(
     configuredFloor: chain.floor,
     standBy: chain.standBy,
     life: flags.resetNumber === undefined ? undefined : parseResetNumber(flags.resetNumber),
+    forgets: flags.forgetUpTo === undefined ? undefined : parseHeight(flags.forgetUpTo, { flag: '--forget-up-to' }),
+    accepts: flags.acceptFloor === undefined ? undefined : parseHeight(flags.acceptFloor, { flag: '--accept-floor' }),
     nowMs: context.now().getTime(),
   };
   const plan = await editHomeStore(options.home, config, async (known, append) => {
     const verdict = planReset(known, claim);
     if (verdict.kind === 'refused') throw refusalError(verdict.refusal, chainId, cosigner);
+    if (verdict.life > verdict.from || claim.floor !== undefined)
+      await assertNotRefuted({ home: options.home, config, chain }, (shown) => planReset(known, claim, shown), context);
+    if (claim.life === undefined)
+      context.stderr.write(
+        `!! Without a number, this command forgets the new chain's votes if it runs again. Give --reset-number ${verdict.life}.\n`,
+      );
     for (const note of resetNotes(known)) context.stderr.write(`!! ${note}.\n`);
     await confirm(chainId, riskOf(verdict, chainId), options, context);
     await append(verdict.records);
@@ -74,6 +94,35 @@ export async function stateReset(
     },
     text: resultOf(plan, claim, cosigner),
   });
+}
+
+/** Evidence that cannot be had is named, and does not block. */
+async function assertNotRefuted(
+  { home, config, chain }: { readonly home: string; readonly config: Config; readonly chain: Config['chains'][number] },
+  plan: (shown: ResetEvidence) => ResetVerdict,
+  context: CommandContext,
+): Promise<void> {
+  const { chainId } = chain;
+  const unchecked = (why: string): undefined => {
+    context.stderr.write(`!! Nothing has checked that ${chainId} does not go on: ${why}.\n`);
+  };
+  if (!chain.rpc?.length) return unchecked('its entry has no rpc');
+  const read = await Promise.all([readEndpoints(home, chain), publicKeysOf(home, config, chainId)]).catch(
+    (error: Error) => unchecked(error.message),
+  );
+  if (read === undefined) return;
+  const [endpoints, publicKeys] = read;
+  const { refused, isChecked } = await watchReset({ chainId, endpoints, publicKeys }, plan, context);
+  if (refused?.kind === 'refused') throw refusalError(refused.refusal, chainId, config.cosigner);
+  if (!isChecked) unchecked('no RPC endpoint shows its blocks');
+}
+
+/** The key, and then the next one. A newcomer has none. */
+async function publicKeysOf(home: string, config: Config, chainId: string): Promise<Uint8Array[]> {
+  const current = await readCurrentEpoch(home, config);
+  if (!current) return [];
+  const { groupKey } = await readGroup(current.directory, chainId);
+  return [groupKey, await readNextKey(current.directory, chainId)].filter((key) => key !== undefined);
 }
 
 function parseFloor(text: string): bigint {
@@ -119,7 +168,7 @@ function resultOf({ from, life, forgets, mark }: ResetPlan, { chainId, floor }: 
     // With the number, the command does no harm on a cosigner that was reset already.
     `Start ${cosigner}. They sign ${chainId} together only with the same number, so run exactly this on every other cosigner:`,
     `  quorumsign state reset ${shellWord(chainId)} --reset-number ${life}${floor === undefined ? '' : ` --floor ${floor}`}`,
-    `Start the nodes of ${chainId} when all cosigners that run are reset`,
+    `Start the nodes of ${chainId} when all cosigners that run are reset. Then back up again, because a backup has the number`,
   ].join('\n');
 }
 
@@ -160,29 +209,27 @@ function refusalError(refusal: ResetRefusal, chainId: string, cosigner: string):
 }
 
 /**
- * Redis has a last signature for each reset number. After `members recover` the numbers begin at 0
- * again, so a signature of an earlier chain must not stay there.
+ * Redis has a last signature for each reset number. A recovery from old backups can bring a number back,
+ * so a signature of an earlier chain must not stay there. That of a life in use stays.
  *
  * @throws CliError `REFUSED` if that fails. The store is reset all the same
  */
 async function forgetInRedisOf(
   home: string,
   config: Config,
-  { chainId, plan: { from, life } }: { readonly chainId: string; readonly plan: ResetPlan },
+  { chainId, plan: { from, life, isUsed } }: { readonly chainId: string; readonly plan: ResetPlan },
   context: CommandContext,
 ): Promise<void> {
   if (config.audit.redis === null || life < from || life === 0) return;
   try {
-    const current = await readCurrentEpoch(home, config);
-    if (!current) return;
-    const { groupKey } = await readGroup(current.directory, chainId);
-    const nextKey = await readNextKey(current.directory, chainId);
+    const [groupKey, nextKey] = await publicKeysOf(home, config, chainId);
+    if (groupKey === undefined) return;
     const { forgetInRedis, startRedis } = await import('@quorumsign/daemon/redis');
     const thread = await startRedis(home, config, config.audit.redis, {
       openedAt: context.now(),
       logger: silentLogger,
     });
-    await forgetInRedis(thread, chainId, groupKey, [life - 1, life], nextKey);
+    await forgetInRedis(thread, chainId, groupKey, isUsed ? [life - 1] : [life - 1, life], nextKey);
   } catch (error) {
     const reason = error instanceof Error ? error.message.replace(/^REFUSED: /, '') : String(error);
     const problem = `${config.cosigner} has reset number ${life} for ${chainId} now, and can be started. But Redis may still have the last signature of the old chain (${reason}). When Redis works, run the same command again, with --reset-number ${life}`;

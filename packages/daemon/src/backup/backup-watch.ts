@@ -15,6 +15,8 @@ import {
   isBackupRequired,
   isOpenedBy,
   NO_BACKUP_KEY,
+  readStandings,
+  type Snapshot,
   stampOfBackupRecord,
   takeSnapshot,
   writeBackup,
@@ -24,7 +26,7 @@ import type { Logger } from '@quorumsign/runtime';
 import type { DaemonContext } from '../context.js';
 
 const TICK_MS = 1000;
-/** Between two looks while all is well. A new epoch, key or configuration is looked at at once. */
+/** Between two looks while all is well. A new epoch, key, hold or configuration is looked at at once. */
 const CALM_TICKS = 60;
 /** Between two tries at a directory that fails. */
 const RETRY_TICKS = 5;
@@ -37,8 +39,9 @@ const HANG_TICKS = 30;
 /** A status visits every chain. The cosigner builds one at least every 3 s anyway, and ticks use that. */
 const STATUS_TICKS = 4;
 
+type OwnChain = CosignerStatus['chains'][number];
 type Own = Pick<CosignerStatus, 'epoch'> & {
-  readonly chains: readonly Pick<CosignerStatus['chains'][number], 'chainId' | 'publicKey' | 'rotation'>[];
+  readonly chains: readonly (Pick<OwnChain, 'chainId' | 'publicKey' | 'rotation'> & Partial<Pick<OwnChain, 'pause'>>)[];
 };
 
 export interface BackupWatchDeps {
@@ -75,6 +78,10 @@ export class BackupWatch {
   #seen: { readonly keys: string | undefined; readonly tick: number } | undefined;
   #record: string | undefined;
   #problem: string | undefined;
+  #standings: Snapshot['standings'];
+  /** Until then the store may not have what the status says. */
+  #unsettledUntil = 0;
+  #standingsTick = 0;
 
   constructor(config: Config, deps: BackupWatchDeps) {
     this.#config = config;
@@ -95,6 +102,7 @@ export class BackupWatch {
     this.#config = config;
     this.#nextLook = 0;
     this.#seen = undefined;
+    this.#unsettledUntil = this.#ticks + RETRY_TICKS;
     if (isSame) return [];
     const directory = config.backup?.directory;
     const required = isBackupRequired(config) ? 'a scheduled refresh waits for them' : 'they are not required';
@@ -158,7 +166,10 @@ export class BackupWatch {
     const config = this.#config;
     const epoch = cosigner.epoch();
     const directory = config.backup?.directory;
-    if (this.#found?.of !== of) this.#mixedSince = undefined;
+    if (this.#found?.of !== of) {
+      this.#mixedSince = undefined;
+      this.#unsettledUntil = this.#ticks + RETRY_TICKS;
+    }
     let problem: string | undefined;
     const failed = (error: unknown): false => {
       problem ??= reasonOf(error);
@@ -180,7 +191,11 @@ export class BackupWatch {
     const { home, frost, logger, context } = this.#deps;
     const recipients = config.keys.backup;
     if (recipients.length === 0) throw new Error(NO_BACKUP_KEY);
-    const snapshot = await takeSnapshot(home, async () => cosigner.epoch());
+    const snapshot = await takeSnapshot(
+      home,
+      async () => cosigner.epoch(),
+      (_, read) => this.#readStandings(read),
+    );
     this.#mixedSince = snapshot.otherEpochs.length === 0 ? undefined : (this.#mixedSince ?? this.#ticks);
     if (this.#mixedSince !== undefined && this.#ticks - this.#mixedSince < MIXED_TICKS) return { waits: true };
     if (!(await isOpenedBy(snapshot, recipients, frost)))
@@ -195,6 +210,14 @@ export class BackupWatch {
     return { incomplete };
   }
 
+  /** A reading of the store takes time on the thread that signs, so a calm look repeats the last one. */
+  async #readStandings(config: Config): Promise<Snapshot['standings']> {
+    if (this.#standings !== undefined && this.#standingsTick > this.#unsettledUntil) return this.#standings;
+    const read = await readStandings(this.#deps.home, config);
+    if (read !== undefined) [this.#standings, this.#standingsTick] = [read, this.#ticks];
+    return this.#standings;
+  }
+
   #setProblem(problem: string | undefined): void {
     if (problem === this.#problem) return;
     this.#problem = problem;
@@ -205,7 +228,10 @@ export class BackupWatch {
 
 function keysOf({ epoch, chains }: Own): string {
   const keyed = chains.filter(({ publicKey }) => publicKey !== undefined);
-  return JSON.stringify([epoch, keyed.map(({ chainId, rotation }) => [chainId, rotation !== undefined])]);
+  return JSON.stringify([
+    epoch,
+    keyed.map(({ chainId, rotation, pause }) => [chainId, rotation !== undefined, pause?.cause]),
+  ]);
 }
 
 function reasonOf(error: unknown): string {

@@ -8,6 +8,7 @@ const REASON_CHARS_MAX = 5000;
 /** A frame of a running cosigner never begins so. */
 const PREFIX = Buffer.from('recovery\n');
 
+const height = z.string().regex(/^[1-9][0-9]{0,18}$/);
 const names = z.array(z.string().max(255)).max(64);
 /** The name of the epoch that a plan begins. */
 const plan = z.string().max(64);
@@ -28,11 +29,13 @@ const messageSchema = z.discriminatedUnion('kind', [
     nonce: z.string().min(1).max(64),
     homes: z.array(z.base64()).min(1).max(64),
     answers: z.object({
-      heights: z.array(z.tuple([z.string(), z.string().regex(/^[1-9][0-9]{0,18}$/)])),
+      heights: z.array(z.tuple([z.string(), height])),
       lost: names,
       destroyed: names,
       restored: names,
       beganAgain: z.array(z.string()).default([]),
+      resetNumbers: z.array(z.tuple([z.string(), z.uint32()])).default([]),
+      accepted: z.array(height).default([]),
       epoch: z.string().optional(),
       olderShares: z.boolean().optional(),
     }),
@@ -86,6 +89,8 @@ export function proposalOf(
       destroyed: [...destroyed],
       restored: [...restored],
       beganAgain: [...beganAgain],
+      resetNumbers: [...(answers.resetNumbers ?? [])],
+      accepted: (answers.accepted ?? []).map(String),
       epoch,
       olderShares,
     },
@@ -98,7 +103,12 @@ export function inputOf({ homes, answers, nonce }: Proposal): RecoveryInput {
     isPooled: true,
     nonce,
     homes: homes.map((home) => decodeKnowledge(Buffer.from(home, 'base64'))),
-    answers: { ...answers, heights: new Map(answers.heights.map(([chainId, height]) => [chainId, BigInt(height)])) },
+    answers: {
+      ...answers,
+      resetNumbers: new Map(answers.resetNumbers),
+      accepted: answers.accepted.map(BigInt),
+      heights: new Map(answers.heights.map(([chainId, height]) => [chainId, BigInt(height)])),
+    },
   };
 }
 

@@ -18,12 +18,13 @@ import type { Config } from '../config/schema.js';
 import { type HomeFiles, IN_HOME, isBackupPath, MANIFEST_FILE, namedFiles } from './contents.js';
 import { BackupError } from './errors.js';
 import { BACKUP_FILES_MAX, type Snapshot } from './snapshot.js';
+import { manifestPart, standingsIn } from './standings.js';
 
 /** Of the first header, where POSIX puts the word `ustar`. */
 const MAGIC_OFFSET = 257;
 
 const manifestSchema = z.object({
-  version: z.literal(FORMATS.backup.version),
+  version: z.literal([1, FORMATS.backup.version]),
   madeAt: z.iso.datetime(),
   /** Where the home was. The configuration may name its files by absolute paths. */
   home: z.string(),
@@ -40,12 +41,17 @@ export interface Archive {
   /** The entries of `chains` that `config` lacks. Their key shares are among the files. */
   readonly invalid: readonly BadChain[];
   readonly files: HomeFiles;
+  readonly standings?: Snapshot['standings'];
 }
 
 /** @param home - absolute */
-export async function packArchive({ epoch, files }: Snapshot, home: string, now: Date): Promise<Uint8Array> {
+export async function packArchive(
+  { epoch, files, standings = [] }: Snapshot,
+  home: string,
+  now: Date,
+): Promise<Uint8Array> {
   const manifest: z.input<typeof manifestSchema> = {
-    version: FORMATS.backup.version,
+    ...manifestPart(standings),
     madeAt: now.toISOString(),
     home,
     epoch: { number: epoch.number, name: epoch.name },
@@ -87,7 +93,8 @@ export async function unpackArchive(source: string, content: Uint8Array): Promis
   const found = parseJson(described.data);
   assertKnownVersion('backup', versionKey(found), source);
   const manifest = manifestSchema.safeParse(found).data;
-  if (manifest === undefined) throw damaged(`its ${MANIFEST_FILE} cannot be read`);
+  const standings = standingsIn(found);
+  if (manifest === undefined || standings === undefined) throw damaged(`its ${MANIFEST_FILE} cannot be read`);
   const files = new Map<string, Uint8Array>();
   for (const entry of entries) {
     const { type, name } = entry.header;
@@ -107,7 +114,15 @@ export async function unpackArchive(source: string, content: Uint8Array): Promis
   const { inside } = namedFiles(manifest.home, config);
   const stray = [...files.keys()].find((path) => !isBackupPath(path, inside));
   if (stray !== undefined) throw damaged(foreign(stray));
-  return { madeAt: manifest.madeAt, home: manifest.home, epoch: manifest.epoch, config, invalid: bad.all, files };
+  return {
+    madeAt: manifest.madeAt,
+    home: manifest.home,
+    epoch: manifest.epoch,
+    config,
+    invalid: bad.all,
+    files,
+    standings,
+  };
 }
 
 function foreign(name: string): string {

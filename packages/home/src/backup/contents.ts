@@ -13,7 +13,7 @@ export type HomeFiles = ReadonlyMap<string, Uint8Array>;
 
 /** The paths of a home, relative to it. */
 export const IN_HOME = homePaths('');
-/** What an archive says of itself. It is no file of the home. */
+/** What an archive says of itself. A restore leaves its reset numbers and holds in the home. */
 export const MANIFEST_FILE = 'backup.json';
 const SHARES = `${IN_HOME.shares}/`;
 const DEPTH_MAX = 8;

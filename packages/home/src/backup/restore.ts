@@ -2,15 +2,22 @@
  * Makes a home from a backup. The home has no store, so it signs nothing until a recovery has given
  * it one.
  *
- * No file is ever replaced. `shares/` comes last and at once, so a restore that was killed can be
- * run again.
+ * No file but `backup.json` is ever replaced. `shares/` comes last and at once, so a restore that was
+ * killed can be run again.
  *
  * Anybody who knows the public backup key can make a backup. So `keys.passphraseCommand` is left out.
  */
 
 import { lstat, mkdir, readdir, readFile, rename } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { type HomeKey, removePrivate, replaceHomeKey, syncFolder, writePrivateFile } from '@quorumsign/keystore';
+import {
+  type HomeKey,
+  removePrivate,
+  replaceHomeKey,
+  replacePrivateFile,
+  syncFolder,
+  writePrivateFile,
+} from '@quorumsign/keystore';
 import { asUtf8 } from '@quorumsign/runtime';
 import { assertNotRootIn } from '../checks/assert-not-root.js';
 import { loadUsableConfig } from '../config/load-config.js';
@@ -19,8 +26,9 @@ import { HomeError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import { assertNotRetired } from '../retired.js';
 import { fileProblem } from '../text-file.js';
-import { IN_HOME, isStoreName, shareCopyOf } from './contents.js';
+import { IN_HOME, isStoreName, MANIFEST_FILE, shareCopyOf } from './contents.js';
 import type { OpenedBackup } from './open.js';
+import { manifestPart } from './standings.js';
 
 /** A new passphrase for encrypted shares, in place of a lost one. */
 export interface Relock {
@@ -55,7 +63,7 @@ export async function restoreBackup(home: string, backup: OpenedBackup, relock?:
   await assertRestorable(home);
   await assertSameCosigner(home, backup);
   const others = [...backup.files].filter(([path]) => !path.startsWith(`${IN_HOME.shares}/`));
-  for (const path of [IN_HOME.shares, ...others.map(([each]) => each)]) await assertNoLink(home, path);
+  for (const path of [IN_HOME.shares, MANIFEST_FILE, ...others.map(([each]) => each)]) await assertNoLink(home, path);
   await mkdir(home, { recursive: true, mode: 0o700 }).catch((cause: unknown) => {
     throw new HomeError({ code: 'FILE', path: home, problem: `It cannot be made: ${fileProblem(cause)}` }, { cause });
   });
@@ -73,6 +81,11 @@ export async function restoreBackup(home: string, backup: OpenedBackup, relock?:
       if (there === undefined) await writePrivateFile(join(home, path), restored);
       else if (!there.equals(content) && !there.equals(restored)) kept.push(path);
     }
+    if (backup.standings?.length)
+      await replacePrivateFile(
+        join(home, MANIFEST_FILE),
+        `${JSON.stringify(manifestPart(backup.standings), undefined, 2)}\n`,
+      );
     await syncFolder(building);
     // This takes the place of an empty directory, and of no other.
     await rename(building, shares).catch((cause: unknown) => {

@@ -10,7 +10,7 @@ import { createHash } from 'node:crypto';
 import { readdir, stat } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { KEYS_MAX } from '@quorumsign/cosigner';
+import { type ChainStanding, KEYS_MAX } from '@quorumsign/cosigner';
 import {
   type CopiedShare,
   type EpochName,
@@ -27,6 +27,7 @@ import type { Config } from '../config/schema.js';
 import { HomeError } from '../errors.js';
 import { fileProblem } from '../text-file.js';
 import { type HomeFiles, IN_HOME, isBackupPath, isOfEpoch, namedFiles, shareCopyOf } from './contents.js';
+import { manifestPart, readStandings } from './standings.js';
 
 /** Two files for each key in six epochs, and four for the nodes of each. A file has a few kB. */
 export const BACKUP_FILES_MAX: number = KEYS_MAX * (2 * 6 + 4);
@@ -43,12 +44,14 @@ export interface Snapshot {
   readonly otherEpochs: readonly number[];
   readonly files: HomeFiles;
   readonly shares: readonly CopiedShare[];
-  /** SHA-256 of the epoch and all files, hexadecimal. */
+  /** SHA-256 of the epoch, all files and the standings, hexadecimal. */
   readonly digest: string;
   /** Files that the configuration names, and that are not among `files`. */
   readonly leftOut: readonly string[];
   /** The chains with an invalid entry. `config` does not have them, so the files that they name are not known. */
   readonly invalidChains?: readonly string[];
+  /** The reset numbers and holds; undefined: the store cannot be read. */
+  readonly standings?: readonly ChainStanding[] | undefined;
 }
 
 /**
@@ -58,6 +61,7 @@ export interface Snapshot {
 export async function takeSnapshot(
   home: string,
   currentEpoch: () => Promise<EpochName | undefined>,
+  standingsOf: typeof readStandings = readStandings,
 ): Promise<Snapshot> {
   let last: Snapshot | undefined;
   for (let reading = 0; reading < READINGS_MAX; reading++) {
@@ -66,13 +70,21 @@ export async function takeSnapshot(
     const next = await readOnce(home, epoch);
     if (next.digest === last?.digest) {
       if (!next.shares.some((share) => isOfEpoch(share, epoch))) throw nothingToBackUp();
-      return next;
+      return withStandings(next, await standingsOf(home, next.config));
     }
     if (last !== undefined) await sleep(PAUSE_MS);
     last = next;
   }
   const problem = `The files of ${home} keep changing, so no backup was made. Try again in a moment`;
   throw new HomeError({ code: 'REFUSED', problem });
+}
+
+function withStandings(snapshot: Snapshot, standings: Snapshot['standings']): Snapshot {
+  if (!standings?.length) return { ...snapshot, standings };
+  const hash = createHash('sha256')
+    .update(snapshot.digest)
+    .update(JSON.stringify(manifestPart(standings)));
+  return { ...snapshot, standings, digest: hash.digest('hex') };
 }
 
 async function readOnce(home: string, epoch: EpochName): Promise<Snapshot> {

@@ -31,7 +31,12 @@ export async function readOldStores(directory: string, reading: Reading): Promis
   return [current, ...retired].filter((each) => each !== undefined);
 }
 
-async function readOldStore(directory: string, isCurrent: boolean, reading: Reading): Promise<ReadStore | undefined> {
+/** @throws as {@link readOldStores} */
+export async function readOldStore(
+  directory: string,
+  isCurrent: boolean,
+  reading: Reading,
+): Promise<ReadStore | undefined> {
   try {
     const { records, position } = await readStore(directory);
     const stand = { name: publicStoreName(position.storeId), batches: position.batches };

@@ -23,6 +23,7 @@ import type { PeerAddress } from '@quorumsign/peer';
 import { NewerFormatError } from '@quorumsign/runtime';
 import { chainOfKeyId } from '@quorumsign/sign-state';
 import { hasStore } from '@quorumsign/store';
+import { readBackedUp, standingBy } from '../backup/standings.js';
 import type { Config } from '../config/schema.js';
 import { HomeError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
@@ -65,9 +66,9 @@ export async function readKnowledge({ home, config, reading }: RecoveringHome): 
   );
   const signatures = await signaturesIn(paths.history, [...chainIds], reading);
   const history = { place: paths.history, signatures };
-  const standBy = config.chains.flatMap((chain) => (chain.standBy === true ? chain.chainId : []));
+  const beside = { standBy: standingBy(config), backedUp: await readBackedUp(home) };
   const knowledge = knowledgeOf(
-    { cluster, cosigner, shareSets, furtherChains, hasStore: await hasStore(paths.store), stores, history, standBy },
+    { cluster, cosigner, shareSets, furtherChains, hasStore: await hasStore(paths.store), stores, history, ...beside },
     { sha256: hashes.sha256, verify: createVerifier() },
   );
   const changes = stores.flatMap(({ state }) => state.changes.changes.flatMap(({ change }) => change ?? []));

@@ -53,6 +53,9 @@ export async function backupCreate(flags: BackupFlags, options: GlobalOptions, c
       ({ path, problem }) => `shares/${path} is damaged in the home, and so in the backup: ${problem}`,
     ),
     ...(made.unrecorded === undefined ? [] : [made.unrecorded]),
+    ...(snapshot.standings === undefined
+      ? ['The store cannot be read, so the backup has no reset numbers and no holds']
+      : []),
     ...otherEpochs.map((number) => `The home has key shares of epoch ${number} too, and so has the backup`),
     ...('passphrase' in seal ? [ONLY_PASSPHRASE] : []),
   ];

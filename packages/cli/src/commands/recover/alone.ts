@@ -3,13 +3,14 @@
  * and the flags. The flags name the epoch, so cosigners sign together only if all got the same ones.
  */
 
-import { epochLabel, planRecovery, type RecoveryAnswers, type RecoveryOutcome } from '@quorumsign/cosigner';
+import { epochLabel, type RecoveryAnswers, type RecoveryOutcome } from '@quorumsign/cosigner';
 import { readKnowledge, writePlan } from '@quorumsign/home';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { usageError } from '../../errors.js';
 import { confirm } from '../confirm.js';
 import { wholeNumber } from '../whole-number.js';
-import { type AnswerFlags, answersOf, heightsOf, plannerDeps, stoppedHome, warn } from './answers.js';
+import { type AnswerFlags, answersOf, heightsOf, stoppedHome, warn } from './answers.js';
+import { checkedPlan } from './checked-plan.js';
 import { planJson, warningTexts, writtenLines } from './plan-words.js';
 import { refusalError } from './refusal-words.js';
 
@@ -25,14 +26,15 @@ export async function membersRecover(
 ): Promise<void> {
   const home = await stoppedHome(options.home, flags, context);
   const { knowledge } = await readKnowledge(home);
-  const planned = (answers: RecoveryAnswers): Exclude<RecoveryOutcome, { kind: 'refused' }> => {
-    const outcome = planRecovery({ homes: [knowledge], answers, isPooled: false }, plannerDeps(context));
+  const planned = async (answers: RecoveryAnswers): Promise<Exclude<RecoveryOutcome, { kind: 'refused' }>> => {
+    const outcome = await checkedPlan({ homes: [knowledge], answers, isPooled: false }, home, context);
     if (outcome.kind === 'refused') throw refusalError(outcome.refusal);
     return outcome;
   };
   const answers = { ...answersOf(flags), attempt: wholeNumber('--attempt', flags.attempt) };
-  const first = planned(answers);
-  const outcome = first.kind === 'asks' ? planned({ ...answers, heights: heightsOf(flags.floor, first.draft) }) : first;
+  const first = await planned(answers);
+  const outcome =
+    first.kind === 'asks' ? await planned({ ...answers, heights: heightsOf(flags.floor, first.draft) }) : first;
   if (outcome.kind === 'asks') {
     const chainIds = outcome.questions.flatMap((each) => (each.kind === 'height' ? each.chainId : []));
     throw usageError(

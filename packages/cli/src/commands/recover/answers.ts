@@ -12,7 +12,11 @@ import { type CommandContext, withoutControls } from '../../context.js';
 import { parseHeight } from '../../create/floor.js';
 import { usageError } from '../../errors.js';
 
-export interface AnswerFlags extends Omit<RecoveryAnswers, 'heights' | 'attempt' | 'copies'> {
+export interface AnswerFlags
+  extends Omit<RecoveryAnswers, 'heights' | 'attempt' | 'copies' | 'accepted' | 'resetNumbers'> {
+  readonly acceptFloor?: readonly string[];
+  /** CHAIN=NUMBER. */
+  readonly resetNumber?: readonly string[];
   /** HEIGHT if there is only one chain, otherwise CHAIN=HEIGHT for each. */
   readonly floor: readonly string[];
   /** Folders of old stores, or of the history. The command goes on without them if it cannot read them. */
@@ -20,9 +24,9 @@ export interface AnswerFlags extends Omit<RecoveryAnswers, 'heights' | 'attempt'
 }
 
 /** The machine that was given the answers must make the plan. With `rpc` they need not include heights. */
-export function rankOf({ floor, lost, destroyed, restored }: AnswerFlags): number {
+export function rankOf({ floor, lost, destroyed, restored, resetNumber = [] }: AnswerFlags): number {
   if (floor.length > 0) return Number.MAX_SAFE_INTEGER;
-  return lost.length + destroyed.length + restored.length;
+  return lost.length + destroyed.length + restored.length + resetNumber.length;
 }
 
 /** @throws HomeError; StoreError `STORE_LOCKED` while the cosigner runs */
@@ -49,7 +53,17 @@ export function plannerDeps(context: CommandContext): RecoveryDeps {
 /** Without heights, because only a draft says which chains there are. */
 export function answersOf(flags: AnswerFlags): RecoveryAnswers {
   const { lost, destroyed, restored, beganAgain, epoch, olderShares } = flags;
-  return { heights: new Map(), lost, destroyed, restored, beganAgain, epoch, olderShares };
+  const accepted = flags.acceptFloor?.map((text) =>
+    parseHeight(text.slice(text.lastIndexOf('=') + 1), { flag: '--accept-floor' }),
+  );
+  const resetNumbers = new Map(flags.resetNumber?.map(resetNumberOf));
+  return { heights: new Map(), lost, destroyed, restored, beganAgain, epoch, olderShares, accepted, resetNumbers };
+}
+
+function resetNumberOf(text: string): [string, number] {
+  const [, chainId, number] = /^(.+)=([0-9]{1,9})$/.exec(text) ?? [];
+  if (chainId === undefined) throw usageError(`--reset-number: expected CHAIN=NUMBER, found ${JSON.stringify(text)}`);
+  return [chainId, Number(number)];
 }
 
 /** @throws CliError `USAGE` */

@@ -1,10 +1,10 @@
 /** `recover` on the other machines: each computes the plan again, and its operator approves it. */
 
 import { approveRecovery, epochLabel, type RecoveryAnswers, type RecoveryPlan } from '@quorumsign/cosigner';
-import { inputOf, type Proposal, reasonOf } from '@quorumsign/daemon';
+import { inputOf, lookAtChains, type Proposal, reasonOf } from '@quorumsign/daemon';
 import { writePlan } from '@quorumsign/home';
 import { CliError } from '../../errors.js';
-import { heightsOf, plannerDeps } from './answers.js';
+import { answersOf, heightsOf, plannerDeps } from './answers.js';
 import { refusalError } from './refusal-words.js';
 import { approve, type Recovered, type Recovering, until } from './session.js';
 
@@ -14,7 +14,13 @@ export async function follow(leader: string, proposal: Proposal, recovering: Rec
   const name = proposal.plan;
   try {
     const input = inputOf(proposal);
-    const outcome = approveRecovery(own, input, plannerDeps(context));
+    // The machine that leads may have no endpoints.
+    const shown = await lookAtChains(
+      recovering.home,
+      { chainIds: [...input.answers.heights.keys()], homes: [own] },
+      context,
+    );
+    const outcome = approveRecovery(own, { ...input, shown }, plannerDeps(context));
     if (outcome.kind === 'refused') throw refusalError(outcome.refusal);
     if (outcome.kind === 'asks' || epochLabel(outcome.plan.epoch) !== name)
       throw refused(`${leader} has computed another plan. Use one release on all machines. Nothing was changed`);
@@ -42,6 +48,9 @@ function assertAsGiven(plan: RecoveryPlan, answers: RecoveryAnswers, { flags }: 
   const differences = [
     ...[...heightsOf(flags.floor, plan)].flatMap(([chainId, height]) =>
       answers.heights.get(chainId) === height ? [] : `the height of ${chainId} is not ${height}`,
+    ),
+    ...[...(answersOf(flags).resetNumbers ?? [])].flatMap(([chainId, life]) =>
+      (plan.lives?.get(chainId)?.life ?? 0) >= life ? [] : `the reset number of ${chainId} is below ${life}`,
     ),
     ...flags.lost.flatMap((name) => (plan.takers.includes(name) ? `${name} takes part` : [])),
     ...flags.restored.flatMap((name) => (plan.restored.includes(name) ? [] : `${name} is not taken for a copy`)),

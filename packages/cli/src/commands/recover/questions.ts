@@ -12,6 +12,7 @@ import { shellWord } from '@quorumsign/home';
 import { parseHeight } from '../../create/floor.js';
 import { CliError, usageError } from '../../errors.js';
 import { answersOf, heightsOf, plannerDeps, warn } from './answers.js';
+import { checkedPlan } from './checked-plan.js';
 import { halfRemovedTexts } from './half-removed.js';
 import { draftText, HEIGHT_ADVICE } from './plan-words.js';
 import { readHeights } from './read-heights.js';
@@ -40,7 +41,7 @@ export async function askUntilPlanned(
       say(`\n${draftText(first.draft)}\n`, recovering);
       answers = { ...answers, copies: await askCopies(first.draft, prompt) };
     }
-    const open = first.draft.chains.flatMap(({ chainId }) => (answers.heights.has(chainId) ? [] : chainId));
+    const open = first.draft.chains.filter(({ chainId }) => !answers.heights.has(chainId));
     answers = {
       ...answers,
       heights: new Map([...answers.heights, ...(await readHeights(open, given.homes, recovering))]),
@@ -48,7 +49,7 @@ export async function askUntilPlanned(
   }
   let isAdvised = flags.floor.length > 0;
   for (let turns = 0; turns < ANSWERS_MAX; turns++) {
-    const outcome = planRecovery({ ...given, answers }, plannerDeps(context));
+    const outcome = await checkedPlan({ ...given, answers }, recovering.home, context);
     if (outcome.kind === 'plan') {
       const { copies = [], ...rest } = answers;
       return { plan: outcome.plan, answers: { ...rest, restored: [...new Set([...rest.restored, ...copies])] } };
@@ -62,10 +63,12 @@ export async function askUntilPlanned(
       continue;
     }
     const { refusal } = outcome;
-    if (refusal.kind !== 'height-too-low' || prompt === undefined) throw refusalError(refusal);
-    const { chainId, signed } = refusal;
+    const isOfHeight = refusal.kind === 'height-too-low' || refusal.kind === 'height-refuted';
+    if (!isOfHeight || prompt === undefined) throw refusalError(refusal);
+    const { chainId } = refusal;
+    const signed = refusal.kind === 'height-too-low' && refusal.isBeforeReset ? refusal.signed : undefined;
     const begunAgain = `${chainId} was signed at height ${signed}, and reset afterwards. Has it really begun again from its genesis since?`;
-    if (refusal.isBeforeReset && (await askYes(begunAgain, prompt))) {
+    if (signed !== undefined && (await askYes(begunAgain, prompt))) {
       answers = { ...answers, beganAgain: [...(answers.beganAgain ?? []), chainId] };
       continue;
     }

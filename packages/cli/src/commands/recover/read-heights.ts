@@ -1,24 +1,28 @@
 /** Takes the heights of a recovery from the chains that have `rpc`. The operator gives the others. */
 
-import type { HomeKnowledge } from '@quorumsign/cosigner';
-import { readChainHeights } from '@quorumsign/daemon';
-import { chainOfKeyId } from '@quorumsign/sign-state';
+import type { DraftChain, HomeKnowledge } from '@quorumsign/cosigner';
+import { keysInHomes, lookAtChains, readChainHeights } from '@quorumsign/daemon';
 import { CliError } from '../../errors.js';
 import { warn } from './answers.js';
 import { type Recovering, say } from './session.js';
 
 /** @throws CliError `REFUSED` if a chain shows that something still signs; KeystoreError, HomeError */
 export async function readHeights(
-  chainIds: readonly string[],
+  chains: readonly DraftChain[],
   homes: readonly HomeKnowledge[],
   recovering: Recovering,
 ): Promise<Map<string, bigint>> {
   const { home, context } = recovering;
   const heights = new Map<string, bigint>();
+  // Another signer may run beside a held chain. Its resume waits for that one to stop.
+  const held = chains.flatMap(({ chainId, isHeld }) => (isHeld ? chainId : []));
+  for (const [chainId, { tip }] of await lookAtChains(home, { chainIds: held, homes }, context))
+    if (tip !== undefined) heights.set(chainId, tip);
+  const chainIds = chains.flatMap(({ chainId, isHeld }) => (isHeld ? [] : chainId));
   const watched = chainIds.filter((id) => home.config.chains.some(({ chainId, rpc }) => chainId === id && rpc?.length));
   if (watched.length === 0) return heights;
   say(`waiting for blocks of ${watched.join(', ')} without a signature of the validator`, recovering);
-  const wanted = watched.map((chainId) => ({ chainId, publicKeys: keysOf(chainId, homes) }));
+  const wanted = watched.map((chainId) => ({ chainId, publicKeys: keysInHomes(chainId, homes) }));
   for (const { chainId, found } of await readChainHeights(home, wanted, context)) {
     if (typeof found === 'bigint') {
       heights.set(chainId, found);
@@ -29,17 +33,4 @@ export async function readHeights(
     } else warn(found.problem, context);
   }
   return heights;
-}
-
-function keysOf(chainId: string, homes: readonly HomeKnowledge[]): Uint8Array[] {
-  const ids = [
-    chainId,
-    ...homes.flatMap(({ furtherChains }) =>
-      furtherChains.flatMap((each) => (each.chainId === chainId ? each.keyOf : [])),
-    ),
-  ];
-  const keys = homes
-    .flatMap(({ shareSets }) => shareSets.flatMap(({ chains }) => chains))
-    .flatMap((key) => (ids.includes(chainOfKeyId(key.chainId)) ? [key.key] : []));
-  return [...new Map(keys.map((key) => [Buffer.from(key).toString('hex'), key])).values()];
 }

@@ -1,0 +1,22 @@
+/** Plans once more with what the endpoints show. That comes last, because the operator's answers take time. */
+
+import { planRecovery, type RecoveryInput, type RecoveryOutcome } from '@quorumsign/cosigner';
+import { lookAtChains } from '@quorumsign/daemon';
+import type { RecoveringHome } from '@quorumsign/home';
+import type { CommandContext } from '../../context.js';
+import { plannerDeps, warn } from './answers.js';
+
+export async function checkedPlan(
+  input: RecoveryInput,
+  home: RecoveringHome,
+  context: CommandContext,
+): Promise<RecoveryOutcome> {
+  const outcome = planRecovery(input, plannerDeps(context));
+  if (outcome.kind !== 'plan') return outcome;
+  const chainIds = outcome.plan.chains.map(({ chainId }) => chainId);
+  const shown = await lookAtChains(home, { chainIds, homes: input.homes }, context);
+  const unchecked = chainIds.filter((chainId) => shown.get(chainId)?.tip === undefined);
+  if (unchecked.length > 0)
+    warn(`No RPC endpoint shows new blocks of ${unchecked.join(', ')}, so the height rests on your word.`, context);
+  return shown.size === 0 ? outcome : planRecovery({ ...input, shown }, plannerDeps(context));
+}

@@ -1,0 +1,80 @@
+/** Resets and recoveries of one home, beside an endpoint that the test plays. No cosigner runs. */
+
+import { generateKeyPairSync } from 'node:crypto';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { foldRecords } from '@quorumsign/cosigner';
+import { editHomeStore, loadConfig } from '@quorumsign/home';
+import { encodeVoteSignBytes, parseSignBytes } from '@quorumsign/sign-state';
+import { readStore } from '@quorumsign/store';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { MockChain, MockEndpoint, type MockInclusion } from '../../../test/support/mock-rpc.mjs';
+import { markRecord } from '../../cosigner/src/core/storage/records.js';
+import { RunningCluster } from './running-cluster.js';
+
+const chainId = 'main-1';
+const { privateKey } = generateKeyPairSync('ed25519');
+const chain = new MockChain({ chainId, privateKey });
+/** Undefined: the chain is halted. */
+let inclusion: MockInclusion | undefined = 'signed';
+let blocks: NodeJS.Timeout;
+let folder: string;
+let mock: MockEndpoint;
+let cluster: RunningCluster;
+
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'quorumsign-reset-'));
+  const seed = Buffer.from(privateKey.export({ format: 'jwk' }).d ?? '', 'base64url');
+  await writeFile(join(folder, 'key'), seed.toString('base64'), { mode: 0o600 });
+  chain.addPast(60, 200);
+  blocks = setInterval(() => inclusion && chain.add(inclusion), 200);
+  mock = await new MockEndpoint(chain).listen();
+  cluster = await RunningCluster.create(false, ['--key', join(folder, 'key'), '--rpc', mock.url]);
+});
+afterAll(async () => {
+  clearInterval(blocks);
+  await cluster.end();
+  await mock.close();
+  await rm(folder, { recursive: true });
+});
+
+async function voteAt(name: string, height: bigint, timeMs: number): Promise<void> {
+  const at = { chainId, height, round: 0 };
+  const timestamp = { seconds: BigInt(Math.floor(timeMs / 1000)), nanos: 0 };
+  const signBytes = parseSignBytes(encodeVoteSignBytes({ ...at, type: 'prevote', blockId: undefined, timestamp }));
+  const home = cluster.home(name);
+  await editHomeStore(home, await loadConfig(home), (_, append) =>
+    append([markRecord({ ...at, step: 'prevote', signBytes, timeMs })]),
+  );
+}
+
+const reset = (name: string, ...flags: string[]) => cluster.command(name, 'state', 'reset', chainId, '--yes', ...flags);
+
+it('state reset is refused beside new blocks, and passes just after the chain has halted', async () => {
+  await voteAt('alpha', 10n, Date.now());
+  expect((await reset('alpha')).err).toMatch(/main-1 goes on.*--forget-up-to 10\./);
+  inclusion = undefined;
+  expect(await reset('alpha')).toMatchObject({ code: 0, err: expect.stringContaining('Give --reset-number 1') });
+  inclusion = 'signed';
+}, 60_000);
+
+it('state reset passes beside a new chain that has overtaken the old one', async () => {
+  await voteAt('beta', 10n, Date.now() - 3_600_000);
+  expect(await reset('beta', '--reset-number', '1')).toMatchObject({ code: 0 });
+});
+
+it('a backup brings the reset number and the hold into a recovery, which checks a typed height', async () => {
+  const pass = ['--passphrase-file', join(folder, 'key')];
+  const { file } = JSON.parse(
+    await cluster.must('beta', 'backup', '--out', join(folder, 'out'), ...pass, '-o', 'json'),
+  );
+  await cluster.must('new', 'backup', 'restore', file, ...pass);
+  expect(JSON.parse(await readFile(join(cluster.home('new'), 'backup.json'), 'utf8')).version).toBe(2);
+  await cluster.configure('new', (text) => text.replace(/^ *standBy:.*\n/m, ''));
+  const recover = ['members', 'recover', '--restored', 'beta', '--yes', '--floor', '900000'];
+  expect((await cluster.command('new', ...recover)).err).toContain('--accept-floor 900000');
+  expect((await cluster.command('new', ...recover, '--accept-floor', '900000')).err).toContain('main-1 IS NOT SIGNED');
+  const { lives, pauses } = foldRecords((await readStore(join(cluster.home('new'), 'store'))).records);
+  expect([lives?.get(chainId)?.life, pauses?.get(chainId)?.hold]).toEqual([1, 'standby']);
+}, 60_000);
