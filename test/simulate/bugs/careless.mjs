@@ -47,6 +47,7 @@ export const CARELESS_BUGS = [
     'a used reset number forgets again',
     patch('../../recovery/reset', 'const life = claim.life ?? ', 'const life = '),
   ),
+  careless('a chain that goes on is reset', patch('../../recovery/reset', 'signed: vote,', 'signed: undefined,')),
   careless('the key is not recorded', patch('entries', 'keys: keysAfter(before, entry, facts)', 'keys: entry.keys')),
   careless(
     'a command succeeds without a quorum',
@@ -55,8 +56,8 @@ export const CARELESS_BUGS = [
   ),
   careless(
     'any resume ends any hold',
-    patch('following', ' || note.number < own.number', ''),
-    patch('gate', 'number >= record.number ?', 'true ?'),
+    patch('following', 'note.number < own.number', '(note.number < own.number && pause === undefined)'),
+    patch('resuming', 'released(record, grant, number)', 'released(record, grant, Math.max(number, record.number))'),
   ),
   careless(
     'a waiting resume ends a later pause',

@@ -78,7 +78,9 @@ export function* recover({ stage, fleet, ledger }: Scene, from: 'stores' | 'old-
     olderShares: false,
     beganAgain: ledger.life > 0 ? [CHAIN] : [],
   };
-  const homes = fleet.hosts.map(({ site }) => knowledgeOf(site.contents(), deps));
+  const homes = fleet.hosts.map(({ site, entry }) =>
+    knowledgeOf({ ...site.contents(), standBy: entry?.standBy ? [CHAIN] : [] }, deps),
+  );
   const outcome = planRecovery({ homes, answers, isPooled: true, nonce: `${stage.wallMs}` }, deps);
   if (outcome.kind !== 'plan')
     return stage.fail(

@@ -1,6 +1,6 @@
 /**
  * The only double signatures that the simulator lets pass. Each follows from a false claim that no
- * evidence at hand could refute. `SECURITY.md` has the same list.
+ * evidence at hand could refute. `SECURITY.md` tells operators of such claims.
  */
 
 export type Excuse =

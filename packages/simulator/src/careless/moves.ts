@@ -39,7 +39,11 @@ export function* rollBackByPause(scene: Scene): Script {
     }
   const racing = stage.random.chance(0.5) ? waiting.splice(0).map((each) => stage.spawn(each)) : [];
   yield stage.random.pick([0, 2, 30]);
+  const away = fleet.some(stage.slips('member-misses-pause', 0.3) ? 1 : 0);
+  for (const host of away) host.stop();
   const answer = yield* onEach(scene, machines(scene), (host) => pause(scene, host));
+  // It comes back to members that have forgotten what they had heard of each other.
+  for (const host of away.length > 0 ? [...away, ...fleet.some()] : []) host.restart();
   const results = [...racing, ...waiting.map((each) => stage.spawn(each))];
   if (answer.kind === 'done' && stage.random.chance(0.8)) yield* startOutside(scene, answer.mark?.height ?? 0n);
   yield* stage.until(() => results.every((result) => result() !== undefined), 60_000);

@@ -52,6 +52,12 @@ export class Rpc {
     }));
   }
 
+  /** What `state reset` reads. */
+  recentVotes(): { readonly tip: bigint; readonly votes: readonly Vote[] } | undefined {
+    const [newest] = this.#read().sort((a, b) => Number(b.tip.height - a.tip.height));
+    return newest && { tip: newest.tip.height, votes: newest.blocks.flatMap(({ vote }) => vote ?? []) };
+  }
+
   #read(): { readonly tip: Block; readonly blocks: readonly Block[] }[] {
     return this.#lags.flatMap((lags) => {
       const end = Math.max(0, this.#ledger.blocks.length - this.#random.pick(lags));

@@ -10,10 +10,19 @@ import type { Scene } from './scene.js';
 import { BLOCK_MS, CHAIN } from './stage.js';
 import { assertSigns, mend } from './way-out.js';
 
-/** A member misses a pause and its resume, old files come back, or the shares are refreshed. */
+/** The wrong chain is reset, a member misses a pause and its resume, or old files come back. */
 export function* routine(scene: Scene): Script {
   const { stage, fleet, ledger } = scene;
   yield* mend(scene);
+  // Without a fresh endpoint, nothing could refute such a reset.
+  const isWatched = stage.plan.careless?.endpoints.some((lags) => lags.every((lag) => lag === 0));
+  if (isWatched && stage.slips('reset-of-live-chain', 0.4)) {
+    scene.nodes.areAway = true;
+    yield BLOCK_MS;
+    for (const host of fleet.hosts) yield* resetStore(scene, host, true);
+    yield* fleet.heal();
+    yield* scene.nodes.replay();
+  }
   if (stage.slips('late-member', 0.5)) {
     const [late, ...hosts] = fleet.some(1 + fleet.needed);
     if (stage.random.chance(0.5)) late?.stop();
@@ -60,32 +69,31 @@ export function* disaster(scene: Scene): Script {
   if (from === 'old-backups') yield* mend(scene);
 }
 
-/** `state reset --reset-number`. It leaves the cosigner stopped. */
-function* resetStore({ stage, ledger }: Scene, host: Host): Script {
+/**
+ * `state reset`. It leaves the cosigner stopped.
+ *
+ * @param isMistake - it has no number, and the chain goes on
+ */
+function* resetStore({ stage, ledger }: Scene, host: Host, isMistake = false): Script {
   let isDone = false;
   host.stop();
-  stage.say(`reset number ${ledger.life} on ${host.name}`);
+  const life = isMistake ? undefined : ledger.life;
+  const { floor: configuredFloor, standBy } = host.entry ?? {};
+  const claim = { chainId: CHAIN, floor: undefined, configuredFloor, standBy, life, nowMs: host.wallMs };
+  stage.say(`reset number ${life} on ${host.name}`);
   host.site.disk?.open((disk) => {
     if (disk instanceof Error) throw disk;
-    const plan = (): ReturnType<typeof planReset> =>
-      planReset(foldRecords(disk.records), {
-        chainId: CHAIN,
-        floor: undefined,
-        configuredFloor: host.entry?.floor,
-        life: ledger.life,
-        nowMs: host.wallMs,
-      });
-    let verdict = plan();
-    if (verdict.kind === 'refused' && verdict.refusal.code === 'CONFIGURED_FLOOR') {
-      stage.count('refusal', verdict.refusal.code);
-      host.configure({});
-      verdict = plan();
-    }
-    if (verdict.kind === 'refused') stage.fail('no dead end', `a reset is refused with ${verdict.refusal.code}`);
-    else
+    const [known, shown] = [foldRecords(disk.records), host.rpc.recentVotes()];
+    let verdict = planReset(known, claim, shown);
+    if (verdict.kind === 'refused') stage.count('refusal', verdict.refusal.code);
+    if (verdict.kind === 'refused' && verdict.refusal.code === 'CHAIN_GOES_ON' && !isMistake)
+      verdict = planReset(known, { ...claim, forgets: verdict.refusal.height }, shown);
+    isDone = verdict.kind === 'refused';
+    if (verdict.kind === 'plan')
       disk.append(verdict.records, () => {
         isDone = true;
       });
+    else if (!isMistake) stage.fail('no dead end', `a reset is refused with ${verdict.refusal.code}`);
   });
   yield* stage.until(() => isDone, 5000);
 }
