@@ -206,6 +206,15 @@ describe('a mistyped floor', () => {
     expect(cluster.release('a', 9n, { replaces: 900n })).toMatchObject({ code: 'NOT_CORRECTABLE' });
   });
 
+  it('is corrected although another member has a different one', () => {
+    const cluster = standingBy();
+    cluster.list(['a'], { floor: 900n });
+    cluster.list(['b'], { floor: 910n });
+    cluster.witness(92n);
+    for (const replaces of [900n, 910n]) cluster.release('c', 92n, { replaces });
+    expect(cluster.states()).toEqual(all('92'));
+  });
+
   it('stays after a change of epoch, where it may cover the votes of others', () => {
     const cluster = signing();
     cluster.release('a', 900n);

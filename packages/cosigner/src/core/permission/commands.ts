@@ -8,6 +8,7 @@
 
 import { keysOf } from '../keys/chain-keys.js';
 import type { ChainRecord } from '../storage/chain-record.js';
+import type { Evidence, MemberMark } from './claims.js';
 import { highestSigned, ownEvidence, type PermissionContext } from './context.js';
 import { isAbove, isSameKey } from './following.js';
 import { askGate } from './gate.js';
@@ -136,7 +137,7 @@ export class Commands {
       {
         ...evidence,
         isSigning,
-        peers: answers,
+        peers: claim?.replaces === undefined ? answers : withoutOtherTypos(answers, claim.replaces, evidence),
         signed: highestSigned(this.#context, chainId),
         chain: { ...order.chain, ...evidence.chain },
       },
@@ -263,6 +264,14 @@ export class Commands {
     command.answer?.(this.#failure(command));
     command.answer = undefined;
   }
+}
+
+/** Each of two mistyped floors would have the other's correction refused. So the other one stays where it is. */
+function withoutOtherTypos(answers: readonly Note[], replaces: bigint, { chain }: Evidence): MemberMark[] {
+  return answers.map((note) => {
+    const height = note.mark?.height ?? 0n;
+    return height !== replaces && height > (chain?.farAbove ?? height) ? (note.covers ?? note) : note;
+  });
 }
 
 function heldAgain(chainId: string): OrderRefused {
