@@ -155,7 +155,10 @@ export class PeerFrames {
     const mayWait = message.type === 'append' || (message.type === 'append-reply' && message.accepted);
     const frame = mayWait ? outbox.frame(message.to) : outbox.urgentFrame(message.to);
     frame.raft.push(encodeRaftMessage(message));
-    const isReply = message.type === 'vote-reply' || message.type === 'append-reply';
+    const isReply =
+      message.type === 'vote-reply' ||
+      message.type === 'append-reply' ||
+      (message.type === 'heartbeat-reply' && signer.reporter.isOwed(message.to));
     const { term } = log.current;
     if (isReply && message.term === term) frame.marks = signer.reporter.report(message.to, term, frame.marks);
   }

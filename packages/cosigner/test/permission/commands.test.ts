@@ -215,6 +215,15 @@ describe('a mistyped floor', () => {
     expect(cluster.states()).toEqual(all('92'));
   });
 
+  it('is corrected for a leader to which the others have reported it', () => {
+    const cluster = standingBy();
+    cluster.release('a', 900n);
+    cluster.restart();
+    cluster.release('a', 90n, { replaces: 900n });
+    cluster.run(300);
+    cluster.own('a', 91n);
+  });
+
   it('stays after a change of epoch, where it may cover the votes of others', () => {
     const cluster = signing();
     cluster.release('a', 900n);

@@ -13,6 +13,7 @@ import type { Marks } from './marks.js';
 export class MarkReporter {
   readonly #marks: Marks;
   readonly #reported = new Map<string, { readonly term: bigint; readonly changed: Set<string> }>();
+  #hasLowered = false;
 
   constructor(marks: Marks) {
     this.#marks = marks;
@@ -21,6 +22,17 @@ export class MarkReporter {
   /** A mark moved, or its record became durable. */
   changed(chainId: string): void {
     for (const { changed } of this.#reported.values()) changed.add(chainId);
+  }
+
+  /** A mistyped floor was corrected. Every next report has all marks again. */
+  lowered(): void {
+    this.#hasLowered = true;
+    this.#reported.clear();
+  }
+
+  /** A leader that still knows that floor appends nothing. So its report cannot wait for an append. */
+  isOwed(peer: string): boolean {
+    return this.#hasLowered && !this.#reported.has(peer);
   }
 
   /** The peer may have missed a report. Its next report has all marks again. */

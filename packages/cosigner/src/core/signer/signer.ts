@@ -130,7 +130,7 @@ export class Signer {
   lower(mark: MarkRecord): void {
     this.marks.lower(mark);
     this.#batches.writeMark(mark);
-    this.reporter.changed(mark.chainId);
+    this.reporter.lowered();
     this.precommits.lowered(mark);
     this.heights.lowered(mark.chainId, mark.height);
   }
