@@ -14,7 +14,7 @@ import type { LoggedIntent } from '../src/core/replication/replicated-state.js';
 import { ChainHeights } from '../src/core/signer/chain-heights.js';
 import { beginBudget } from '../src/core/signer/height-budget.js';
 import { Marks } from '../src/core/signer/marks.js';
-import { ShareRelease } from '../src/core/signer/share-release.js';
+import { type PendingRelease, ShareRelease } from '../src/core/signer/share-release.js';
 import type { NextKey } from '../src/core/types.js';
 import type { RawShareRequest, ShareRequest } from '../src/gen/cosigner/cosigner.js';
 import { blockOf, prng } from './core-cluster.js';
@@ -32,6 +32,14 @@ const { group, shares } = frost.deal({
 });
 const [leaderShare, share] = shares;
 if (leaderShare === undefined || share === undefined) throw new Error('no shares');
+const dealt = frost.deal({
+  secret: frost.randomSecret(random),
+  threshold: 2,
+  identifiers: [1, 2, 3],
+  epoch: 1,
+  random,
+});
+const next: NextKey = { group: dealt.group, share: dealt.shares[1] ?? expect.fail(), fromHeight: undefined };
 const FROM = { peer: 'leader', connectionId: 'connection-1' };
 
 function vote(height: bigint, block = 1, type: 'prevote' | 'precommit' = 'prevote', seconds = 1n): ParsedSignBytes {
@@ -54,6 +62,10 @@ class Scene {
   isClosed = false;
   next: NextKey | undefined;
   isRemoved = false;
+  heldKey: Uint8Array | undefined;
+  limits = DEFAULT_LIMITS;
+  /** The term of every entry in Raft's log, if that is not the term of its intent. */
+  logTerm: bigint | undefined;
 
   constructor(marks: readonly MarkRecord[] = []) {
     this.marks = new Marks(marks);
@@ -76,13 +88,14 @@ class Scene {
       points: (commitment, identifier) => frost.parseCommitment(commitment, identifier),
       chain: (chainId) =>
         chainId === CHAIN && !this.isRemoved
-          ? { chainId, group, share: share as never, limits: DEFAULT_LIMITS, rawBytes: this.rawBytes, next: this.next }
+          ? { chainId, group, share: share as never, limits: this.limits, rawBytes: this.rawBytes, next: this.next }
           : undefined,
       term: () => this.term,
       leader: () => this.leader,
-      termAt: (index) => this.entries.get(index)?.term,
+      termAt: (index) => this.logTerm ?? this.entries.get(index)?.term,
       intentAt: (index) => this.entries.get(index),
       whyNoShares: () => (this.isClosed ? 'sealed' : undefined),
+      whyPaused: ({ chainId }, key) => (chainId === CHAIN && key === this.heldKey ? 'held' : undefined),
       wallMs: () => this.wallMs,
     });
   }
@@ -132,6 +145,14 @@ class Scene {
     if ('moved' in pending && pending.moved !== undefined) this.marks.persisted(pending.moved);
   }
 
+  /** Passes the first check, and syncs. */
+  synced(request: ShareRequest, sessions?: Parameters<ShareRelease['request']>[2]): PendingRelease {
+    const pending = this.release.request(FROM, request, sessions);
+    if ('kind' in pending) throw new Error(pending.reason);
+    this.sync(pending);
+    return pending;
+  }
+
   signed(message: ParsedSignBytes, timeMs = this.wallMs): MarkRecord {
     const { height, round, step, chainId } = message;
     return { height, round, step, chainId, signBytes: message, timeMs };
@@ -145,14 +166,7 @@ beforeEach(() => {
 
 describe('the first check', () => {
   it('has one mark for both keys of a chain, and refuses any other key', () => {
-    const next = frost.deal({
-      secret: frost.randomSecret(random),
-      threshold: 2,
-      identifiers: [1, 2, 3],
-      epoch: 1,
-      random,
-    });
-    scene.next = { group: next.group, share: next.shares[1] ?? expect.fail(), fromHeight: undefined };
+    scene.next = next;
     const ask = (index: bigint, message: ParsedSignBytes, key: Uint8Array) => {
       scene.intent(index, message);
       return scene.ask({ ...scene.request(index), key });
@@ -328,6 +342,58 @@ describe('the first check', () => {
       },
       /one message asked for twice/,
     ],
+    [
+      'two extensions',
+      (at) => {
+        at.intent(1n, vote(1n, 1, 'precommit'));
+        return at.ask(at.request(1n, [extension(1n), extension(1n)]));
+      },
+      /one message asked for twice/,
+    ],
+    [
+      'a request without a message',
+      (at) => {
+        at.intent(1n, vote(1n, 1, 'precommit'));
+        return at.ask(at.request(1n, []));
+      },
+      /found 0/,
+    ],
+    [
+      'three messages',
+      (at) => {
+        at.intent(1n, vote(1n, 1, 'precommit'));
+        return at.ask(at.request(1n, [undefined, extension(1n), extension(1n)]));
+      },
+      /found 3/,
+    ],
+    [
+      'an intent whose entry a new leader has replaced',
+      (at) => {
+        at.intent(1n, vote(1n), 4n);
+        at.logTerm = at.term;
+        return at.ask(at.request(1n));
+      },
+      /no such entry/,
+    ],
+    [
+      'an intent of this term while the log has an older entry',
+      (at) => {
+        at.intent(1n, vote(1n));
+        at.logTerm = 4n;
+        return at.ask(at.request(1n));
+      },
+      /no such entry/,
+    ],
+    [
+      'nonces of a connection that was lost',
+      (at) => {
+        at.intent(1n, vote(1n));
+        const request = at.request(1n);
+        at.release.connectionLost(FROM.peer);
+        return at.ask(request);
+      },
+      /unknown nonce/,
+    ],
   ];
   for (const [name, ask, reason] of refusals) {
     it(`refuses ${name}`, () => {
@@ -355,6 +421,24 @@ describe('the first check', () => {
     expect(scene.marks.latest(CHAIN)).toBeUndefined();
   });
 
+  it('tells the leader that it does not know a chain', () => {
+    scene.intent(1n, vote(1n));
+    scene.isRemoved = true;
+    expect(scene.ask(scene.request(1n))).toMatchObject({ kind: 'refused', unknownChain: true });
+  });
+
+  it('refuses a round above the limit, unless it has marked these bytes before', () => {
+    const timestamp = { seconds: 1n, nanos: 0 };
+    for (const round of [2, 3]) {
+      const fields = { height: 1n, round, blockId: undefined, timestamp, chainId: CHAIN };
+      scene.intent(BigInt(round), parseSignBytes(encodeVoteSignBytes({ type: 'prevote', ...fields })));
+    }
+    scene.synced(scene.request(2n));
+    scene.limits = { ...DEFAULT_LIMITS, roundMax: 1 };
+    expect(scene.ask(scene.request(3n))).toMatchObject({ reason: /round 3 is above/ });
+    expect(scene.release.release(scene.synced(scene.request(2n))).kind).toBe('shares');
+  });
+
   it('does not move the mark when it refuses', () => {
     const marked = new Scene([scene.signed(vote(2n))]);
     for (const [index, message] of [vote(1n), vote(2n, 2), vote(200n)].entries()) {
@@ -374,6 +458,24 @@ describe('the second check', () => {
     const answer = scene.release.release(pending);
     expect(answer.kind).toBe('shares');
     if (answer.kind === 'shares') pending.taken[0]?.bound().verifyShare(2, answer.shares[0] as Uint8Array);
+  });
+
+  it('releases shares of exactly the vote and its extension, which it has computed during the sync', () => {
+    const precommit = vote(1n, 1, 'precommit');
+    scene.intent(1n, precommit);
+    const request = scene.request(1n, [undefined, extension(1n)]);
+    const pending = scene.synced(request);
+    scene.release.compute(pending);
+    const answer = scene.release.release(pending);
+    if (answer.kind !== 'shares') throw new Error(answer.reason);
+    for (const [at, message] of [precommit.bytes, extension(1n)].entries())
+      sessionOf(group, message, request.messages[at]?.commitments).verifyShare(2, answer.shares[at] ?? expect.fail());
+  });
+
+  it('does not blame the leader for a fault of its own', () => {
+    scene.intent(1n, vote(1n));
+    const pending = scene.synced(scene.request(1n), [broken]);
+    expect(() => scene.release.release(pending)).toThrow(RangeError);
   });
 
   const losses: [string, (at: Scene) => void, RegExp][] = [
@@ -453,6 +555,36 @@ describe('the second check', () => {
   });
 });
 
+describe.each([
+  ['key', group.groupKey, next.group.groupKey],
+  ['next key', next.group.groupKey, group.groupKey],
+])('a hold of the %s', (_, key, other) => {
+  beforeEach(() => {
+    scene.next = next;
+    scene.intent(1n, vote(1n));
+  });
+
+  it('stops the first check, before the mark moves or a nonce is used up', () => {
+    scene.heldKey = key;
+    expect(scene.ask({ ...scene.request(1n), key })).toMatchObject({ kind: 'refused', reason: 'held' });
+    expect(scene.marks.latest(CHAIN)).toBeUndefined();
+    expect(scene.nonces.size()).toBe(1);
+  });
+
+  it('stops the second check if it begins during the sync, and the share is wiped', () => {
+    const pending = scene.synced({ ...scene.request(1n), key });
+    scene.release.compute(pending);
+    scene.heldKey = key;
+    expect(scene.release.release(pending)).toMatchObject({ kind: 'refused', reason: 'held' });
+    expect(pending.shares?.map((each) => each.some(Boolean))).toEqual([false]);
+  });
+
+  it('stops neither check for the other key', () => {
+    scene.heldKey = key;
+    expect(scene.release.release(scene.synced({ ...scene.request(1n), key: other })).kind).toBe('shares');
+  });
+});
+
 describe('raw bytes', () => {
   const text = (value: string) => new TextEncoder().encode(value);
   const celestia = (chainId = CHAIN, uniqueId = 'fibre-1') =>
@@ -479,6 +611,11 @@ describe('raw bytes', () => {
       () => scene.rawRequest('sign-bytes', bitcoin),
       /not signed for this chain/,
     ],
+    [
+      'for an unknown key',
+      () => ({ ...scene.rawRequest('celestia', celestia()), key: next.group.groupKey }),
+      /that key/,
+    ],
     ['of an unknown kind', () => scene.rawRequest('votes', bitcoin), /unknown kind/],
     ['for an unknown chain', () => scene.rawRequest('celestia', celestia(), 'other'), /unknown chain/],
     ['that name another chain', () => scene.rawRequest('celestia', celestia('other')), /another chain id/],
@@ -497,6 +634,21 @@ describe('raw bytes', () => {
       expect(scene.nonces.size()).toBe(1);
     });
   }
+
+  it('get a share of the next key once the mark has reached its height', () => {
+    const marked = new Scene([scene.signed(vote(5n))]);
+    marked.rawBytes = all;
+    marked.next = { ...next, fromHeight: 5n };
+    const request = marked.rawRequest('second-extension', bitcoin);
+    const answer = marked.release.releaseRaw(FROM, request);
+    if (answer.kind !== 'shares') throw new Error(answer.reason);
+    sessionOf(next.group, bitcoin, request.commitments).verifyShare(2, answer.shares[0] ?? expect.fail());
+  });
+
+  it('are not blamed for a fault of this cosigner', () => {
+    scene.rawBytes = all;
+    expect(() => scene.release.releaseRaw(FROM, scene.rawRequest('celestia', celestia()), broken)).toThrow(RangeError);
+  });
 
   it('get no share once the epoch is sealed', () => {
     scene.rawBytes = all;
@@ -530,4 +682,17 @@ describe('raw bytes', () => {
 
 function extension(height: bigint): Uint8Array {
   return encodeExtensionSignBytes({ height, round: 0, chainId: CHAIN, extension: Uint8Array.of(1) });
+}
+
+function broken(): never {
+  throw new RangeError('a fault of this cosigner');
+}
+
+/** The session as the leader opens it, from what it has asked for. */
+function sessionOf(of: typeof group, message: Uint8Array, listed: RawShareRequest['commitments'] = []) {
+  const commitments = listed.map(({ identifier, commitment }) => ({
+    identifier,
+    commitment: frost.parseCommitment(commitment, identifier),
+  }));
+  return frost.openSession(of, commitments).bind(message);
 }
