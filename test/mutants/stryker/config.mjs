@@ -1,0 +1,63 @@
+// What Stryker mutates, and the tests that must notice it. The fastest tests of a target come first.
+
+import { fileURLToPath } from 'node:url';
+
+const sources = (folder, names) => names.map((name) => `packages/${folder}/${name}.ts`);
+const tests = (folder, names) => names.map((name) => `packages/${folder}/${name}.test.ts`);
+
+export const TARGETS = {
+  gate: {
+    mutate: sources('cosigner/src/core/permission', ['gate', 'entries', 'highest-of', 'first-records', 'quiet-blocks']),
+    tests: tests('cosigner/test/permission', ['gate', 'entries', 'first-records', 'quiet-blocks']),
+  },
+  'share-release': {
+    mutate: sources('cosigner/src/core/signer', ['share-release']),
+    tests: tests('cosigner/test', ['share-release']),
+  },
+  backup: {
+    mutate: [
+      ...sources('home/src/backup', ['record']),
+      ...sources('daemon/src/backup', ['refresh-waits', 'backup-watch']),
+    ],
+    // These make backups or tell of them, and do not decide whether one counts.
+    exceptMethods: ['start', 'stop', 'configure', 'warnings', 'write', 'readStandings', 'setProblem'],
+    tests: tests('daemon/test', ['refresh-waits', 'backup-counting']),
+  },
+  recovery: {
+    mutate: sources('cosigner/src/recovery', [
+      'copies',
+      'outside',
+      'plan-recovery',
+      'recovered-chains',
+      'recovered-holds',
+      'recovered-lives',
+      'recovered-marks',
+      'recovered-records',
+    ]),
+    tests: tests('cosigner/test/recovery', ['rules', 'alone', 'next-key', 'marks', 'pooled', 'standings']),
+  },
+  reset: {
+    mutate: sources('cosigner/src/recovery', ['reset', 'reset-evidence', 'reset-record']),
+    tests: tests('cosigner/test', ['recovery/reset-rules', 'plan-reset']),
+  },
+};
+
+export function optionsOf({ mutate, tests, exceptMethods = [] }) {
+  return {
+    mutate,
+    plugins: [fileURLToPath(new URL('plugins.mjs', import.meta.url))],
+    testRunner: 'warm',
+    warm: { tests, exceptMethods },
+    ignorers: ['unwanted'],
+    coverageAnalysis: 'perTest',
+    concurrency: 1,
+    // A timeout counts as found, so a busy machine must not cause one.
+    timeoutMS: 60_000,
+    // The tree is a copy. For a sandbox, Stryker needs an API that TypeScript 7 does not have.
+    inPlace: true,
+    disableTypeChecks: false,
+    reporters: ['progress-append-only'],
+    logLevel: 'warn',
+    warnings: { slow: false },
+  };
+}

@@ -1,0 +1,104 @@
+// The mutants that no test finds, by file, each as its original text and the replacement. A mutant
+// belongs here only if it changes no behaviour that matters. Any other one needs a test.
+
+const because = (reason, ...mutants) => ({ reason, mutants });
+
+const FILLED = ['[]', '["Stryker was here"]'];
+const strings = (count) =>
+  because(
+    'A string in a list of objects does not compile. It has none of their fields, so it counts for nothing.',
+    ...Array(count).fill(FILLED),
+  );
+const BY_OPERATOR = because('The gate only asks whether a claim is from a file.', ["'operator'", '""']);
+
+export const EXPLAINED = {
+  'packages/cosigner/src/core/permission/gate.ts': [
+    strings(2),
+    because('The filter before it leaves only members with a mark.', ['each?.covers', 'each.covers']),
+    because('No height is greater than undefined.', ['farAbove !== undefined', 'true']),
+  ],
+  'packages/cosigner/src/core/permission/entries.ts': [
+    because('It is only compared with other values, and then replaced.', ["'unknown'", '""']),
+  ],
+  'packages/cosigner/src/core/permission/highest-of.ts': [
+    because('The order is not 0 there.', ['order > 0', 'order >= 0']),
+  ],
+  'packages/cosigner/src/core/permission/first-records.ts': [strings(1), BY_OPERATOR],
+  'packages/cosigner/src/core/permission/quiet-blocks.ts': [
+    strings(4),
+    because('Either of two equal heights is the highest.', ['height > max', 'height >= max']),
+  ],
+  'packages/cosigner/src/core/signer/share-release.ts': [
+    because(
+      'The signer always passes this function.',
+      ['this.#deps.whyPaused?.(message, chain.group.groupKey)', 'this.#deps.whyPaused(message, chain.group.groupKey)'],
+      ['this.#deps.whyPaused?.(message, pending.key)', 'this.#deps.whyPaused(message, pending.key)'],
+    ),
+    because('Only a bug in the parser throws another error, and no share leaves either way.', [
+      '!(error instanceof SignBytesError)',
+      'false',
+    ]),
+  ],
+  'packages/home/src/backup/record.ts': [because('`isInDirectory` asks the same.', ['file !== null', 'true'])],
+  'packages/daemon/src/backup/backup-watch.ts': [
+    because('It only matters whether the value changes.', ['rotation !== undefined', 'rotation === undefined']),
+  ],
+  'packages/cosigner/src/recovery/copies.ts': [because('No cosigner has this name.', FILLED)],
+  'packages/cosigner/src/recovery/plan-recovery.ts': [
+    strings(1),
+    because('No chain has this id.', FILLED),
+    because('A home that has a share of a chain is a witness of it.', FILLED, FILLED),
+    because('There is at least one home.', ["''", '"Stryker was here!"'], ['homes[0]?.cluster', 'homes[0].cluster']),
+    because(
+      'The planner has asked for each missing height before.',
+      ['height === undefined || drafted === undefined', 'false'],
+      ['height === undefined || drafted === undefined', 'height === undefined && drafted === undefined'],
+      ['height === undefined', 'false'],
+      ['drafted === undefined', 'false'],
+    ),
+    because('Either of the two homes gives the same name.', ['at + 1', 'at - 1']),
+  ],
+  'packages/cosigner/src/recovery/recovered-chains.ts': [strings(1), BY_OPERATOR],
+  'packages/cosigner/src/recovery/recovered-holds.ts': [
+    strings(2),
+    because('Without it there is no message of this chain either.', ['foreign === undefined', 'false']),
+    because('`NO_RECORD` has the same values.', ['{ foreign: undefined, isEveryKey: false }', '{}']),
+  ],
+  'packages/cosigner/src/recovery/recovered-lives.ts': [
+    strings(1),
+    because('`othersOf` leaves the current life out.', ['of < life', 'of <= life']),
+  ],
+  'packages/cosigner/src/recovery/recovered-marks.ts': [
+    strings(2),
+    because('No chain has this id.', FILLED),
+    because(
+      'A verified vote has its bytes and its signature.',
+      ['signBytes && signature', 'true'],
+      ['signBytes && signature', 'signBytes || signature'],
+      FILLED,
+    ),
+  ],
+  'packages/cosigner/src/recovery/reset.ts': [
+    strings(2),
+    BY_OPERATOR,
+    because(
+      'Nothing is at stake if the life stays.',
+      ['life > from', 'life >= from'],
+      ['claim.life > from', 'claim.life >= from'],
+    ),
+    because('`othersOf` leaves the current life out.', ['of < life', 'of <= life'], ['life > from', 'life >= from']),
+    because('The gate is shown a vote only if the store knows a height.', ['last?.height', 'last.height']),
+    because(
+      'Only a bug in the decoder throws another error.',
+      ['error instanceof PeerInputError', 'true'],
+      [
+        "{ if (error instanceof PeerInputError) return undefined; // Only a liar's closing cannot be read. throw error; }",
+        '{}',
+      ],
+    ),
+  ],
+  'packages/cosigner/src/recovery/reset-record.ts': [
+    because('`hasClaim` changes only who claims the chain, and that is not read.', ['false', 'true']),
+    because('`released` reads only the floor.', ['{ ...grant, floor: undefined }', '{}']),
+  ],
+};
