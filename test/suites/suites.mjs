@@ -112,7 +112,11 @@ export const SUITES = [
     short: [600, 'npm run test:mutants -- mark'],
     long: [3600, 'npm run test:mutants'],
   },
-  { name: 'stryker', shows: 'each generated mutant of the gate, share release, backups and recovery is killed or explained', long: [1800, 'npm run test:stryker'] },
+  {
+    name: 'stryker',
+    shows: 'each generated mutant of the gate, share release, backups and recovery is killed or explained',
+    long: [1800, 'npm run test:stryker'],
+  },
   {
     name: 'model',
     shows: '[the safety argument in TLA+](../docs/internals/model.md)',

@@ -102,6 +102,19 @@ describe('beside a chain that makes blocks', () => {
         expect(reset(voted(), claim, shown)).toMatchObject({ refusal: { code: 'CHAIN_GOES_ON', height: 900n } });
   });
 
+  it('a floor that has let a reset pass is not taken back while the chain shows those votes', () => {
+    const again = (claim: Partial<ResetClaim>, shown = chain(900n, 0)) => {
+      const disk = voted();
+      reset(disk, { life: 1, floor: 900n, nowMs: VOTED_MS + 5000 });
+      return reset(disk, claim, shown);
+    };
+    for (const claim of [{ floor: 5n }, { life: 1, floor: 0n }, { life: 2 }])
+      expect(again(claim)).toMatchObject({ refusal: { code: 'CHAIN_GOES_ON', height: 900n } });
+    for (const claim of [{ life: 1 }, { life: 0 }, { floor: 5n, forgets: 900n }])
+      expect(again(claim, chain(950n, 60_000)).kind).toBe('plan');
+    expect(again({ floor: 5n }, chain(20n, 60_000))).toMatchObject({ mark: { height: 5n } });
+  });
+
   it('a member that missed a reset catches up beside the running chain', () => {
     for (const shown of [chain(5n, 0), chain(880n, 60_000), passed(60_000)])
       expect(reset(voted(), { life: 1 }, shown)).toMatchObject({ life: 1, mark: undefined });

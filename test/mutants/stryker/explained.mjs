@@ -99,6 +99,5 @@ export const EXPLAINED = {
   ],
   'packages/cosigner/src/recovery/reset-record.ts': [
     because('`hasClaim` changes only who claims the chain, and that is not read.', ['false', 'true']),
-    because('`released` reads only the floor.', ['{ ...grant, floor: undefined }', '{}']),
   ],
 };

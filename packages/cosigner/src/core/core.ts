@@ -199,6 +199,11 @@ export class CosignerCore {
     this.#step.end();
   }
 
+  /** This core follows that of the epoch before. */
+  inherit(before: CosignerCore): void {
+    this.#components.permission.sight.judge.inherit(before.#components.permission.sight.judge);
+  }
+
   /** This core gets no more input. Operators who wait for it are answered. */
   abandon(): void {
     this.#components.permission.abandon();

@@ -126,6 +126,7 @@ export class CurrentCore {
    */
   begin(next: NextEpoch, durable: () => void): void {
     const { shareSet, record, marks, results } = next;
+    const before = this.#core;
     this.#restored = atEpoch(next, { name: this.#options.name, wallMs: this.#deps.wallMs() }, this.state);
     this.#leave();
     const { peerStores, heights, begunMs, pauses, wasRecovered } = this.#restored;
@@ -139,7 +140,7 @@ export class CurrentCore {
       ...[...heights].map(([chainId, budget]) => heightBudgetRecord(chainId, budget)),
     ];
     this.#components.writes.write(records, () => {
-      this.#enter(results);
+      this.#enter(results, before);
       durable();
     });
   }
@@ -167,12 +168,13 @@ export class CurrentCore {
   }
 
   /** The epoch of the store is on disk. Its core begins, and meets the peers that are there too. */
-  #enter(results: readonly Result[]): void {
+  #enter(results: readonly Result[], before: CosignerCore | undefined): void {
     const { policies, requests, connections } = this.#components;
     this.#epoch = this.#restored.epoch;
     const { shareSet } = this;
     if (shareSet === undefined) throw new Error(noShares(this.#epoch, []));
     this.#core = this.#newCore(shareSet, results);
+    if (before !== undefined) this.#core.inherit(before);
     for (const chain of policies.chainsOf(shareSet)) this.#core.setChain(chain, policies.floor(chain.chainId));
     if (policies.listed !== undefined) this.#core.setListed(policies.listed);
     for (const connection of connections.values()) this.connected(connection);

@@ -87,7 +87,7 @@ export function planReset(known: RestoredStore, claim: ResetClaim, shown?: Reset
   const from = before.life;
   const marks = marksByLife(known, chainId);
   const own = marks.get(from);
-  // This floor hides no vote. So a repeated command may correct a typing mistake in it.
+  // This floor hides no vote of its own life. So a repeated command may correct a typing mistake in it.
   const isOwnFloor = own !== undefined && isFloor(own) && own.height === before.floor;
   if (isOwnFloor) marks.delete(from);
   // A command without a floor corrects nothing.
@@ -107,7 +107,11 @@ export function planReset(known: RestoredStore, claim: ResetClaim, shown?: Reset
   const isHiding = atStake !== undefined && logged.length === 0 && mayHideVotes(known, claim, from);
   if (isHiding && stays < atStake.height) return refused({ code: 'HIDDEN_VOTES', from, height: atStake.height });
   // A reset claims that the chain which runs has no vote above the floor.
-  const vote = shown && atStake && life > from ? voteOfThisLife(shown, atStake, claim.life !== undefined) : undefined;
+  // So does a correction, because the last reset may have passed only by its floor.
+  const lowered = isOwnFloor && life >= from && stays < own.height ? lastKnown(own, []) : undefined;
+  const dropped = (life > from ? last : undefined) ?? lowered;
+  const isOverruled = dropped?.height === claim.forgets;
+  const vote = shown && dropped && !isOverruled ? voteOfThisLife(shown, dropped, claim.life !== undefined) : undefined;
   const verdict = askGate(
     {
       chainId,
@@ -120,7 +124,7 @@ export function planReset(known: RestoredStore, claim: ResetClaim, shown?: Reset
   if (verdict.kind === 'refused') {
     const { refusal } = verdict;
     return refusal.code === 'SIGNED_ABOVE'
-      ? refused({ code: 'CHAIN_GOES_ON', from, shown: refusal.signed.height, height: last?.height ?? 0n })
+      ? refused({ code: 'CHAIN_GOES_ON', from, shown: refusal.signed.height, height: dropped?.height ?? 0n })
       : refused({ code: 'FLOOR_REFUSED', refusal });
   }
   const mark = verdict.floor;

@@ -58,6 +58,16 @@ describe('members that are all new', () => {
   });
 });
 
+it('a signature that the chain has shown refutes a floor after a refresh too', () => {
+  const cluster = signing();
+  cluster.pause('a');
+  cluster.show(cluster.foreign(9n));
+  cluster.authorise(cluster.change(THREE, 2, THREE), THREE);
+  cluster.run(2000);
+  expect(cluster.epochs()).toEqual([2, 2, 2]);
+  expect(cluster.release('a', 5n)).toMatchObject({ code: 'SIGNED_ABOVE' });
+});
+
 const record = (hold: ChainRecord['hold'], number: number): ChainRecord => ({
   ...NO_RECORD,
   hold,

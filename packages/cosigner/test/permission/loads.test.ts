@@ -76,6 +76,29 @@ describe('standBy', () => {
   });
 });
 
+describe('an entry that comes back without standBy', () => {
+  it('is paused if the chain shows that another signer has had the key', () => {
+    const cluster = signing();
+    cluster.unlist(THREE);
+    const foreign = cluster.foreign(5n);
+    cluster.run(1000);
+    cluster.list(THREE);
+    cluster.show(foreign);
+    expect(cluster.pauses()).toEqual(all('second-signer'));
+  });
+
+  it('is not paused by what the other members have signed', () => {
+    const cluster = signing();
+    cluster.unlist(['c']);
+    const own = cluster.own('a', 5n);
+    cluster.unlist(['a', 'b']);
+    cluster.run(1000);
+    cluster.list(THREE);
+    cluster.show(own);
+    cluster.own('c', 6n);
+  });
+});
+
 describe('a new chain', () => {
   it('is held until its entry has a floor, which needs neither an endpoint nor all members', () => {
     const cluster = signing();

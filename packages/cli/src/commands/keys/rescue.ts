@@ -59,6 +59,7 @@ export async function keysRescue(flags: RescueFlags, options: GlobalOptions, con
     text: [
       `The key share of ${keyName({ chainId, address })} is in epoch ${current.epoch.number}.`,
       'Next: run quorumsign config reload, or start this cosigner. Do the same on every other cosigner.',
+      'If the cluster was ever recovered, the chain also needs quorumsign resume.',
       'Then run quorumsign keys refresh, because old copies of these shares still fit, and make new backups.',
     ].join('\n'),
   });

@@ -131,9 +131,15 @@ export class Commands {
     const later = answers.filter((note) => note.hold !== undefined && note.number > hold);
     if (own.number > hold || later.length > this.#context.liars || (claim === undefined && !isSigning))
       return heldAgain(chainId);
+    // A member that joins a signing cluster needs its floor too.
+    const floors = answers.filter(vouches).flatMap(({ resumed, fileFloor }) => highestOf([resumed, fileFloor]) ?? []);
+    const joined = floors.sort((a, b) => Number(b.height - a.height))[this.#context.liars];
+    const isJoining = [own, ...answers].some(({ hold: held }) => held !== undefined);
+    const floor =
+      isSigning && isJoining && claim?.replaces === undefined ? highestOf([claim?.floor, joined]) : claim?.floor;
     const evidence = ownEvidence(this.#context, chainId);
     const verdict = askGate(
-      { floor: undefined, ...claim, chainId, by: 'operator' },
+      { ...claim, floor, chainId, by: 'operator' },
       {
         ...evidence,
         isSigning,
@@ -147,13 +153,9 @@ export class Commands {
     // A member with a new store has taken that floor for a vote. The correction would change nothing.
     if (replaces !== undefined && verdict.floor?.height === replaces && isAbove(verdict.floor, claim?.floor))
       return refused('NOT_CORRECTABLE', refusalText(chainId, { code: 'NOT_CORRECTABLE', height: replaces }));
-    // A member that joins a signing cluster needs its floor too.
-    const floors = answers.filter(vouches).flatMap(({ resumed, fileFloor }) => highestOf([resumed, fileFloor]) ?? []);
-    const joined = floors.sort((a, b) => Number(b.height - a.height))[this.#context.liars];
     const isCorrection = replaces !== undefined;
-    const grant = isSigning && !isCorrection ? { ...verdict, floor: highestOf([verdict.floor, joined]) } : verdict;
     // With a number of its own, no peer that has missed it can bring the old floor or key back.
-    return { grant, keys, number: hold + Number(isCorrection || keys !== undefined) };
+    return { grant: verdict, keys, number: hold + Number(isCorrection || keys !== undefined) };
   }
 
   #decide(command: Command): OrderRefused | undefined {

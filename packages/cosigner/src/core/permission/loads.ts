@@ -55,6 +55,7 @@ export class Loads {
         chainId,
         `${chainId} is signed, so standBy has no effect. To stop signing, run quorumsign pause ${chainId}`,
       );
+    if (before.entry === 'gone' && record.hold === undefined) permits.returned(chainId, floor);
     const verdict = this.#ask(chainId, floor);
     if (verdict.kind === 'refused') this.#warn(chainId, refusalText(chainId, verdict.refusal));
     const isReleased = verdict.kind === 'granted' && claimedBy !== undefined;

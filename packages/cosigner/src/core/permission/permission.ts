@@ -50,7 +50,8 @@ export class Permission {
       permits,
       changed,
       refutesFile: (message) =>
-        isUntried({ permits, state }, message.chainId) && isAbove(message, permits.record(message.chainId).fileFloor),
+        permits.refutesReturn(message) ||
+        (isUntried({ permits, state }, message.chainId) && isAbove(message, permits.record(message.chainId).fileFloor)),
     });
     const liars = safetyMargin(options.threshold, options.members.length);
     this.#context = { ...given, permits, sight: this.sight, liars };

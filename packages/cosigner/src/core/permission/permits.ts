@@ -49,6 +49,8 @@ export class Permits {
   readonly #records: Map<string, ChainRecord>;
   /** The key that made a precommit; undefined: the chain does not have that key any more. */
   readonly #signers = new WeakMap<Precommit, { readonly chain: CoreChain; readonly key: Uint8Array | undefined }>();
+  /** By chain whose entry has come back, until its next vote here: how far the key was known to have signed. */
+  readonly #returned = new Map<string, MarkRecord | undefined>();
 
   constructor(deps: PermitsDeps, restored: ChainRecords | undefined) {
     this.#deps = deps;
@@ -166,8 +168,20 @@ export class Permits {
       this.write(chainId, { ...this.record(chainId), covers: isHidden ? { mark: proven } : undefined });
   }
 
+  /** An entry that comes back claims that nobody has signed meanwhile, or not above its floor. */
+  returned(chainId: string, floor: MarkRecord | undefined): void {
+    this.#returned.set(chainId, highestOf([this.mark(chainId).mark, floor]));
+  }
+
+  refutesReturn(signed: ParsedSignBytes): boolean {
+    const known = this.#returned.get(signed.chainId);
+    const isAbove = known === undefined || compareHrs(signed, known) > 0;
+    return this.#returned.has(signed.chainId) && isAbove && !this.isSettled(signed.chainId, signed);
+  }
+
   /** This cosigner has moved its mark to a message, to sign it. */
   voted(chainId: string): void {
+    this.#returned.delete(chainId);
     const record = this.#records.get(chainId);
     if (record !== undefined) this.#records.set(chainId, afterMark(record));
   }

@@ -75,6 +75,15 @@ export class SecondSigner {
     this.#addedMs.set(chainId, this.#deps.deps.monotonicMs());
   }
 
+  /** Takes over what the epoch before has seen. An endpoint shows each precommit only once. */
+  inherit(before: SecondSigner): void {
+    const isSameLife = (chainId: string): boolean =>
+      before.#deps.permits.record(chainId).life === this.#deps.permits.record(chainId).life;
+    for (const kind of ['earlier', 'since'] as const)
+      for (const [chainId, sighting] of before.#highest[kind])
+        if (isSameLife(chainId)) this.#highest[kind].set(chainId, sighting);
+  }
+
   /** The highest precommit that was seen, whoever made it. */
   highest(chainId: string): Sighting | undefined {
     const [earlier, since] = [this.#highest.earlier.get(chainId), this.#highest.since.get(chainId)];
