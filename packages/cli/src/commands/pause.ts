@@ -18,7 +18,10 @@ export async function pause(chainId: string, options: GlobalOptions, context: Co
   const state = { cometbft: stateOf('cometbft'), tmkms: stateOf('tmkms') };
   const handOver =
     mark === undefined
-      ? ['The cluster has signed nothing, so another signer keeps its own state.']
+      ? [
+          'The cluster has signed nothing, so another signer keeps its own state.',
+          'A node that has started without its key file has emptied that state: put your copy back.',
+        ]
       : [
           `The cluster has signed nothing above ${formatHrs(mark)}.`,
           'Before another signer starts, give it this state, unless its own is higher:',

@@ -11,7 +11,7 @@ import { ask } from './admin.js';
 import { confirm } from './confirm.js';
 
 const IF_HALTED =
-  "None come if the chain needs this validator's vote. Then end this, and give the old signer's --state FILE: see docs/operation/moving-a-validator.md";
+  "That takes 2 to 20 blocks. If the chain has halted without this validator, press Ctrl-C, and give the old signer's --state FILE: see docs/operation/moving-a-validator.md";
 
 export interface ResumeFlags {
   readonly state?: string | undefined;
@@ -54,6 +54,7 @@ export async function resume(
   for (const warning of warnings) context.stderr.write(`warning: ${warning}\n`);
   const away = missing.filter((name) => !stillPaused.includes(name));
   const lines = [
+    ...(flags.replaces === undefined ? [] : [`Floor ${flags.replaces} of ${chainId} does not count any more`]),
     wasPaused
       ? `${chainId} is signed again, above height ${floor}`
       : `${chainId} was not paused here. It is signed above height ${floor}`,

@@ -100,7 +100,7 @@ function switchText(plans: readonly ClusterPlan[], nodes: string): string {
   return `Stop the old signer EVERYWHERE, and make sure that it never starts again. Then at once, on one cosigner:
 ${plans.map(({ chainId }) => `   quorumsign resume ${shellWord(chainId)} --yes`).join('\n')}
    ${IF_CHAIN_HALTS}
-   Without --state, resume waits for two blocks without the old signer's votes. Meanwhile, if the node does not wait for a signer yet:
+   Without --state, resume waits for 2 to 20 blocks without the old signer's votes. Meanwhile, if the node does not wait for a signer yet:
    ${nodes}`;
 }
 

@@ -44,6 +44,8 @@ export interface ResumeDeps extends OrderDeps, Pick<QuietDeps, 'watch' | 'clock'
 
 /** How often the wait looks whether the same command on another cosigner was faster. */
 const LOOK_MS = 100;
+/** A careful operator adds a few heights to a floor. */
+const AHEAD_USUAL = 10n;
 
 /** @throws Error with the reason */
 export async function resume(body: unknown, deps: ResumeDeps): Promise<z.output<typeof resumedSchema>> {
@@ -64,8 +66,13 @@ export async function resume(body: unknown, deps: ResumeDeps): Promise<z.output<
   const chain = viewEvidence(deps.watch.view(chainId));
   const wasPaused = wasHeld || statusOf(chainId, deps)?.pause !== undefined;
   const done = await carryOut({ kind: 'resume', chainId, hold, claim, chain, key }, deps);
+  const above = done.mark?.height ?? 0n;
+  if (chain.tip !== undefined && done.mark?.signBytes === undefined && above > chain.tip + AHEAD_USUAL)
+    warnings.push(
+      `the endpoints last showed height ${chain.tip}, and every block up to ${above} will be missed. If that floor is a mistake, run this again with the right one and --replaces ${above}`,
+    );
   return {
-    floor: String(done.mark?.height ?? 0n),
+    floor: String(above),
     wasPaused,
     missing: [...done.missing],
     stillPaused: [...done.stillHeld],
