@@ -18,11 +18,11 @@ export function refusalText(chainId: string, refusal: GateRefusal): string {
     case 'WITHDRAWN':
       return `floor ${refusal.height} of ${chainId} was corrected, so it does not count. If it is right after all, run ${resume} --floor ${refusal.height}`;
     case 'ABOVE_CEILING':
-      return `floor ${refusal.height} is above where ${chainId} can be by now, and up to it nothing could be signed any more. Correct it. If the chain is really there, leave the floor out, and run quorumsign state allow-jump ${chainId} --to ${refusal.height} on every cosigner`;
+      return `floor ${refusal.height} is above where ${chainId} can be by now, and up to it nothing could be signed any more. Correct it. If the chain is really there, run quorumsign state allow-jump ${chainId} --to ${refusal.height} on every cosigner, and give the floor again. A cosigner that does not start needs its entry without the floor until then`;
     case 'ABOVE_CHAIN':
       return `floor ${refusal.height} is far above ${chainId}, whose endpoints are at height ${refusal.tip}. Nothing could be signed up to it. ${wayOut(refusal, 'Correct it')}`;
     case 'KEEPS_HALTED':
-      return `${chainId} halts without this validator, and its last known block is ${refusal.tip}. Floor ${refusal.height} would keep it halted. ${wayOut(refusal, "Give the node's own state file, or add --stopped-cleanly to the state of a tmkms or Horcrux that was stopped in order")}`;
+      return `${chainId} halts without this validator, and its last known block is ${refusal.tip}. Floor ${refusal.height} would keep it halted. ${wayOut(refusal, "Give the node's own state file, or add --stopped-cleanly to the state of a tmkms or Horcrux that was stopped in order. If no other signer has run since a pause, give the state that pause printed, with --stopped-cleanly")}`;
     case 'NO_SUCH_FLOOR':
       return `no cosigner that answers has a floor of ${chainId} at height ${refusal.height}. Give --replaces the height that quorumsign status shows`;
     case 'NOT_CORRECTABLE':
