@@ -63,7 +63,8 @@ it('a host gives queued votes their turns', async () => {
   expect(outcomes).toEqual(CHAINS.map(() => 'signed'));
 });
 
-it('a host that stops begins no queued vote, and comes to rest', async () => {
+// Files share a worker, so another file's socket can set a fake timer. A timer of the host fails every try.
+it('a host that stops begins no queued vote, and comes to rest', { retry: 2 }, async () => {
   const { host, outcomes } = await askedHost();
   host.stopTicks();
   await vi.advanceTimersByTimeAsync(1000);
