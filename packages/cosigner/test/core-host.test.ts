@@ -13,6 +13,14 @@ const CHAINS = Array.from({ length: 30 }, (_, at) => `chain-${at}`);
 
 afterEach(() => void vi.useRealTimers());
 
+/** Never yields to the event loop, where another file of this worker could set a fake timer. */
+async function advance(ms) {
+  for (let at = 0; at < ms; at++) {
+    vi.advanceTimersByTime(1);
+    await Promise.resolve();
+  }
+}
+
 /** The only member of a cluster, which has just been asked for a vote of each chain. */
 async function askedHost() {
   vi.useFakeTimers();
@@ -46,7 +54,7 @@ async function askedHost() {
     },
   );
   host.startTicks();
-  await vi.advanceTimersByTimeAsync(2000);
+  await advance(2000);
   const outcomes = [];
   for (const chainId of CHAINS) {
     const timestamp = { seconds: 1n, nanos: 0 };
@@ -58,16 +66,15 @@ async function askedHost() {
 
 it('a host gives queued votes their turns', async () => {
   const { host, outcomes } = await askedHost();
-  await vi.advanceTimersByTimeAsync(1000);
+  await advance(1000);
   host.stopTicks();
   expect(outcomes).toEqual(CHAINS.map(() => 'signed'));
 });
 
-// Files share a worker, so another file's socket can set a fake timer. A timer of the host fails every try.
-it('a host that stops begins no queued vote, and comes to rest', { retry: 2 }, async () => {
+it('a host that stops begins no queued vote, and comes to rest', async () => {
   const { host, outcomes } = await askedHost();
   host.stopTicks();
-  await vi.advanceTimersByTimeAsync(1000);
+  await advance(1000);
   expect(outcomes.length).toBeLessThan(CHAINS.length);
   expect(vi.getTimerCount()).toBe(0);
 });
