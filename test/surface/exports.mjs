@@ -21,6 +21,8 @@ export function exportLines(checkout, project) {
   const offered = checkout.packages.filter(({ manifest }) => !INSIDE.includes(manifest.name));
   return offered.flatMap((each) =>
     entriesOf(each).flatMap(({ name, file }) => {
+      // What the packages share only with each other may change in any release.
+      if (name.endsWith('/internal')) return [];
       const isPublic = each.manifest.private !== true;
       const prefix = `${isPublic ? 'export' : 'private'} ${name}`;
       const exported = checker
