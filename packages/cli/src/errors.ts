@@ -22,10 +22,6 @@ export type CliErrorDetail =
   | HomeErrorDetail
   /** Node's debugger was already open before anything secret was read. */
   | { readonly code: 'DEBUGGER_OPEN'; readonly url: string }
-  /** The key of the cluster's authority is not at the expected place. It may be kept offline. */
-  | { readonly code: 'AUTHORITY_KEY_MISSING'; readonly path: string; readonly elsewhere: string }
-  /** The key may have signed before, but no floor was given. */
-  | { readonly code: 'FLOOR_MISSING'; readonly keyFile: string }
   /** `config check` or `certs check` found errors, and has already printed them. */
   | { readonly code: 'CHECK_FAILED'; readonly errors: number };
 
@@ -50,14 +46,6 @@ function describe(detail: CliErrorDetail): string {
       return (
         `DEBUGGER_OPEN: others could read this process through Node's debugger at ${detail.url}, which SIGUSR1 opens; nothing ` +
         'secret was read yet. Start again, with the command `quorumsign` instead of node and a file'
-      );
-    case 'AUTHORITY_KEY_MISSING':
-      return `AUTHORITY_KEY_MISSING: the key of the cluster's CA is not at ${detail.path}; ${detail.elsewhere}`;
-    case 'FLOOR_MISSING':
-      return (
-        `FLOOR_MISSING: ${detail.keyFile} may have signed before, and signing again at or below that height is a double ` +
-        'signature. Give the state that its signer left (--state priv_validator_state.json), or a height above all ' +
-        'that any node shows (--floor HEIGHT), or let the cluster stand by until the chain shows it (--rpc URL); --never-signed only if this key has never signed anything'
       );
     case 'CHECK_FAILED':
       return `CHECK_FAILED: ${detail.errors} error${detail.errors === 1 ? '' : 's'} found; see above what to do about each`;

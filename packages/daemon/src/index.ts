@@ -20,6 +20,8 @@ export {
 } from './history/questions.js';
 export { type Claimed, claimedBy, signedMark } from './history/signed-mark.js';
 export { type Names, openNames } from './names.js';
+export { grantFloor } from './offline/grant-floor.js';
+export { resetChain } from './offline/reset-chain.js';
 export { type ReadHeight, readChainHeights } from './recovery/chain-heights.js';
 export { type Meeting, openMeeting } from './recovery/meeting.js';
 export { inputOf, type MeetingMessage, type Proposal, proposalOf, reasonOf } from './recovery/messages.js';

@@ -1,5 +1,7 @@
 /** What this package needs from the outside. The context of a command has all of it. */
 
+import type { Config } from './config/schema.js';
+
 export interface HomeContext {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** For warnings and progress. */
@@ -12,4 +14,10 @@ export interface HomeContext {
   readonly onStop?: ((callback: () => void) => () => void) | undefined;
   /** log2 of scrypt's cost for new shares. Undefined: the keystore's default. */
   readonly shareWorkFactor: number | undefined;
+}
+
+/** A home, with the configuration that the caller has read from it. */
+export interface ConfiguredHome {
+  readonly home: string;
+  readonly config: Config;
 }

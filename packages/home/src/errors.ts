@@ -13,6 +13,10 @@ export type HomeErrorDetail =
    * `store init` found a chain without a floor, and nobody has said that its key has never signed.
    */
   | { readonly code: 'CHAIN_FLOOR_MISSING'; readonly chainId: string }
+  /** The key of the cluster's authority is not at the expected place. It may be kept offline. */
+  | { readonly code: 'AUTHORITY_KEY_MISSING'; readonly path: string; readonly elsewhere: string }
+  /** The key may have signed before, but no floor was given. */
+  | { readonly code: 'FLOOR_MISSING'; readonly keyFile: string }
   /** The files of a home contradict quorumsign.yaml. */
   | { readonly code: 'HOME'; readonly problem: string }
   /** A change of epoch has removed this cosigner. `kept` describes each share that is still there. */
@@ -56,6 +60,14 @@ export function describeHomeError(detail: HomeErrorDetail): string {
       return (
         `CHAIN_FLOOR_MISSING: ${detail.chainId} has no floor in quorumsign.yaml (chains[].floor). Give a height above ` +
         'all that any node shows; 0 only if its key has never signed anything'
+      );
+    case 'AUTHORITY_KEY_MISSING':
+      return `AUTHORITY_KEY_MISSING: the key of the cluster's CA is not at ${detail.path}; ${detail.elsewhere}`;
+    case 'FLOOR_MISSING':
+      return (
+        `FLOOR_MISSING: ${detail.keyFile} may have signed before, and signing again at or below that height is a double ` +
+        'signature. Give the state that its signer left (--state priv_validator_state.json), or a height above all ' +
+        'that any node shows (--floor HEIGHT), or let the cluster stand by until the chain shows it (--rpc URL); --never-signed only if this key has never signed anything'
       );
     case 'REMOVED':
       return (

@@ -123,6 +123,10 @@ export {
   writeSwitchRecords,
 } from './shares/next-keys.js';
 export { restoredText, staleFileWarnings } from './shares/stale-files.js';
+export { exportState, handOverStates } from './state/export-state.js';
+export { chooseFloor, type FloorRequest, type GivenFloor, STANDBY } from './state/first-floor.js';
+export { findResetTarget, type ResetRequest, resetState } from './state/reset-state.js';
+export { type Floor, readStateFloor } from './state/state-file.js';
 export { assertStopped } from './store/assert-stopped.js';
 export { checkStore } from './store/check-store.js';
 export { assertFirstEpoch, firstMarks, firstRecords } from './store/first-store.js';

@@ -1,7 +1,7 @@
 /** `pause`: the whole cluster stops signing a chain, and says where another signer has to begin. */
 
 import { pausedSchema } from '@quorumsign/daemon';
-import { renderSignerState, type StateForm } from '@quorumsign/keystore';
+import { handOverStates } from '@quorumsign/home';
 import { decodeMarkRecord, formatHrs } from '@quorumsign/sign-state';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
 import { ask } from './admin.js';
@@ -14,8 +14,7 @@ export async function pause(chainId: string, options: GlobalOptions, context: Co
   const answer = await ask(options, { method: 'POST', path: '/pause', body: { chainId }, timeoutMs: ANSWER_MS_MAX });
   const { mark: record, missing } = pausedSchema.parse(answer);
   const mark = record === null ? undefined : decodeMarkRecord(Buffer.from(record, 'base64'));
-  const stateOf = (form: StateForm): string => JSON.stringify(JSON.parse(renderSignerState(mark, form)));
-  const state = { cometbft: stateOf('cometbft'), tmkms: stateOf('tmkms') };
+  const state = handOverStates(mark);
   const handOver =
     mark === undefined
       ? [

@@ -2,10 +2,10 @@
 
 import type { Claim } from '@quorumsign/cosigner';
 import { QUIET_WAIT_MS_MAX, resumedSchema } from '@quorumsign/daemon';
-import { importValidatorState } from '@quorumsign/keystore';
+import { readStateFloor } from '@quorumsign/home';
 import { encodeMarkRecord, floorMark } from '@quorumsign/sign-state';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
-import { floorOfState, parseHeight } from '../create/floor.js';
+import { parseHeight } from '../create/floor.js';
 import { usageError } from '../errors.js';
 import { ask } from './admin.js';
 import { confirm } from './confirm.js';
@@ -84,11 +84,7 @@ async function givenClaim(
     return { floor: floorMark(parseHeight(floor, { hint }), chainId, timeMs) };
   }
   if (state === undefined) return { floor: undefined };
-  const read = await importValidatorState(state);
-  const { proof, exact } = read;
-  if (stoppedCleanly && exact !== undefined)
-    return { floor: { ...exact, chainId, timeMs, signBytes: proof?.message }, proof };
-  const { mark, warning } = floorOfState(state, read, chainId, context.now());
+  const { mark, warning, proof } = await readStateFloor(context, { file: state, chainId, stoppedCleanly });
   if (mark === undefined) throw usageError(warning ?? `${state} has no height`);
   if (warning !== undefined) context.stderr.write(`warning: ${warning}\n`);
   return { floor: mark, proof };

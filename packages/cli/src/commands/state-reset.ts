@@ -1,30 +1,8 @@
-/**
- * `state reset`: a chain begins again under the same id. `planReset` decides what goes into the
- * store. This file has the flags, the question and the words.
- */
+/** `state reset`: a chain begins again under the same id. This file has the flags, the question and the words. */
 
-import {
-  planReset,
-  type ResetClaim,
-  type ResetEvidence,
-  type ResetPlan,
-  type ResetRefusal,
-  type ResetVerdict,
-  refusalText,
-} from '@quorumsign/cosigner';
-import { watchReset } from '@quorumsign/daemon';
-import {
-  assertNotRootIn,
-  type Config,
-  editHomeStore,
-  readCurrentEpoch,
-  readEndpoints,
-  readNextKey,
-  resetNotes,
-  shellWord,
-} from '@quorumsign/home';
-import { readGroup } from '@quorumsign/keystore';
-import { silentLogger } from '@quorumsign/runtime';
+import { type ResetClaim, type ResetPlan, type ResetRefusal, refusalText } from '@quorumsign/cosigner';
+import { resetChain } from '@quorumsign/daemon';
+import { findResetTarget, shellWord } from '@quorumsign/home';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
 import { parseHeight } from '../create/floor.js';
 import { CliError, usageError } from '../errors.js';
@@ -49,39 +27,29 @@ export async function stateReset(
   context: CommandContext,
 ): Promise<void> {
   const { config } = await loadCommandConfig(options.home, context, [chainId]);
-  await assertNotRootIn(options.home);
-  const { cosigner, chains } = config;
-  const chain = chains.find((each) => each.chainId === chainId);
-  if (chain === undefined) {
-    const found = chains.map((each) => each.chainId).join(', ');
-    throw usageError(`there is no chain ${chainId}; quorumsign.yaml has ${found}`);
-  }
+  const { cosigner } = config;
+  const target = await findResetTarget({ home: options.home, config }, chainId);
   const claim = {
     chainId,
     floor: flags.floor === undefined ? undefined : parseFloor(flags.floor),
-    configuredFloor: chain.floor,
-    standBy: chain.standBy,
     life: flags.resetNumber === undefined ? undefined : parseResetNumber(flags.resetNumber),
     forgets: flags.forgetUpTo === undefined ? undefined : parseHeight(flags.forgetUpTo, { flag: '--forget-up-to' }),
     accepts: flags.acceptFloor === undefined ? undefined : parseHeight(flags.acceptFloor, { flag: '--accept-floor' }),
-    nowMs: context.now().getTime(),
   };
-  const plan = await editHomeStore(options.home, config, async (known, append) => {
-    const verdict = planReset(known, claim);
-    if (verdict.kind === 'refused') throw refusalError(verdict.refusal, chainId, cosigner);
-    if (verdict.life > verdict.from || claim.floor !== undefined)
-      await assertNotRefuted({ home: options.home, config, chain }, (shown) => planReset(known, claim, shown), context);
-    if (claim.life === undefined)
-      context.stderr.write(
-        `!! Without a number, this command forgets the new chain's votes if it runs again. Give --reset-number ${verdict.life}.\n`,
-      );
-    for (const note of resetNotes(known)) context.stderr.write(`!! ${note}.\n`);
-    await confirm(chainId, riskOf(verdict, chainId), options, context);
-    await append(verdict.records);
-    return verdict;
+  const plan = await resetChain(context, {
+    ...target,
+    claim,
+    onUnchecked: (why) => context.stderr.write(`!! Nothing has checked that ${chainId} does not go on: ${why}.\n`),
+    approve: async (verdict, notes) => {
+      if (claim.life === undefined)
+        context.stderr.write(
+          `!! Without a number, this command forgets the new chain's votes if it runs again. Give --reset-number ${verdict.life}.\n`,
+        );
+      for (const note of notes) context.stderr.write(`!! ${note}.\n`);
+      await confirm(chainId, riskOf(verdict, chainId), options, context);
+    },
   });
-  // This comes last: no refusal and no failed write may follow a deletion.
-  await forgetInRedisOf(options.home, config, { chainId, plan }, context);
+  if (plan.kind === 'refused') throw refusalError(plan.refusal, chainId, cosigner);
   const { life, from, forgets } = plan;
   printAnswer(context, options, {
     json: {
@@ -94,35 +62,6 @@ export async function stateReset(
     },
     text: resultOf(plan, claim, cosigner),
   });
-}
-
-/** Evidence that cannot be had is named, and does not block. */
-async function assertNotRefuted(
-  { home, config, chain }: { readonly home: string; readonly config: Config; readonly chain: Config['chains'][number] },
-  plan: (shown: ResetEvidence) => ResetVerdict,
-  context: CommandContext,
-): Promise<void> {
-  const { chainId } = chain;
-  const unchecked = (why: string): undefined => {
-    context.stderr.write(`!! Nothing has checked that ${chainId} does not go on: ${why}.\n`);
-  };
-  if (!chain.rpc?.length) return unchecked('its entry has no rpc');
-  const read = await Promise.all([readEndpoints(home, chain), publicKeysOf(home, config, chainId)]).catch(
-    (error: Error) => unchecked(error.message),
-  );
-  if (read === undefined) return;
-  const [endpoints, publicKeys] = read;
-  const { refused, isChecked } = await watchReset({ chainId, endpoints, publicKeys }, plan, context);
-  if (refused?.kind === 'refused') throw refusalError(refused.refusal, chainId, config.cosigner);
-  if (!isChecked) unchecked('no RPC endpoint shows its blocks');
-}
-
-/** The key, and then the next one. A newcomer has none. */
-async function publicKeysOf(home: string, config: Config, chainId: string): Promise<Uint8Array[]> {
-  const current = await readCurrentEpoch(home, config);
-  if (!current) return [];
-  const { groupKey } = await readGroup(current.directory, chainId);
-  return [groupKey, await readNextKey(current.directory, chainId)].filter((key) => key !== undefined);
 }
 
 function parseFloor(text: string): bigint {
@@ -151,7 +90,11 @@ function riskOf({ from, life, earlierMs, forgets }: ResetPlan, chainId: string):
   );
 }
 
-function resultOf({ from, life, forgets, mark }: ResetPlan, { chainId, floor }: ResetClaim, cosigner: string): string {
+function resultOf(
+  { from, life, forgets, mark }: ResetPlan,
+  { chainId, floor }: Pick<ResetClaim, 'chainId' | 'floor'>,
+  cosigner: string,
+): string {
   const forgotten = forgets === undefined ? '' : `, and has forgotten its votes up to height ${forgets}`;
   const state = `${cosigner} ${life === from ? 'keeps' : 'has'} reset number ${life} for ${chainId}${forgotten}`;
   const begins =
@@ -205,34 +148,5 @@ function refusalError(refusal: ResetRefusal, chainId: string, cosigner: string):
         code: 'REFUSED',
         problem: `${chainId} was signed up to height ${refusal.height} under reset number ${refusal.from}. Under number ${refusal.life} those votes could be signed twice. Bring the other cosigners to number ${refusal.from} instead. Nothing was changed`,
       });
-  }
-}
-
-/**
- * Redis has a last signature for each reset number. A recovery from old backups can bring a number back,
- * so a signature of an earlier chain must not stay there. That of a life in use stays.
- *
- * @throws CliError `REFUSED` if that fails. The store is reset all the same
- */
-async function forgetInRedisOf(
-  home: string,
-  config: Config,
-  { chainId, plan: { from, life, isUsed } }: { readonly chainId: string; readonly plan: ResetPlan },
-  context: CommandContext,
-): Promise<void> {
-  if (config.audit.redis === null || life < from || life === 0) return;
-  try {
-    const [groupKey, nextKey] = await publicKeysOf(home, config, chainId);
-    if (groupKey === undefined) return;
-    const { forgetInRedis, startRedis } = await import('@quorumsign/daemon/redis');
-    const thread = await startRedis(home, config, config.audit.redis, {
-      openedAt: context.now(),
-      logger: silentLogger,
-    });
-    await forgetInRedis(thread, chainId, groupKey, isUsed ? [life - 1] : [life - 1, life], nextKey);
-  } catch (error) {
-    const reason = error instanceof Error ? error.message.replace(/^REFUSED: /, '') : String(error);
-    const problem = `${config.cosigner} has reset number ${life} for ${chainId} now, and can be started. But Redis may still have the last signature of the old chain (${reason}). When Redis works, run the same command again, with --reset-number ${life}`;
-    throw new CliError({ code: 'REFUSED', problem }, { cause: error });
   }
 }

@@ -4,12 +4,11 @@
  */
 
 import type { ForeignShares, Frost } from '@quorumsign/frost';
-import type { ClusterPlan, Dealt } from '@quorumsign/home';
-import { dealKey } from '@quorumsign/home';
+import { type ClusterPlan, chooseFloor, type Dealt, dealKey, type Floor, STANDBY } from '@quorumsign/home';
 import type { CommandContext } from '../context.js';
 import { usageError } from '../errors.js';
 import type { CreateFlags } from './create-options.js';
-import { type Floor, grantedFloor, readFloor, STANDBY } from './floor.js';
+import { floorRequestOf, grantedFloor } from './floor.js';
 import { readShards } from './read-shards.js';
 
 export interface KeySource {
@@ -32,7 +31,8 @@ export async function findKey(
     const floor = flags.rpc?.length ? STANDBY : { mark: undefined, warning: undefined };
     return { kind: 'shards', floor, dealt: { group, shares: undefined } };
   }
-  if (plan.noKey) return { kind: 'none', floor: await readFloor(flags, plan.chainId, context.now()), dealt: undefined };
+  if (plan.noKey)
+    return { kind: 'none', floor: await chooseFloor(context, floorRequestOf(flags, plan.chainId)), dealt: undefined };
   const identifiers = plan.cosigners.map(({ id }) => id);
   const dealt = await dealKey({ keyFile: flags.key, threshold: plan.threshold, identifiers, epoch: 1 }, frost, context);
   const floor = await grantedFloor(flags, plan.chainId, dealt, context);

@@ -1,7 +1,6 @@
 /** What `keys split` tells the operator: the entries for quorumsign.yaml, and the steps. */
 
-import { shellWord } from '@quorumsign/home';
-import type { Floor } from '../../create/floor.js';
+import { type Floor, shellWord } from '@quorumsign/home';
 import { IF_CHAIN_HALTS } from '../../create/halted-text.js';
 
 /**

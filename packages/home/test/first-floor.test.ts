@@ -3,12 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { checkSign, encodeVoteSignBytes, parseSignBytes } from '@quorumsign/sign-state';
 import { afterAll, describe, expect, it } from 'vitest';
-import { readFloor } from '../src/create/floor.js';
+import { chooseFloor } from '../src/state/first-floor.js';
 
 const folder = await mkdtemp(join(tmpdir(), 'quorumsign-floor-'));
 afterAll(() => rm(folder, { recursive: true }));
 const file = join(folder, 'state.json');
-const now = new Date(0);
+const context = { now: () => new Date(0) };
+const withState = { chainId: 'one', keyFile: 'key.json', given: { kind: 'state', file }, rpc: [] } as const;
 
 const vote = (type: 'prevote' | 'precommit', height: bigint, round = 0) =>
   encodeVoteSignBytes({
@@ -23,8 +24,7 @@ const vote = (type: 'prevote' | 'precommit', height: bigint, round = 0) =>
 /** Whether a key with this old state may sign a precommit at this height and round 2. */
 async function allows(state: object, height: bigint): Promise<boolean> {
   await writeFile(file, JSON.stringify(state));
-  const flags = { state: file, key: 'key.json', floor: undefined, neverSigned: false };
-  const { mark } = await readFloor(flags, 'one', now);
+  const { mark } = await chooseFloor(context, withState);
   return checkSign(mark, parseSignBytes(vote('precommit', height, 2))).kind === 'new';
 }
 
@@ -46,18 +46,17 @@ describe('the floor of an imported key', () => {
 
   it('is that of the state in the file of the key, if no other is given', async () => {
     const inside = { writtenBy: 'CometBFT', height: 5n, floor: 5n, last: undefined } as const;
-    const flags = { state: undefined, key: 'old.json', floor: undefined, neverSigned: false };
-    const { mark, warning } = await readFloor(flags, 'one', now, inside);
+    const request = { chainId: 'one', keyFile: 'old.json', given: undefined, rpc: [], inKeyFile: inside };
+    const { mark, warning } = await chooseFloor(context, request);
     expect(checkSign(mark, parseSignBytes(vote('precommit', 5n, 9))).kind).not.toBe('new');
     expect(checkSign(mark, parseSignBytes(vote('precommit', 6n))).kind).toBe('new');
     expect(warning).toMatch(/^old.json has its state inside: nothing up to height 5 is signed/);
-    expect((await readFloor({ ...flags, floor: '9' }, 'one', now, inside)).mark?.height).toBe(9n);
+    expect((await chooseFloor(context, { ...request, given: { kind: 'height', height: 9n } })).mark?.height).toBe(9n);
   });
 
   it('warns that a state is from tmkms, and says where the floor is', async () => {
     await writeFile(file, JSON.stringify({ height: '500', round: '2', step: 2, block_id: null }));
-    const flags = { state: file, key: 'key.json', floor: undefined, neverSigned: false };
-    expect((await readFloor(flags, 'one', now)).warning).toBe(
+    expect((await chooseFloor(context, withState)).warning).toBe(
       `${file} is the state of tmkms, which does not sync it to disk: the floor is height 501, one above its 500`,
     );
   });
