@@ -10,7 +10,11 @@ afterAll(() => rmSync(folder, { recursive: true }));
 describe("Raft's trace", () => {
   it('is appended to the file, and each line begins with the time of the clock', () => {
     const path = join(folder, 'alpha.trace');
-    for (const type of ['restart', 'become']) openRaftTrace(path, () => {})(`{"type":"${type}"}`);
+    for (const type of ['restart', 'become']) {
+      const trace = openRaftTrace(path, () => {});
+      trace.write(`{"type":"${type}"}`);
+      trace.close();
+    }
     const lines = readFileSync(path, 'utf8').trimEnd().split('\n');
     expect(lines.map((line) => JSON.parse(line))).toEqual([
       { at: expect.stringMatching(/^\d+$/), type: 'restart' },
@@ -20,8 +24,9 @@ describe("Raft's trace", () => {
 
   it.skipIf(!existsSync('/dev/full'))('reports its end once, and throws nothing, when the disk is full', () => {
     const reasons: string[] = [];
-    const take = openRaftTrace('/dev/full', (reason) => reasons.push(reason));
-    for (let line = 0; line < 3; line++) take('{"type":"append"}');
+    const trace = openRaftTrace('/dev/full', (reason) => reasons.push(reason));
+    for (let line = 0; line < 3; line++) trace.write('{"type":"append"}');
+    trace.close();
     expect(reasons).toEqual([expect.stringMatching(/ENOSPC/)]);
   });
 

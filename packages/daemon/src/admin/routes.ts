@@ -6,7 +6,7 @@ import { type HomeShares, homePaths } from '@quorumsign/home';
 import { z } from 'zod';
 import { askForBlock, type BlockDeps } from '../chain/block-question.js';
 import { askForHeight, heightSchema } from '../history/questions.js';
-import type { Reloader } from '../reload.js';
+import type { Reloader } from '../reload/reloader.js';
 import { memberCommands } from './members.js';
 import { pause } from './pause.js';
 import { type ResumeDeps, resume } from './resume.js';

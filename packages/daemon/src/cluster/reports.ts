@@ -1,0 +1,63 @@
+/** Puts the status of this process together from its parts, and fetches that of the other cosigners. */
+
+import type { ConsoleStatus } from '@quorumsign/console';
+import type { Cosigner } from '@quorumsign/cosigner';
+import type { BackupWatch } from '../backup/backup-watch.js';
+import type { BlockTally } from '../chain/block-tally.js';
+import { endpointWarnings } from '../chain/endpoint-warnings.js';
+import type { ChainProblems } from '../chain-problems.js';
+import type { HealthWatch } from '../health/health-watch.js';
+import type { SilenceWatch } from '../health/silence-watch.js';
+import type { OpenHistory } from '../history/open-history.js';
+import type { OpenRotation } from '../rotation/open-rotation.js';
+import { askOthers, type Other, sharedFor } from './others.js';
+
+/** This cosigner asks the others for their status at most once in this time. */
+const OTHERS_MS = 900;
+
+export interface Reports {
+  status(): ConsoleStatus;
+  /** Asks the other cosigners, and judges from their answers whether a chain is silent. */
+  others(): Promise<readonly Other[]>;
+  lastAnswers(): readonly Other[];
+}
+
+export interface Reporting {
+  readonly cosigner: Cosigner;
+  readonly problems: ChainProblems;
+  readonly history: OpenHistory;
+  readonly health: HealthWatch;
+  readonly silence: SilenceWatch;
+  readonly backups: BackupWatch;
+  readonly rotation: OpenRotation;
+  readonly tally: BlockTally;
+  now(): Date;
+}
+
+export function createReports(
+  about: Pick<ConsoleStatus, 'cluster' | 'cosigner' | 'version'>,
+  parts: Reporting,
+): Reports {
+  const { cosigner, problems, history, health, silence, backups, rotation, tally, now } = parts;
+  let lastAnswers: readonly Other[] = [];
+  const status = (): ConsoleStatus => {
+    const own = cosigner.status();
+    const chains = tally.addTo(silence.chainsOf(own));
+    const warnings = [
+      ...problems.warnings,
+      ...health.warningsBeside(own.chains),
+      ...backups.warnings(own),
+      ...rotation.heights.warnings,
+      ...endpointWarnings(chains),
+    ];
+    const backup = backups.status(own);
+    return { ...about, ...own, chains, warnings, backup, badChains: problems.all, recent: history.recent() };
+  };
+  const others = sharedFor(OTHERS_MS, now, async () => {
+    const answers = await askOthers(cosigner, now);
+    await silence.lookInTurns(status(), answers);
+    lastAnswers = answers;
+    return answers;
+  });
+  return { status, others, lastAnswers: () => lastAnswers };
+}

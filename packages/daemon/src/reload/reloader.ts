@@ -1,0 +1,95 @@
+/** Applies the current quorumsign.yaml to the running cosigner, after SIGHUP or `config reload`. */
+
+import {
+  type BadChains,
+  type Config,
+  copyAddedShares,
+  copyMountedFiles,
+  hasMountedShares,
+  loadUsableConfig,
+  sharesOnlyMounted,
+  type UndoIfLocked,
+} from '@quorumsign/home';
+import type { DaemonContext } from '../context.js';
+import { assertReloadable } from './fixed-settings.js';
+import { badEntriesError } from './reload-words.js';
+import { RunningConfig, type RunningConfigOptions } from './running-config.js';
+
+export interface Reloader {
+  /**
+   * @returns what changed, in words.
+   * @throws PartlyReloadedError if entries of `chains` are bad; after any other error nothing was changed
+   */
+  reload(): Promise<readonly string[]>;
+  /**
+   * The same if mounted files of the home have changed, or if a chain still waits; else does
+   * nothing.
+   */
+  reloadMounted(): Promise<void>;
+}
+
+export interface ReloaderOptions extends RunningConfigOptions {
+  /** Files of the home that are mounted elsewhere; undefined: none. */
+  readonly from: string | undefined;
+}
+
+export function createReloader(options: ReloaderOptions, context: DaemonContext): Reloader {
+  const { home, from } = options;
+  const running = new RunningConfig(options, context);
+  let lastTurn: Promise<unknown> = Promise.resolve();
+  let lastAdvice: string | undefined;
+  // One reload after the other. Two at once would start the same node twice.
+  const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
+    const next = lastTurn.then(work);
+    lastTurn = next.catch(() => undefined);
+    return next;
+  };
+  return {
+    reload: () => inTurn(() => reload(running, options)),
+    reloadMounted: () =>
+      inTurn(async () => {
+        if (from === undefined) return;
+        if ((await copyMountedFiles(from, home)) || running.isWaiting) await reload(running, options);
+        if (!(await hasMountedShares(from))) return;
+        const advice = await mountedSharesAdvice(from, options);
+        if (advice !== lastAdvice) options.logger.warn({}, advice);
+        lastAdvice = advice;
+      }),
+  };
+}
+
+async function reload(running: RunningConfig, options: ReloaderOptions): Promise<readonly string[]> {
+  const { home, from } = options;
+  if (from !== undefined) await copyMountedFiles(from, home);
+  const { config, bad } = await loadUsableConfig(home);
+  assertReloadable(config, options.started);
+  const restored = await options.shares.restoreKeys();
+  for (const warning of restored) options.logger.warn({}, warning);
+  const undo = await copyAdded(options, config, bad);
+  const { changes, kept } = await running.apply(config, bad).catch(async (error: unknown) => {
+    await undo?.(error);
+    throw error;
+  });
+  for (const { chainId, error } of bad.all) await undo?.(error, chainId);
+  if (changes.length > 0 || bad.all.length === 0) options.logger.info({ changes }, 'configuration reloaded');
+  if (bad.all.length > 0) throw badEntriesError(bad.all, kept, changes);
+  return [...restored, ...changes];
+}
+
+async function copyAdded(
+  { home, from, cosigner }: ReloaderOptions,
+  config: Config,
+  bad: BadChains,
+): Promise<UndoIfLocked | undefined> {
+  if (from === undefined) return undefined;
+  const { epoch } = cosigner.epochStatus();
+  return epoch.number > 0 ? await copyAddedShares({ from, home, config }, epoch, bad) : undefined;
+}
+
+async function mountedSharesAdvice(mounted: string, { home, started }: ReloaderOptions): Promise<string> {
+  const only = (await sharesOnlyMounted(mounted, home)).join(', ');
+  const name = started.cosigner;
+  return only === ''
+    ? `${mounted}/shares is not needed any more, and enough of such shares are the key: back it up, and delete the Secret ${name}-shares`
+    : `keep the Secret ${name}-shares: it has key shares of ${only}, and this home does not. Add the chain to the configuration. If the epoch has changed since those shares were made, use quorumsign keys rescue --from`;
+}

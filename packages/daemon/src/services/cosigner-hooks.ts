@@ -1,0 +1,59 @@
+/**
+ * What the cosigner asks of the rest of the process. The parts that answer are built from the
+ * cosigner, so they are connected after it is created. It asks nothing before it starts.
+ */
+
+import type { Cosigner, CosignerDeps } from '@quorumsign/cosigner';
+import { systemClock } from '@quorumsign/runtime';
+import { refreshWaitsFor } from '../backup/refresh-waits.js';
+import { readBlock } from '../chain/block-question.js';
+import type { OpenWatch } from '../chain/open-watch.js';
+import type { Evidence } from '../chain/testimony.js';
+import { answerOther } from '../cluster/others.js';
+import type { Reports } from '../cluster/reports.js';
+import type { OpenRotation } from '../rotation/open-rotation.js';
+
+interface Answering {
+  readonly cosigner: Cosigner;
+  readonly watch: OpenWatch;
+  readonly evidence: Evidence;
+  readonly rotation: OpenRotation;
+  readonly reports: Reports;
+  readonly historyDirectory: string;
+  now(): Date;
+}
+
+export class CosignerHooks {
+  #connected: Answering | undefined;
+
+  readonly deps: Pick<CosignerDeps, 'answer' | 'beforeNodes' | 'switchLookout' | 'refreshWaitsFor'> = {
+    answer: async (question) => answer(question, this.#parts),
+    beforeNodes: () => this.#parts.evidence.lookBeforeSigning(this.#parts.cosigner.status()),
+    switchLookout: {
+      tip: (chainId) => this.#parts.rotation.finder.tip(chainId),
+      voting: (chainId, height) => this.#parts.rotation.finder.voting(chainId, height),
+      look: (chainId, height) => this.#parts.rotation.finder.look(chainId, height),
+    },
+    refreshWaitsFor: () => refreshWaitsFor(this.#parts.reports.status(), this.#parts.reports.lastAnswers()),
+  };
+
+  connect(parts: Answering): void {
+    this.#connected = parts;
+  }
+
+  get #parts(): Answering {
+    if (this.#connected === undefined) throw new Error('the cosigner has asked something before its start');
+    return this.#connected;
+  }
+}
+
+function answer(question: Uint8Array, parts: Answering): Promise<Uint8Array> | Uint8Array {
+  const { watch, rotation, historyDirectory: history, now } = parts;
+  const { status } = parts.reports;
+  const blockDeps = { watch, status, clock: systemClock };
+  return (
+    watch.answer(question) ??
+    rotation.heights.answer(question) ??
+    answerOther(question, { status, history, now, block: (asked) => readBlock(asked, blockDeps) })
+  );
+}

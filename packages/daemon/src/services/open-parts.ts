@@ -1,0 +1,200 @@
+/**
+ * Builds the parts of a cosigner's process from its open home. Each is built from those before it,
+ * and none is started here. The lifecycle adopts at once whatever must be closed again.
+ */
+
+import type { ChainWatchEvents } from '@quorumsign/chain-watch';
+import { createMetrics, type Metrics } from '@quorumsign/console';
+import type { Cosigner } from '@quorumsign/cosigner';
+import type { AddressBook } from '@quorumsign/dial';
+import {
+  type BadChains,
+  type Config,
+  homePaths,
+  type openHome,
+  type SwitchRecord,
+  safetyMarginWarning,
+} from '@quorumsign/home';
+import { type Logger, systemClock } from '@quorumsign/runtime';
+import type { MarkRecord } from '@quorumsign/sign-state';
+import { BackupWatch } from '../backup/backup-watch.js';
+import { BlockTally } from '../chain/block-tally.js';
+import { type OpenWatch, openChainWatch, readAddedChains } from '../chain/open-watch.js';
+import { Evidence } from '../chain/testimony.js';
+import { ChainProblems } from '../chain-problems.js';
+import { createReports, type Reporting, type Reports } from '../cluster/reports.js';
+import type { DaemonContext } from '../context.js';
+import { HealthWatch } from '../health/health-watch.js';
+import { SilenceWatch } from '../health/silence-watch.js';
+import { createObserver } from '../history/observer.js';
+import { openHistory } from '../history/open-history.js';
+import { openNames } from '../names.js';
+import type { DaemonOptions } from '../options.js';
+import { openRaftTrace } from '../raft-trace.js';
+import { createReloader, type Reloader } from '../reload/reloader.js';
+import { openRotation } from '../rotation/open-rotation.js';
+import { CosignerHooks } from './cosigner-hooks.js';
+import type { Lifecycle } from './lifecycle.js';
+import type { ServiceName } from './order.js';
+
+/** What the process has when its home is open. */
+export interface Startup {
+  readonly options: DaemonOptions;
+  readonly context: DaemonContext;
+  readonly logger: Logger;
+  readonly lifecycle: Lifecycle<ServiceName>;
+  /** With the chains that have proved to be bad. */
+  readonly listed: Config;
+  readonly bad: BadChains;
+  readonly switches: readonly SwitchRecord[];
+  readonly opened: Awaited<ReturnType<typeof openHome>>;
+  /** Why the process stops, for the last line of the history. */
+  stopReason(): string;
+}
+
+/** The parts that need no cosigner. */
+interface BaseParts extends Startup, Omit<Reporting, 'cosigner' | 'rotation' | 'tally'> {
+  /** Without the bad chains. */
+  readonly config: Config;
+  readonly metrics: Metrics;
+  readonly addressBook: AddressBook;
+  /** What Redis remembers above the store's marks. The cosigner reads it whenever it takes up a chain. */
+  readonly signed: Map<string, MarkRecord>;
+}
+
+export interface Parts extends BaseParts, Reporting {
+  readonly watch: OpenWatch;
+  readonly evidence: Evidence;
+  readonly reloader: Reloader;
+  readonly reports: Reports;
+}
+
+export async function openParts(startup: Startup): Promise<Parts> {
+  const base = await openBase(startup);
+  const { context, logger, opened, config, problems, history, addressBook } = base;
+  const { home, version } = base.options;
+  const hooks = new CosignerHooks();
+  const cosigner = await openCosigner(base, hooks);
+
+  const listeners: Partial<ChainWatchEvents>[] = [];
+  const watch = await openChainWatch({ home, config, cosigner, listeners, addressBook, logger }, context);
+  const evidence = new Evidence(cosigner.sight, watch);
+  const tally = new BlockTally(watch);
+  listeners.push(evidence, tally);
+
+  let served: readonly { readonly chainId: string }[] = opened.cosigner.chains;
+  const chainIds = (): string[] => served.map(({ chainId }) => chainId).filter((id) => !problems.isUnserved(id));
+  const rotation = openRotation(
+    { home, stored: base.switches, cosigner, shares: opened.shares.files, watch, logger, history, chainIds },
+    context,
+  );
+  const parts = { ...base, cosigner, watch, evidence, tally, rotation };
+  const reloader = reloaderOf(parts, (next) => {
+    served = next.chains;
+    history.configure(next);
+    return [...base.silence.configure(next.chains), ...base.backups.configure(next)];
+  });
+  const reports = createReports({ cluster: config.cluster, cosigner: config.cosigner, version }, parts);
+  hooks.connect({ ...parts, reports, historyDirectory: homePaths(home).history });
+  return { ...parts, reloader, reports };
+}
+
+async function openBase(startup: Startup): Promise<BaseParts> {
+  const { context, logger, lifecycle, listed, bad } = startup;
+  const { home, version } = startup.options;
+  const { frost, store, shares, tls } = startup.opened;
+  lifecycle.adopt('store', () => store.close());
+  const config = bad.without(listed);
+  const problems = new ChainProblems(logger);
+  problems.set(bad.all);
+  // A newcomer has no share set yet.
+  const latest = shares.shareSets.at(-1);
+  const { threshold, members } = latest ?? { threshold: config.threshold, members: config.cosigners };
+  for (const warning of [tls.expiryWarning, safetyMarginWarning(threshold, members.length)])
+    if (warning !== undefined) logger.warn({}, warning);
+
+  // A chain that is not served for now must not cost the history its room.
+  const known = [...listed.chains, ...bad.all, ...(latest?.chains ?? [])];
+  const history = await openHistory(home, config, logger, context, known);
+  history.add({ kind: 'process', what: 'started', text: version });
+  lifecycle.adopt('history', () => {
+    history.add({ kind: 'process', what: 'stopped', text: startup.stopReason() });
+    return history.close();
+  });
+
+  const now = (): Date => context.now();
+  const silence = new SilenceWatch(config.chains, { logger, clock: systemClock, now });
+  await silence.recall(homePaths(home).history);
+  const names = openNames(context, logger);
+  lifecycle.adopt('resolver', () => names.close());
+  const homeIdentity = (): string | undefined => shares.files.homeKey()?.identity;
+  return {
+    ...startup,
+    config,
+    problems,
+    history,
+    silence,
+    now,
+    metrics: createMetrics(),
+    addressBook: names.addressBook,
+    health: new HealthWatch({ home, logger, context }),
+    backups: new BackupWatch(config, { home, frost, logger, context, homeIdentity }),
+    signed: await history.signedAbove(store, latest),
+  };
+}
+
+function openCosigner(base: BaseParts, hooks: CosignerHooks): Promise<Cosigner> {
+  const { logger, bad, problems, addressBook, signed } = base;
+  const { store, shares, admittedBy } = base.opened;
+  const file = base.options.raftTrace;
+  const traceEnded = (reason: string): void => logger.warn({ file, reason }, "Raft's trace ends here");
+  const trace = file === undefined ? undefined : openRaftTrace(file, traceEnded);
+  base.lifecycle.adopt('raft-trace', () => trace?.close());
+  return base.context.createCosigner(base.opened.cosigner, {
+    ...hooks.deps,
+    logger,
+    addressBook,
+    observer: createObserver(base.metrics, base.history, base.health, base.silence),
+    raftTrace: trace?.write,
+    store,
+    shareSets: shares.shareSets,
+    sharesAreChecked: true,
+    shareFiles: shares.files,
+    heldKeys: shares.heldKeys,
+    signed,
+    admittedBy,
+    leftOut: (chainId, error) => {
+      bad.add(chainId, error);
+      problems.set(bad.all);
+    },
+  });
+}
+
+function reloaderOf(parts: Omit<Parts, 'reloader' | 'reports'>, applied: (config: Config) => string[]): Reloader {
+  const { cosigner, logger, problems, watch, evidence, history, signed } = parts;
+  const { home, from, passphraseFile } = parts.options;
+  const { frost, store, shares, cosigner: loaded } = parts.opened;
+  return createReloader(
+    {
+      home,
+      from,
+      passphraseFile,
+      cosigner,
+      started: parts.config,
+      loaded,
+      shares: shares.files,
+      isWaiting: shares.waiting.length > 0,
+      frost,
+      logger,
+      problems,
+      prepareWatch: watch.prepare,
+      lookAhead: async (next, added) => evidence.lookAhead(await readAddedChains(home, next, added), watch.watchAhead),
+      recall: async (chains) => {
+        if (chains.length > 0)
+          for (const [chainId, mark] of await history.signedAbove(store, { chains })) signed.set(chainId, mark);
+      },
+      applied,
+    },
+    parts.context,
+  );
+}
