@@ -65,6 +65,14 @@ describe('the cores', () => {
     });
   }
 
+  it('the internal entry of runtime is pure too', () => {
+    const entry = join(root, 'packages/runtime/src/internal.ts');
+    for (const file of imports(entry).map((each) => join(entry, '..', each.replace(/js$/, 'ts'))))
+      expect(readFileSync(file, 'utf8'), file).not.toMatch(
+        /^import (?!type)|\b(Date|performance|process|crypto)\.\w|Math\.random|set(Timeout|Interval)/m,
+      );
+  });
+
   it('frost does not call the random functions of libsodium', () => {
     for (const file of sources('packages/frost/src')) {
       expect(readFileSync(file, 'utf8'), file).not.toMatch(/randombytes|_random\(|keypair\(/);

@@ -74,7 +74,7 @@ export class ChainReader {
         (endpoint, index) =>
           kept[index] ?? [
             new Source(endpoint, this.#keys, deps),
-            new ProblemLog(deps.logger, { chainId: this.#chainId, endpoint: endpoint.name }),
+            new ProblemLog(deps, { chainId: this.#chainId, endpoint: endpoint.name }),
           ],
       ),
     );
@@ -90,7 +90,7 @@ export class ChainReader {
     this.#ledger.settle(sources, this.hasKeys);
     const shown = [...this.#logs].map(([source, log]) => {
       const reading = this.#judged(source);
-      log.take(reading, nowMs);
+      log.take(reading);
       const { state, height, problem, askedMs } = reading;
       return { name: source.endpoint.name, state, height, problem: problem?.text, readBy: source.readBy, askedMs };
     });

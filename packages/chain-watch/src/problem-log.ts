@@ -1,7 +1,8 @@
 /** One warning for each problem of an endpoint, and one line when it is over. */
 
-import type { Logger } from '@quorumsign/runtime';
-import type { Cause } from './problem.js';
+import type { Clock, Logger } from '@quorumsign/runtime';
+import { Throttle } from '@quorumsign/runtime/internal';
+import { CAUSES, type Cause } from './problem.js';
 import type { Reading } from './reading.js';
 
 /** A problem that comes back within this time is not logged again, unless it lasts beyond it. */
@@ -10,22 +11,25 @@ const QUIET_MS = 300_000;
 export class ProblemLog {
   readonly #logger: Logger;
   readonly #fields: Readonly<Record<string, string>>;
-  readonly #warnedMs = new Map<Cause, number>();
+  readonly #throttle: Throttle;
   #logged: Cause | undefined;
 
-  constructor(logger: Logger, fields: { readonly chainId: string; readonly endpoint: string }) {
+  constructor(
+    { logger, clock }: { readonly logger: Logger; readonly clock: Clock },
+    fields: { readonly chainId: string; readonly endpoint: string },
+  ) {
     this.#logger = logger;
     this.#fields = fields;
+    this.#throttle = new Throttle(() => clock.nowMs(), { quietMs: QUIET_MS, kindsMax: CAUSES.length });
   }
 
-  take({ state, problem }: Reading, nowMs: number): void {
+  take({ state, problem }: Reading): void {
     if (state === 'unknown' || problem?.cause === this.#logged) return;
     if (problem === undefined) {
       this.#logged = undefined;
       this.#logger.info(this.#fields, 'an RPC endpoint is in order again');
-    } else if (nowMs - (this.#warnedMs.get(problem.cause) ?? Number.NEGATIVE_INFINITY) > QUIET_MS) {
+    } else if (this.#throttle.due('endpoint', problem.cause) !== undefined) {
       this.#logged = problem.cause;
-      this.#warnedMs.set(problem.cause, nowMs);
       this.#logger.warn({ ...this.#fields, reason: problem.text }, 'an RPC endpoint has a problem');
     }
   }

@@ -16,7 +16,6 @@ export {
   INCLUSIONS,
   type OnChain,
   RPC_WARNING,
-  STRIP_BLOCKS_MAX,
 } from './on-chain.js';
 export type { RunningServer } from './running-server.js';
 export {
@@ -41,3 +40,4 @@ export {
   type StatusJson,
   validatorAddress,
 } from './status.js';
+export { STRIP_BLOCKS_MAX } from './status-schema.js';

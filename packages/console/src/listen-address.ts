@@ -3,6 +3,7 @@
  * picks a free port.
  */
 
+import { parseHostPort } from '@quorumsign/runtime/internal';
 import { ConsoleError } from './errors.js';
 
 export interface ListenAddress {
@@ -17,11 +18,9 @@ export interface ListenAddress {
  * @throws ConsoleError `ADDRESS_INVALID`
  */
 export function parseListenAddress(address: string): ListenAddress {
-  const match = /^(?:\[([0-9A-Fa-f:.]+)\]|([A-Za-z0-9._-]+)):([0-9]{1,5})$/.exec(address);
-  const host = match?.[1] ?? match?.[2];
-  const port = Number(match?.[3]);
-  if (host === undefined || !(port <= 65_535)) throw new ConsoleError({ code: 'ADDRESS_INVALID', address });
-  return { host, port };
+  const parsed = parseHostPort(address);
+  if ('problem' in parsed) throw new ConsoleError({ code: 'ADDRESS_INVALID', address });
+  return parsed;
 }
 
 /** The inverse of {@link parseListenAddress}. */

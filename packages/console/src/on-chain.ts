@@ -3,40 +3,21 @@
  * every few seconds, so the recent blocks are one letter each.
  */
 
+import type * as schema from './status-schema.js';
+import { type JsonOf, STRIP_BLOCKS_MAX } from './status-schema.js';
+
 export const INCLUSIONS = ['signed', 'nil', 'missed', 'outside'] as const;
 /** What a commit says of the validator. `outside`: not in the active set. */
 export type Inclusion = (typeof INCLUSIONS)[number];
 
 export const RPC_WARNING = 'rpc';
-export const STRIP_BLOCKS_MAX = 100;
 const LETTERS: Readonly<Record<Inclusion, string>> = { signed: 's', nil: 'n', missed: 'm', outside: 'o' };
 const BY_LETTER: ReadonlyMap<string, Inclusion> = new Map(INCLUSIONS.map((each) => [LETTERS[each], each]));
 const UNKNOWN_LETTER = '?';
 
-export interface OnChain {
-  /** Whether the key was in the active set at `height`. Null: not known. */
-  readonly active: boolean | null;
-  /** Of the last letter of `blocks`. Null while there is none. */
-  readonly height: string | null;
-  /** Oldest first: `s` signed, `n` nil, `m` missed, `o` outside the active set, `?` not known. */
-  readonly blocks: string;
-  /** Up to `height`. A precommit for nil is no miss, because the chain counts it as present. */
-  readonly missedInARow: number;
-  /** Of the blocks that were made since this cosigner started. */
-  readonly counts: Readonly<Record<Inclusion, number>>;
-  readonly endpoints: readonly EndpointJson[];
-}
+export type OnChain = JsonOf<typeof schema.onChain>;
 
-export interface EndpointJson {
-  /** Has no secret of the URL. */
-  readonly name: string;
-  /** `unknown`, `live`, `stale`, `catching-up`, `other-chain` or `failing`. A later release may have more. */
-  readonly state: string;
-  readonly height: string | null;
-  readonly problem?: string | undefined;
-  /** The cosigner that polls it for the cluster. Absent: this one. */
-  readonly readBy?: string | undefined;
-}
+export type EndpointJson = JsonOf<typeof schema.endpoint>;
 
 export interface StripBlock {
   readonly height: bigint;

@@ -3,46 +3,18 @@
  * cosigners tell each other their `Progress`, and each judges the whole cluster from that.
  */
 
+import type * as schema from './status-schema.js';
+import type { JsonOf } from './status-schema.js';
+
 export const SILENCE_CAUSES = ['refused', 'no-quorum', 'no-node', 'not-asked'] as const;
 export type SilenceCause = (typeof SILENCE_CAUSES)[number];
 
-export interface Silence {
-  readonly chainId: string;
-  /** One of {@link SILENCE_CAUSES}. A later release may have more. */
-  readonly cause: string;
-  /** When it began, in milliseconds since 1970. */
-  readonly sinceMs: number;
-  /** How long it has lasted, the last reason, and what to do. */
-  readonly text: string;
-}
+export type Silence = JsonOf<typeof schema.silence>;
 
 /** What one cosigner has seen of a chain. It has ages and no times, because clocks may differ. */
-export interface Progress {
-  /** Time since the mark of any cosigner rose. Null if the cluster has never voted. */
-  readonly quietMs: number | null;
-  /** The last new signature that a node got from this cosigner. */
-  readonly signed: { readonly ageMs: number; readonly node: string } | null;
-  /** The usual time between two heights that it was asked for. Null before the second height. */
-  readonly gapMs: number | null;
-  /** Its requests that got no signature, since the last new signature of the cluster. */
-  readonly unsigned: Unsigned | null;
-  /** For how long its nodes have gone from height to height without a precommit; absent: they have not. */
-  readonly withoutPrecommitMs?: number | undefined;
-  /** Why the last request failed in that time; absent: none did. */
-  readonly precommitProblem?: string | undefined;
-}
+export type Progress = JsonOf<typeof schema.progress>;
 
-export interface Unsigned {
-  readonly firstAgeMs: number;
-  readonly lastAgeMs: number;
-  /** The nodes that asked. */
-  readonly nodes: readonly string[];
-  /** How the last request ended. */
-  readonly outcome: 'refused' | 'given-up' | 'abandoned';
-  readonly reason: string;
-  /** What it asked for, with a decimal height. Null if it was refused before that was read. */
-  readonly asked: { readonly height: string; readonly round: number; readonly step: string } | null;
-}
+export type Unsigned = JsonOf<typeof schema.unsigned>;
 
 const CAUSE_WORDS: ReadonlyMap<string, string> = new Map<SilenceCause, string>([
   ['refused', 'its votes are refused'],

@@ -8,6 +8,8 @@ import { createHash } from 'node:crypto';
 import type { OnChain } from './on-chain.js';
 import { type Readiness, unreadyReason } from './readiness.js';
 import type { Progress, Silence } from './silence.js';
+import type * as schema from './status-schema.js';
+import type { JsonOf } from './status-schema.js';
 
 export interface ConsolePeer {
   readonly name: string;
@@ -58,43 +60,15 @@ export interface ConsoleChain {
 }
 
 /** A problem that an operator must fix, and its remedy, in words. */
-export interface ConsoleWarning {
-  /** From a closed set. */
-  readonly kind: string;
-  readonly text: string;
-}
+export type ConsoleWarning = JsonOf<typeof schema.warning>;
 
 /** An entry of `chains` that the last start or reload could not use. */
-export interface ConsoleBadChain {
-  /** `chains.3` for an entry whose id cannot be read. */
-  readonly chainId: string;
-  /** True: the chain goes on with the settings that it had. */
-  readonly served: boolean;
-  readonly problem: string;
-}
+export type ConsoleBadChain = JsonOf<typeof schema.badChain>;
 
-export interface ConsoleBackup {
-  /** Backups are set up: a missing one is a warning, and a scheduled refresh waits for it. */
-  readonly required: boolean;
-  /** The cosigner knows of a backup with all its key shares of the current epoch. */
-  readonly current: boolean;
-}
+export type ConsoleBackup = JsonOf<typeof schema.backup>;
 
 /** The signatures and leaders that one cosigner has seen last, oldest first. `at` is ISO 8601. */
-export interface ConsoleRecent {
-  readonly signatures: readonly {
-    readonly at: string;
-    readonly chainId: string;
-    /** Decimal. */
-    readonly height: string;
-    readonly round: number;
-    readonly step: string;
-    /** From the request to the signature. */
-    readonly ms: number;
-  }[];
-  /** `leader` is empty while there is none. */
-  readonly leaders: readonly { readonly at: string; readonly leader: string }[];
-}
+export type ConsoleRecent = JsonOf<typeof schema.recent>;
 
 export interface ConsoleStatus extends Readiness {
   readonly cluster: string;
@@ -115,76 +89,12 @@ export interface ConsoleStatus extends Readiness {
   readonly badChains?: readonly ConsoleBadChain[] | undefined;
 }
 
-export interface StatusJson {
-  readonly cluster: string;
-  readonly cosigner: string;
-  readonly version: string;
-  readonly ready: boolean;
-  /** Why it is not ready, in words. Null when it is ready. */
-  readonly unready: string | null;
-  readonly role: string;
-  readonly leader: string | null;
-  readonly term: number;
-  readonly threshold: number;
-  readonly safetyMargin: number;
-  readonly epoch: number;
-  readonly peers: readonly {
-    readonly name: string;
-    readonly connected: boolean;
-    readonly rttMs: number | null;
-    readonly fenced: boolean;
-    readonly lastError?: string | undefined;
-  }[];
-  readonly chains: readonly {
-    readonly chainId: string;
-    /** Base64; null while the cosigner is in no epoch. */
-    readonly publicKey: string | null;
-    /** Upper-case hex. */
-    readonly address: string | null;
-    /** Absent unless the chain has a next key. */
-    readonly rotation?: RotationJson | undefined;
-    readonly height: string | null;
-    readonly round: number | null;
-    readonly step: string | null;
-    readonly nodes: readonly NodeJson[];
-    readonly nonces: number;
-    /** Null while the validator votes, or is not expected to. Older releases have neither field. */
-    readonly silence?: Silence | null | undefined;
-    readonly progress?: Progress | undefined;
-    /** Absent while the chain is signed. */
-    readonly pause?: { readonly cause: string; readonly text: string } | null | undefined;
-    /** Absent without RPC endpoints. */
-    readonly onChain?: OnChain | undefined;
-  }[];
-  readonly warnings: readonly ConsoleWarning[];
-  readonly recent: ConsoleRecent;
-  /** Absent while there is no key, and in older releases. */
-  readonly backup?: ConsoleBackup | undefined;
-  readonly badChains?: readonly ConsoleBadChain[] | undefined;
-}
+export type StatusJson = JsonOf<typeof schema.statusSchema>;
 
 /** A chain's two keys. Addresses are upper-case hex. */
-export interface RotationJson {
-  readonly oldAddress: string;
-  readonly nextAddress: string;
-  /** The first height of the next key; null: not known. */
-  readonly fromHeight: string | null;
-  readonly switched: boolean;
-}
+export type RotationJson = JsonOf<typeof schema.rotation>;
 
-export interface NodeJson {
-  readonly address: string;
-  /** The node asks this cosigner. */
-  readonly connected: boolean;
-  /** There is a connection, but the node asks another cosigner. */
-  readonly standby?: boolean | undefined;
-  /**
-   * How often its connection failed or was lost, by cause. Absent for an address that nodes dial.
-   */
-  readonly failures?: Readonly<Record<string, number>> | undefined;
-  /** Absent before the first failure. */
-  readonly lastFailure?: { readonly cause: string; readonly error: string; readonly ageMs: number } | undefined;
-}
+export type NodeJson = JsonOf<typeof schema.node>;
 
 /** The JSON of `/status`, of the admin socket and of `status -o json`. */
 export function renderStatus(status: ConsoleStatus): StatusJson {

@@ -1,4 +1,4 @@
-import { REASONS_MAX } from '@quorumsign/port-guard';
+import { KINDS_MAX } from '@quorumsign/runtime/internal';
 import { describe, expect, it } from 'vitest';
 import { CoreEvents } from '../src/shell/core-events.js';
 
@@ -80,8 +80,8 @@ describe('a bad frame in the log', () => {
 
   it('has a limited number of reasons, whatever a peer invents', () => {
     const { badFrame, said } = setUp();
-    for (let at = 0; at < 10 * REASONS_MAX; at++) badFrame('beta', 'x'.repeat(at));
-    expect(said()).toHaveLength(REASONS_MAX);
+    for (let at = 0; at < 10 * KINDS_MAX; at++) badFrame('beta', 'x'.repeat(at));
+    expect(said()).toHaveLength(KINDS_MAX);
   });
 });
 

@@ -12,8 +12,9 @@ import { type AddressInfo, isIPv6 } from 'node:net';
 import { createServer, type TLSSocket, type Server as TlsServer } from 'node:tls';
 import { Server, ServerCredentials, type ServerDuplexStream, status } from '@grpc/grpc-js';
 import { guardStreams } from '@quorumsign/grpc-guard';
-import { ConnectionPlaces, peerKey, RepeatLog, Repeats } from '@quorumsign/port-guard';
+import { ConnectionPlaces, peerKey } from '@quorumsign/port-guard';
 import type { Clock, Logger } from '@quorumsign/runtime';
+import { Throttle, ThrottledLog } from '@quorumsign/runtime/internal';
 import { HANDSHAKE_TIMEOUT_MS, LINGER_MS } from './connection.js';
 import { PeerError } from './errors.js';
 import { PEER_SERVICE, SERVER_OPTIONS, widenWindow } from './grpc-service.js';
@@ -62,13 +63,16 @@ export class PeerListener {
   readonly #guests = new Map<string, Guest>();
   readonly #places: ConnectionPlaces;
   /** For events that anybody who reaches the port can cause, as often as they like. */
-  readonly #strangers: RepeatLog;
+  readonly #strangers: ThrottledLog;
 
   constructor(options: ListenerOptions, deps: { readonly clock: Clock; readonly logger: Logger }) {
     this.#options = options;
     this.#clock = deps.clock;
     this.#logger = deps.logger;
-    this.#strangers = new RepeatLog(deps.logger, new Repeats(() => deps.clock.nowMs(), STRANGERS_MAX));
+    this.#strangers = new ThrottledLog(
+      deps.logger,
+      new Throttle(() => deps.clock.nowMs(), { sourcesMax: STRANGERS_MAX }),
+    );
     this.#places = new ConnectionPlaces(SOCKETS_MAX, (from) =>
       this.#strangers.say(
         'warn',

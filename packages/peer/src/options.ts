@@ -1,9 +1,9 @@
 /** The transport's options, checked in one place. */
 
+import { parseHostPort } from '@quorumsign/runtime/internal';
 import { PeerError } from './errors.js';
 import { ID_BYTES, PROTOCOL_VERSION, PROTOCOL_VERSION_MIN, type VersionRange } from './hello.js';
 import { SILENCE_MS_DEFAULT } from './liveness.js';
-import { splitAddress } from './tcp-probe.js';
 import type { PeerTlsIdentity } from './tls-settings.js';
 import type { PeerAddress } from './transport.js';
 
@@ -86,8 +86,8 @@ export function checkGrpcOptions(options: GrpcTransportOptions): void {
 }
 
 function checkAddress(what: string, address: string, portMin: number): void {
-  const { host, port } = splitAddress(address);
-  const valid = host !== '' && Number.isInteger(port) && port >= portMin && port <= 65_535 && /:\d+$/.test(address);
+  const parsed = parseHostPort(address, 'any');
+  const valid = 'host' in parsed && parsed.host !== '' && parsed.port >= portMin;
   expect(valid, what, 'HOST:PORT', `"${address}"`);
 }
 

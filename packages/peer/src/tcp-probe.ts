@@ -10,6 +10,7 @@
 
 import { isIP } from 'node:net';
 import { type DialDeps, dial, formatAddress } from '@quorumsign/dial';
+import { parseHostPort } from '@quorumsign/runtime/internal';
 
 export type ProbeResult =
   /** `ip:port`; an IPv6 address in brackets. */
@@ -50,9 +51,7 @@ export function hasName(address: string): boolean {
 
 /** Splits `host:port`. An IPv6 address is in brackets. */
 export function splitAddress(address: string): { readonly host: string; readonly port: number } {
-  const colon = address.lastIndexOf(':');
-  return {
-    host: address.slice(0, Math.max(colon, 0)).replace(/^\[(.*)\]$/, '$1'),
-    port: Number(address.slice(colon + 1)),
-  };
+  const parsed = parseHostPort(address, 'any');
+  // Nothing can dial such a port, or listen on it.
+  return 'problem' in parsed ? { host: address, port: Number.NaN } : parsed;
 }

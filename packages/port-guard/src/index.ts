@@ -1,3 +1,2 @@
 export { ConnectionPlaces, type Guest, peerKey } from './connection-places.js';
-export { RepeatLog } from './repeat-log.js';
-export { REASONS_MAX, Repeats } from './repeats.js';
+export { REASONS_MAX, RepeatLog, Repeats } from './repeats.js';

@@ -6,6 +6,7 @@
 
 import { isIP } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
+import { parseHostPort } from '@quorumsign/runtime/internal';
 import { Cluster, Redis, type RedisOptions, SentinelConnector } from 'ioredis';
 import type { RedisSettings } from './settings.js';
 
@@ -104,9 +105,10 @@ function serverNameOf({ host }: Place): { readonly servername?: string } {
 }
 
 /** @param address - `HOST:PORT`, where an IPv6 address has no brackets */
-function parsePlace(address: string): Place {
-  const colon = address.lastIndexOf(':');
-  return { host: address.slice(0, colon), port: Number(address.slice(colon + 1)) };
+export function parsePlace(address: string): Place {
+  const parsed = parseHostPort(address, 'any');
+  // The library expects no error here. It reports one when it connects.
+  return 'problem' in parsed ? { host: address, port: Number.NaN } : parsed;
 }
 
 /**

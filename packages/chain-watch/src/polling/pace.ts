@@ -4,7 +4,8 @@
  * That wastes about one request in two blocks. Pure.
  */
 
-import { BLOCK_MS_MAX, lowerMedian } from '../reading.js';
+import { blockTimeMs } from '@quorumsign/runtime/internal';
+import { BLOCK_MS_MAX } from '../reading.js';
 
 const SAMPLES_MAX = 10;
 /** The first block has the time of the genesis file, so one interval says nothing. */
@@ -41,7 +42,7 @@ export class Pace {
       const before = all[index - 1];
       return before === undefined ? [] : (each.timeMs - before.timeMs) / Number(each.height - before.height);
     });
-    const median = lowerMedian(intervals, (ms) => ms);
+    const median = blockTimeMs(intervals);
     this.#samples = all;
     this.#blockMs = median === undefined ? undefined : Math.min(BLOCK_MS_MAX, Math.max(1, median));
   }

@@ -1,7 +1,7 @@
 /** Logs the events of the core, and passes them to the observer. */
 
-import { RepeatLog, Repeats } from '@quorumsign/port-guard';
 import type { Logger } from '@quorumsign/runtime';
+import { Throttle, ThrottledLog } from '@quorumsign/runtime/internal';
 import type { CoreEvent } from '../core/types.js';
 import type { CosignerObserver } from './config.js';
 
@@ -18,12 +18,12 @@ export class CoreEvents {
   readonly #logger: Logger;
   readonly #observer: CosignerObserver;
   /** Limits repeated log lines, because a peer can cause some events with every frame. */
-  readonly #fromPeers: RepeatLog;
+  readonly #fromPeers: ThrottledLog;
 
   constructor({ logger, observer, nowMs }: CoreEventsDeps) {
     this.#logger = logger;
     this.#observer = observer;
-    this.#fromPeers = new RepeatLog(logger, new Repeats(nowMs));
+    this.#fromPeers = new ThrottledLog(logger, new Throttle(nowMs));
   }
 
   peerConnected(peer: string): void {

@@ -3,9 +3,9 @@
  * after the answer has left.
  */
 
-import { RepeatLog, Repeats } from '@quorumsign/port-guard';
 import type { RawSignRequest, SignerBackend, SignRequest } from '@quorumsign/privval/signer';
 import type { Logger } from '@quorumsign/runtime';
+import { Throttle, ThrottledLog } from '@quorumsign/runtime/internal';
 import { formatHrs, parseSignBytes } from '@quorumsign/sign-state';
 import { sentLife } from '../core/lives/chain-lives.js';
 import type { Outcome, RawOutcome } from '../core/types.js';
@@ -34,7 +34,7 @@ export class NodeRequests {
    * On a port without TLS, anybody can cause refusals as often as they like. So repeated lines are
    * limited.
    */
-  readonly #log: RepeatLog;
+  readonly #log: ThrottledLog;
   /** For each waiting request: the function that runs when its node has gone. */
   readonly #waiting = new Set<() => void>();
   readonly #share = new FairShare();
@@ -42,7 +42,7 @@ export class NodeRequests {
 
   constructor(deps: NodeRequestsDeps) {
     this.#deps = deps;
-    this.#log = new RepeatLog(deps.logger, new Repeats(() => performance.now()));
+    this.#log = new ThrottledLog(deps.logger, new Throttle(() => performance.now()));
   }
 
   /** Number of requests that wait for an answer. */

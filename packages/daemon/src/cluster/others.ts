@@ -10,6 +10,7 @@ import {
   type StatusJson,
   silenceAsWarning,
 } from '@quorumsign/console';
+import { LIST_MAX } from '@quorumsign/console/internal';
 import type { Cosigner, OthersAnswer } from '@quorumsign/cosigner';
 import { CHAINS_MAX } from '@quorumsign/home';
 import { NewerFormatError } from '@quorumsign/runtime';
@@ -18,7 +19,7 @@ import { type BlockReport, blockQuestionSchema } from '../chain/block-question.j
 import { answerQuestion, type Height } from '../history/questions.js';
 import { inTurns } from './in-turns.js';
 import { decodeMessage, encodeMessage, packed, unpacked } from './question-format.js';
-import { LIST_MAX, type Reported, reportedSchema } from './reported.js';
+import { type Reported, reportedSchema } from './reported.js';
 
 /** The wait is short, so that a hanging cosigner does not hold back the status of the others. */
 const ANSWER_MS_MAX = 1000;

@@ -5,6 +5,7 @@
 
 import type { Progress, Unsigned } from '@quorumsign/console';
 import { NODES_MAX } from '@quorumsign/home';
+import { blockTimeMs } from '@quorumsign/runtime/internal';
 import { compareHrs, type Hrs } from '@quorumsign/sign-state';
 
 /** The usual gap is taken from so many heights. */
@@ -79,8 +80,7 @@ export class RequestRecord {
 
   report(nowMs: number): Omit<Progress, 'quietMs'> {
     const age = (atMs: number): number => Math.max(0, Math.round(nowMs - atMs));
-    const longestFirst = [...this.#gapsMs].sort((a, b) => b - a);
-    const gapMs = longestFirst[Math.floor(longestFirst.length / UNUSUAL_ONE_IN)];
+    const gapMs = blockTimeMs(this.#gapsMs, UNUSUAL_ONE_IN);
     return {
       signed: this.#signed === undefined ? null : { ageMs: age(this.#signed.atMs), node: this.#signed.node },
       gapMs: gapMs === undefined ? null : Math.round(gapMs),

@@ -6,6 +6,7 @@
  * dial.
  */
 
+import { parseHostPort } from '@quorumsign/runtime/internal';
 import { PrivvalError } from '../errors.js';
 import { parsePeerId } from '../noise/peer-id.js';
 
@@ -56,7 +57,11 @@ export function parseNodeAddress(address: string): NodeAddress {
   }
   if (scheme !== 'tcp' && scheme !== 'noise') throw invalid(`the scheme ${JSON.stringify(scheme)} is not supported`);
   const at = rest.lastIndexOf('@');
-  const { host, port } = parseHostPort(rest.slice(at + 1), invalid);
+  const parsed = parseHostPort(rest.slice(at + 1), 'named-zone');
+  if ('problem' in parsed && parsed.problem === 'malformed')
+    throw invalid('expected host:port, with an IPv6 address in brackets');
+  if ('problem' in parsed || parsed.port === 0) throw invalid('the port must be 1 to 65535');
+  const { host, port } = parsed;
   const identity = at < 0 ? undefined : rest.slice(0, at);
   if (scheme === 'noise') {
     if (identity === undefined) throw invalid("expected noise://PEERID@host:port with the node's peer id");
@@ -66,13 +71,4 @@ export function parseNodeAddress(address: string): NodeAddress {
     throw invalid('expected 40 hexadecimal digits before the @, the id of a SecretConnection identity');
   }
   return { kind: 'tcp', host, port, pinned: identity?.toLowerCase() };
-}
-
-function parseHostPort(text: string, invalid: (problem: string) => PrivvalError): { host: string; port: number } {
-  const match = /^(?:\[([0-9A-Fa-f:.]+(?:%[A-Za-z0-9_.-]+)?)\]|([A-Za-z0-9._-]+)):([0-9]{1,5})$/.exec(text);
-  if (match === null) throw invalid('expected host:port, with an IPv6 address in brackets');
-  const host = match[1] ?? match[2];
-  const port = Number(match[3]);
-  if (host === undefined || port < 1 || port > 65_535) throw invalid('the port must be 1 to 65535');
-  return { host, port };
 }

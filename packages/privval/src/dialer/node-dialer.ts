@@ -15,6 +15,7 @@
  */
 
 import type { Clock, Logger } from '@quorumsign/runtime';
+import { Throttle } from '@quorumsign/runtime/internal';
 import type { NodeChannel, OpenChannel } from '../channel/node-channel.js';
 import { PrivvalError } from '../errors.js';
 import { NodeSession } from '../requests/node-session.js';
@@ -22,12 +23,13 @@ import { handleMessage } from '../requests/request-handler.js';
 import type { SignerBackend } from '../signer-backend.js';
 import { type DialerTuning, REDIAL_MS_MAX } from './dialer-options.js';
 import { type Failure, type FailureCause, Failures } from './failures.js';
-import { OnceLog } from './once-log.js';
 
 /** A connection that served this long was healthy. Later problems are logged again. */
 const WELL_AFTER_MS = 10_000;
 /** A standby proves less, because anything that accepts connections looks like one. */
 const STANDBY_WELL_AFTER_MS = 60_000;
+/** A dialer tries every second while a node is away. Its labels are a closed set of states and codes. */
+const ONCE = { quietMs: Number.POSITIVE_INFINITY, kindsMax: Number.POSITIVE_INFINITY };
 /** A node that refuses this signer's identity closes the connection within this time. */
 const REFUSED_WITHIN_MS = 2_000;
 /** Pause if the node is of another chain. Meanwhile it finds a signer that knows its chain. */
@@ -81,7 +83,10 @@ export class NodeDialer {
   readonly #chainId: string;
   readonly #tuning: DialerTuning;
   readonly #deps: NodeDialerDeps;
-  readonly #log: OnceLog;
+  readonly #logFields: Readonly<Record<string, string>>;
+  readonly #throttle: Throttle;
+  /** Whether the last line in the log reports a problem. */
+  #logEndsBadly = false;
   #state: DialerState = 'stopped';
   #channel: NodeChannel | undefined;
   #session: NodeSession | undefined;
@@ -102,7 +107,8 @@ export class NodeDialer {
     this.#chainId = options.chainId;
     this.#tuning = options.tuning;
     this.#deps = deps;
-    this.#log = new OnceLog(deps.logger, { node: options.address, chainId: options.chainId });
+    this.#logFields = { node: options.address, chainId: options.chainId };
+    this.#throttle = new Throttle(() => deps.clock.nowMs(), ONCE);
   }
 
   /** Begins to dial; does nothing if already started. */
@@ -126,7 +132,7 @@ export class NodeDialer {
   giveUp(reason: string, level: 'info' | 'warn' = 'warn'): void {
     if (this.#state !== 'standby' && this.#state !== 'serving') return;
     this.#release();
-    this.#log.say(level, {
+    this.#logOnce(level, {
       label: `gave-up:${level}`,
       message: 'disconnected, so that the node uses another signer',
       fields: { reason },
@@ -177,7 +183,7 @@ export class NodeDialer {
     this.#clearTimer();
     this.#connections += 1;
     this.#connectedAtMs = this.#deps.clock.nowMs();
-    this.#log.say('info', { label: 'standby', message: 'connected, waiting for the node to begin' });
+    this.#logOnce('info', { label: 'standby', message: 'connected, waiting for the node to begin' });
     this.#enter('standby');
   }
 
@@ -208,14 +214,21 @@ export class NodeDialer {
     this.#lastRequestAtMs = this.#deps.clock.nowMs();
     this.#fruitlessDials = 0;
     if (this.#inUseSinceMs !== undefined) {
-      // `OnceLog` does not write "serving the node" again for a second connection. So the log may
+      // The dialer does not write "serving the node" again for a second connection. So the log may
       // end with the loss of the first one. When the second connection has been healthy for a
       // while, write the line again.
-      if (!this.#log.endsBadly || this.#msSince(this.#securedAtMs) < WELL_AFTER_MS) return;
-      this.#log.reset();
+      if (!this.#logEndsBadly || this.#msSince(this.#securedAtMs) < WELL_AFTER_MS) return;
+      this.#throttle.reset();
     }
     this.#inUseSinceMs ??= this.#lastRequestAtMs;
-    this.#log.say('info', { label: 'serving', message: 'serving the node' });
+    this.#logOnce('info', { label: 'serving', message: 'serving the node' });
+  }
+
+  /** Writes each label once, until the connection has been healthy again. */
+  #logOnce(level: 'info' | 'warn' | 'error', line: { label: string; message: string; fields?: object }): void {
+    if (this.#throttle.due('node', line.label) === undefined) return;
+    this.#logEndsBadly = level !== 'info';
+    this.#deps.logger[level]({ ...this.#logFields, ...line.fields }, line.message);
   }
 
   /** The connection failed or was lost. Logs that, and dials again. */
@@ -223,7 +236,7 @@ export class NodeDialer {
     const state = this.#state;
     const error = this.#explain(cause);
     const isWell = this.#msSince(this.#securedAtMs) >= WELL_AFTER_MS;
-    if (isWell || this.#msSince(this.#connectedAtMs) >= STANDBY_WELL_AFTER_MS) this.#log.reset();
+    if (isWell || this.#msSince(this.#connectedAtMs) >= STANDBY_WELL_AFTER_MS) this.#throttle.reset();
     // A connection that lasted cannot be part of a tight loop. So the next dial may come soon.
     if (this.#msSince(this.#connectedAtMs) >= REDIAL_MS_MAX) this.#fruitlessDials = 0;
     this.#release();
@@ -231,7 +244,7 @@ export class NodeDialer {
     const level = error.code === 'BACKEND_OUTCOME_INVALID' || error.code === 'REPLY_TOO_LARGE' ? 'error' : 'warn';
     const message = state === 'dialing' ? 'cannot reach the node' : 'lost the connection to the node';
     const fields = { code: error.code, reason: error.message, cause: error.cause };
-    this.#log.say(level, { label: `${state}:${error.code}:${errnoOf(error.cause)}`, message, fields });
+    this.#logOnce(level, { label: `${state}:${error.code}:${errnoOf(error.cause)}`, message, fields });
     const { redialMs } = this.#tuning;
     if (error.code === 'OTHER_CHAIN') this.#backOff(OTHER_CHAIN_REDIAL_MS);
     else this.#backOff(Math.min(REDIAL_MS_MAX, redialMs * 2 ** Math.min(this.#fruitlessDials - 1, 8)));

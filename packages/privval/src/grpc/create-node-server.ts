@@ -3,6 +3,7 @@
 import { Server, ServerCredentials, type ServerUnaryCall, type ServiceDefinition, status } from '@grpc/grpc-js';
 import { guardStreams } from '@quorumsign/grpc-guard';
 import { loadCertificateReader } from '@quorumsign/pki';
+import { parseHostPort } from '@quorumsign/runtime/internal';
 import { DEFAULT_REQUEST_BYTES_MAX } from '../dialer/dialer-options.js';
 import { PrivvalError } from '../errors.js';
 import type { RequestContext } from '../requests/request-handler.js';
@@ -181,7 +182,8 @@ class GrpcNodeServer implements NodeServer {
 
   #refusalOf(error: unknown, peer: string): CallRefusal {
     if (error instanceof CallRefusal && error.code !== status.INTERNAL) return error;
-    const from = peer.replace(/:\d+$/, '');
+    const parsed = parseHostPort(peer, 'any');
+    const from = 'host' in parsed ? parsed.host : peer;
     const message = error instanceof Error ? error.message : String(error);
     this.#listener?.refusals.failed('error', { from, reason: message }, 'a call of a node failed');
     return error instanceof CallRefusal

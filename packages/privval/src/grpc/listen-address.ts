@@ -4,6 +4,7 @@
  */
 
 import { isIPv4, isIPv6 } from 'node:net';
+import { parseHostPort } from '@quorumsign/runtime/internal';
 import { PrivvalError } from '../errors.js';
 
 export interface ListenAddress {
@@ -13,10 +14,8 @@ export interface ListenAddress {
 
 /** @throws PrivvalError `ADDRESS_INVALID` */
 export function parseGrpcListen(address: string): ListenAddress {
-  const match = /^grpc:\/\/(?:\[([0-9A-Fa-f:.%]+)\]|([A-Za-z0-9._-]+)):([0-9]{1,5})$/.exec(address);
-  const host = match?.[1] ?? match?.[2];
-  const port = Number(match?.[3] ?? Number.NaN);
-  if (host !== undefined && port <= 65_535) return { host, port };
+  const parsed = parseHostPort(address.slice('grpc://'.length), 'numbered-zone');
+  if (address.startsWith('grpc://') && 'host' in parsed) return parsed;
   throw new PrivvalError({ code: 'ADDRESS_INVALID', address, problem: 'expected grpc://HOST:PORT' });
 }
 

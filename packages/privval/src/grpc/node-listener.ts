@@ -31,7 +31,7 @@ import type { Clock, Logger } from '@quorumsign/runtime';
 import { PrivvalError } from '../errors.js';
 import { formatGrpcListen, type ListenAddress } from './listen-address.js';
 import type { NodeServerTls } from './node-server.js';
-import { RefusalLog } from './refusal-log.js';
+import { Refusals } from './refusals.js';
 import { tlsFailureReason } from './tls-failure.js';
 import type { LoadedTls } from './tls-files.js';
 
@@ -64,7 +64,7 @@ export interface NodeListenerDeps {
 }
 
 export class NodeListener {
-  readonly refusals: RefusalLog;
+  readonly refusals: Refusals;
   readonly #listen: ListenAddress;
   readonly #tls: NodeServerTls;
   readonly #deps: NodeListenerDeps;
@@ -79,7 +79,7 @@ export class NodeListener {
     this.#tls = tls;
     this.#deps = deps;
     this.#loaded = loaded;
-    this.refusals = new RefusalLog(deps);
+    this.refusals = new Refusals(deps);
     this.#server = loaded === undefined ? this.#plainServer() : this.#tlsServer(loaded);
     this.#places = new ConnectionPlaces(SOCKETS_MAX, (from) =>
       this.refusals.refuse(from, `over ${SOCKETS_MAX} connections`),

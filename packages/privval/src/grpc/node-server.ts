@@ -11,7 +11,7 @@
 import type { Clock, Logger } from '@quorumsign/runtime';
 import type { SignExtensions } from '../requests/sign-checks.js';
 import type { SignerBackend } from '../signer-backend.js';
-import type { Refusal } from './refusal-log.js';
+import type { Refusal } from './refusals.js';
 
 /**
  * TLS 1.3 only. The files are PEM. The server reads them again when they change, and live

@@ -8,6 +8,10 @@
  *
  * A signature pulls both lines down, so that a healthy month earns a faulty node nothing. But it
  * does so slowly, because a signed height may be an old one: the node may be catching up.
+ *
+ * The pace is the rate at which heights were signed over about a day, and it is stored. It is not
+ * the block time (`blockTimeMs`), which follows the last few blocks. A faulty node could change that
+ * within seconds, and so raise the line that should expose it.
  */
 
 import type { HeightBudget } from '../storage/records.js';

@@ -8,6 +8,7 @@
  */
 
 import type { GroupPublic, ResharingPlan } from '@quorumsign/frost';
+import { parseHostPort } from '@quorumsign/runtime/internal';
 import { equalBytes } from '@quorumsign/sign-state';
 import { MEMBERS_MAX } from 'raft-ts';
 import { bytesToHex } from '../../core/bytes.js';
@@ -24,8 +25,6 @@ const NONCE_BYTES = 16;
 const PARTIES_MAX = 32;
 /** Names and addresses go to the operator's screen, to folders and to the transport. */
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
-const ADDRESS = /^(?:\[[0-9A-Fa-f:.]+\]|[A-Za-z0-9._-]+):([1-9][0-9]{0,4})$/;
-const PORT_MAX = 65_535;
 /** Length of a holder with its attestation and a commitment. */
 const HOLDER_BYTES = 128;
 /** Length of what one closing says of a member, and of the marks of a chain in all its lives, at most. */
@@ -253,11 +252,17 @@ function problemOfMembers(members: readonly EpochMember[]): string | undefined {
   if (members.length === 0) return 'a cluster needs at least one member';
   if (!members.every(({ name }) => NAME.test(name)))
     return 'a name must have 1 to 63 letters, digits, dots, dashes and underscores';
-  const lost = members.find(({ address }) => Number(ADDRESS.exec(address)?.[1] ?? PORT_MAX + 1) > PORT_MAX);
+  const lost = members.find(({ address }) => !isMemberAddress(address));
   if (lost !== undefined) return `the address of ${lost.name} must be HOST:PORT`;
   if (new Set(members.map(({ name }) => name)).size !== members.length) return 'expected each member once';
   const isAscending = members.every(({ identifier }, at) => identifier > (members[at - 1]?.identifier ?? 0));
   return isAscending ? undefined : 'expected members with ascending identifiers';
+}
+
+/** All releases must judge a change alike, and none takes a port that begins with 0. */
+export function isMemberAddress(address: string): boolean {
+  const parsed = parseHostPort(address);
+  return 'port' in parsed && parsed.port > 0 && address.endsWith(`:${parsed.port}`);
 }
 
 function problemOfThreshold(threshold: number, members: number): string | undefined {

@@ -6,8 +6,8 @@
  * try would hide the important one.
  */
 
-import { RepeatLog, Repeats } from '@quorumsign/port-guard';
 import type { Clock, Logger } from '@quorumsign/runtime';
+import { Throttle, ThrottledLog } from '@quorumsign/runtime/internal';
 
 /** Number of addresses that the log keeps apart. */
 const ADDRESSES_MAX = 8;
@@ -17,15 +17,15 @@ export interface Refusal {
   readonly ageMs: number;
 }
 
-export class RefusalLog {
+export class Refusals {
   readonly #clock: Clock;
-  readonly #log: RepeatLog;
+  readonly #log: ThrottledLog;
   #count = 0;
   #last: { readonly reason: string; readonly atMs: number } | undefined;
 
   constructor({ logger, clock }: { readonly logger: Logger; readonly clock: Clock }) {
     this.#clock = clock;
-    this.#log = new RepeatLog(logger, new Repeats(() => clock.nowMs(), ADDRESSES_MAX));
+    this.#log = new ThrottledLog(logger, new Throttle(() => clock.nowMs(), { sourcesMax: ADDRESSES_MAX }));
   }
 
   get count(): number {

@@ -1,0 +1,1 @@
+export { LIST_MAX, statusSchema, text as statusText } from './status-schema.js';

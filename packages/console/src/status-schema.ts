@@ -1,0 +1,200 @@
+/**
+ * The status as JSON. Its types are derived from this schema, with which a command or another
+ * cosigner reads it. The sender may be Byzantine, so texts and lists have size limits, and unknown
+ * fields are dropped. The reader must limit the lists that grow with the number of chains.
+ */
+
+import { z } from 'zod';
+
+type DeepReadonly<T> = { readonly [Key in keyof T]: DeepReadonly<T[Key]> };
+export type JsonOf<Schema> = DeepReadonly<z.output<Schema>>;
+
+export const LIST_MAX = 100;
+export const STRIP_BLOCKS_MAX = 100;
+const TEXT_MAX = 500;
+/** The text of a silence has a reason, the nodes and a remedy. */
+const SILENCE_TEXT_MAX = 2000;
+export const text = z.string().transform((found) => found.slice(0, TEXT_MAX));
+
+export const node = z.object({
+  address: text,
+  /** The node asks this cosigner. */
+  connected: z.boolean(),
+  /** There is a connection, but the node asks another cosigner. */
+  standby: z.boolean().optional(),
+  /**
+   * How often its connection failed or was lost, by cause. Absent for an address that nodes dial.
+   */
+  failures: z.record(text, z.number()).optional(),
+  /** Absent before the first failure. */
+  lastFailure: z.object({ cause: text, error: text, ageMs: z.number() }).optional(),
+});
+
+const peer = z.object({
+  name: text,
+  connected: z.boolean(),
+  rttMs: z.number().nullable(),
+  fenced: z.boolean().default(false),
+  lastError: text.optional(),
+});
+
+const height = z.string().regex(/^[0-9]{1,19}$/);
+
+const ms = z.number().nonnegative();
+
+export const unsigned = z.object({
+  firstAgeMs: ms,
+  lastAgeMs: ms,
+  /** The nodes that asked. */
+  nodes: z.array(text).max(LIST_MAX),
+  /** How the last request ended. */
+  outcome: z.enum(['refused', 'given-up', 'abandoned']).catch('refused'),
+  reason: text,
+  /** What it asked for, with a decimal height. Null if it was refused before that was read. */
+  asked: z.object({ height, round: z.int(), step: text }).nullable(),
+});
+
+export const progress = z.object({
+  /** Time since the mark of any cosigner rose. Null if the cluster has never voted. */
+  quietMs: ms.nullable(),
+  /** The last new signature that a node got from this cosigner. */
+  signed: z.object({ ageMs: ms, node: text }).nullable(),
+  /** The usual time between two heights that it was asked for. Null before the second height. */
+  gapMs: ms.nullable(),
+  /** For how long its nodes have gone from height to height without a precommit; absent: they have not. */
+  withoutPrecommitMs: ms.optional(),
+  /** Why the last request failed in that time; absent: none did. */
+  precommitProblem: text.optional(),
+  /** Its requests that got no signature, since the last new signature of the cluster. */
+  unsigned: unsigned.nullable(),
+});
+
+export const silence = z.object({
+  chainId: text,
+  /** One of `SILENCE_CAUSES`. A later release may have more. */
+  cause: text,
+  /** When it began, in milliseconds since 1970. */
+  sinceMs: z.number(),
+  /** How long it has lasted, the last reason, and what to do. */
+  text: z.string().transform((found) => found.slice(0, SILENCE_TEXT_MAX)),
+});
+
+const count = z.int().nonnegative();
+
+export const endpoint = z.object({
+  /** Has no secret of the URL. */
+  name: text,
+  /** `unknown`, `live`, `stale`, `catching-up`, `other-chain` or `failing`. A later release may have more. */
+  state: text,
+  height: height.nullable(),
+  problem: text.optional(),
+  /** The cosigner that polls it for the cluster. Absent: this one. */
+  readBy: text.optional(),
+});
+
+export const onChain = z.object({
+  /** Whether the key was in the active set at `height`. Null: not known. */
+  active: z.boolean().nullable(),
+  /** Of the last letter of `blocks`. Null while there is none. */
+  height: height.nullable(),
+  /** Oldest first: `s` signed, `n` nil, `m` missed, `o` outside the active set, `?` not known. */
+  blocks: z.string().transform((found) => found.slice(-STRIP_BLOCKS_MAX)),
+  /** Up to `height`. A precommit for nil is no miss, because the chain counts it as present. */
+  missedInARow: count,
+  /** Of the blocks that were made since this cosigner started. */
+  counts: z.object({ signed: count, nil: count, missed: count, outside: count }),
+  endpoints: z.array(endpoint).max(LIST_MAX),
+});
+
+export const rotation = z.object({
+  oldAddress: text,
+  nextAddress: text,
+  /** The first height of the next key; null: not known. */
+  fromHeight: height.nullable(),
+  switched: z.boolean(),
+});
+
+const chain = z.object({
+  chainId: text,
+  /** Base64; null while the cosigner is in no epoch. */
+  publicKey: text.nullable().default(null),
+  /** Upper-case hex. */
+  address: text.nullable(),
+  /** Absent unless the chain has a next key. */
+  rotation: rotation.optional(),
+  height: height.nullable(),
+  round: z.int().nullable(),
+  step: text.nullable(),
+  nodes: z.array(node).max(LIST_MAX),
+  nonces: z.number().default(0),
+  /** Null while the validator votes, or is not expected to. Older releases have neither field. */
+  silence: silence.nullable().optional(),
+  progress: progress.optional(),
+  /** Absent while the chain is signed. */
+  pause: z.object({ cause: text, text }).nullable().optional(),
+  /** Absent without RPC endpoints. What an endpoint says must not make a cosigner look absent. */
+  onChain: onChain.optional().catch(undefined),
+});
+
+export const recent = z.object({
+  signatures: z
+    .array(
+      z.object({
+        at: z.iso.datetime(),
+        chainId: text,
+        /** Decimal. */
+        height,
+        round: z.int(),
+        step: text,
+        /** From the request to the signature. */
+        ms: z.number(),
+      }),
+    )
+    .max(LIST_MAX),
+  /** `leader` is empty while there is none. */
+  leaders: z.array(z.object({ at: z.iso.datetime(), leader: text })).max(LIST_MAX),
+});
+
+export const badChain = z.object({
+  /** `chains.3` for an entry whose id cannot be read. */
+  chainId: text,
+  /** True: the chain goes on with the settings that it had. */
+  served: z.boolean(),
+  problem: text,
+});
+
+export const backup = z.object({
+  /** Backups are set up: a missing one is a warning, and a scheduled refresh waits for it. */
+  required: z.boolean(),
+  /** The cosigner knows of a backup with all its key shares of the current epoch. */
+  current: z.boolean(),
+});
+
+export const warning = z.object({
+  /** From a closed set. */
+  kind: text,
+  text,
+});
+
+/** Some fields have defaults, because older versions do not send them. */
+export const statusSchema = z.object({
+  cluster: text,
+  cosigner: text,
+  version: text.default(''),
+  ready: z.boolean(),
+  /** Why it is not ready, in words. Null when it is ready. */
+  unready: text.nullable().default(null),
+  role: text,
+  leader: text.nullable(),
+  term: z.number(),
+  threshold: z.number(),
+  safetyMargin: z.number(),
+  epoch: z.number().default(0),
+  peers: z.array(peer).max(LIST_MAX),
+  chains: z.array(chain),
+  badChains: z.array(badChain).optional(),
+  recent: recent.default({ signatures: [], leaders: [] }),
+  /** Absent while there is no key, and in older releases. */
+  backup: backup.optional(),
+  warnings: z.array(warning).default([]),
+});
