@@ -334,9 +334,9 @@ export const MUTANTS = [
   },
   {
     rule: 'a leader that gives useless answers is replaced',
-    file: 'packages/cosigner/src/core/requests/forwarding.ts',
-    from: 'trust.useless(log.term, deps.monotonicMs())) log.takeOver();',
-    to: 'trust.useless(log.term, deps.monotonicMs())) return;',
+    file: 'packages/cosigner/src/core/cluster/leader-policy.ts',
+    from: 'this.#uselessAnswers++;',
+    to: '',
     tests: ['packages/cosigner/test/lying-leader.test.ts'],
   },
   {

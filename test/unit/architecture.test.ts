@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { basename, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 
@@ -151,9 +151,52 @@ describe('the core of the cosigner', () => {
    * From the top down. Files outside of these folders are the core itself, or helpers and types
    * that all folders use.
    */
-  const ROOMS = ['requests', 'coordinator', 'permission', 'sight', 'signer', 'replication', 'fence', 'storage', 'wire'];
+  const ROOMS = [
+    'requests',
+    'coordinator',
+    'permission',
+    'sight',
+    'signer',
+    'replication',
+    'fence',
+    'cluster',
+    'storage',
+    'lives',
+    'keys',
+    'wire',
+  ];
   const core = 'packages/cosigner/src/core';
   const roomOf = (path: string) => ROOMS.indexOf(relative(join(root, core), path).split('/')[0] ?? '');
+
+  it('every folder of the core is in the layering', () => {
+    const folders = readdirSync(join(root, core), { withFileTypes: true }).filter((each) => each.isDirectory());
+    expect(folders.map(({ name }) => name).sort()).toEqual([...ROOMS].sort());
+  });
+
+  it('only the policy and the operator move the leader', () => {
+    const calls = ['cosigner', 'daemon']
+      .flatMap((folder) => sources(`packages/${folder}/src`))
+      .flatMap((file) =>
+        [
+          ...readFileSync(file, 'utf8').matchAll(
+            /\w+\??\.(transferLeadership\(\)?|takeOver\(|handOver\(|campaign\(true)/g,
+          ),
+        ].map(([call]) => `${basename(file)}: ${call}`),
+      );
+    const policy = ['log.transferLeadership(', 'log.takeOver(', 'this.handOver('].map(
+      (call) => `leader-policy.ts: ${call}`,
+    );
+    const raft = ['replicated-log.ts: raft.transferLeadership(', 'replicated-log.ts: raft.campaign(true'];
+    const leaderTransfer = [
+      'routes.ts: cosigner.transferLeadership(',
+      'cosigner.ts: core.transferLeadership(',
+      'epoched-core.ts: core.transferLeadership(',
+      'core.ts: policy.handOver(',
+    ];
+    // These name no successor, so the policy chooses it.
+    const stopAndReload = ['cosigner.ts: this.transferLeadership()', 'reload-shares.ts: cosigner.transferLeadership()'];
+    expect(calls.sort()).toEqual([...policy, ...raft, ...leaderTransfer, ...stopAndReload].sort());
+  });
 
   it('has no import from a lower folder to a higher one', () => {
     for (const file of sources(core).filter((each) => roomOf(each) >= 0)) {

@@ -116,7 +116,8 @@ it('a first store is refused at every connection by who took part before it was 
   const deps = {
     own,
     outbox: { urgentFrame: () => ({}) },
-    lives: { heard: () => [] },
+    lives: {},
+    view: { heardLives: () => [] },
     isConnected: () => false,
     marks: () => [],
     admitted: () => events.push('let in'),

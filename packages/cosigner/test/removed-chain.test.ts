@@ -128,11 +128,11 @@ it.each([0, 1])(
 it.each([0, 1])('a leader that lacks a chain does not hand over to follower %i if its disk is slow', async (at) => {
   const { cluster, leader, followers } = await led();
   const [slow, quick] = [followers[at], followers[1 - at]];
-  for (const name of followers) addSide(cluster, name);
   cluster.slowDisks.set(slow, 20);
   for (const [height, name] of followers.entries()) cluster.ask(name, cluster.vote({ height: BigInt(height + 1) }));
   cluster.run(300);
   expect(cluster.leader()).toBe(leader);
+  for (const name of followers) addSide(cluster, name);
   expect(cluster.ask(quick, cluster.vote({ height: 1n, chainId: SIDE })).kind).toBe('signed');
   expect(cluster.leader()).toBe(quick);
 });

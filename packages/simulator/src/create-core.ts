@@ -52,7 +52,12 @@ export interface MachineOptions {
   /** The wall time by this machine's clock, ms since 1970. It may jump. */
   readonly wallMs: () => number;
   /** Slower timers make a long schedule cheap. */
-  readonly timers?: { readonly tickMs: number; readonly heartbeatMs: number; readonly electionMs: number };
+  readonly timers?: {
+    readonly tickMs: number;
+    readonly heartbeatMs: number;
+    readonly electionMs: number;
+    readonly leadsMsMin?: number;
+  };
 }
 
 export interface CoreSurroundings {
@@ -81,12 +86,12 @@ export function createCore(
       tickMs: TICK_MS,
       heartbeatMs: HEARTBEAT_MS,
       electionMs: ELECTION_MS,
+      leadsMsMin: 300,
       ...timers,
       compactAfterEntries: 40,
       noncesReady: 4,
       // So that a few nodes are enough for a queue.
       startsPerTurn: 1,
-      leadsMsMin: 300,
       // So a schedule has upgrades and rollbacks, and clusters of both releases.
       ...(random.chance(LAST_RELEASE_CHANCE) ? { features: 0 } : {}),
     },

@@ -5,15 +5,17 @@
 
 import type { ParsedSignBytes } from '@quorumsign/sign-state';
 import type { Message } from 'raft-ts';
+import { Admission } from '../gen/cosigner/cosigner.js';
 import { hexToBytes } from './bytes.js';
+import { Announcements } from './cluster/announcements.js';
+import { ClusterView } from './cluster/cluster-view.js';
+import { LeaderPolicy } from './cluster/leader-policy.js';
 import { Coordinator } from './coordinator/coordinator.js';
 import { createFence, type FenceComponents } from './fence/create-fence.js';
 import { IdleWork } from './idle-work.js';
 import { keysOf } from './keys/chain-keys.js';
-import { PeerLives } from './lives/peer-lives.js';
+import { type OwnLives, ownLives } from './lives/own-lives.js';
 import { ParsedMessages } from './parsed-messages.js';
-import { PeerChains } from './peer-chains.js';
-import { PeerFeatures } from './peer-features.js';
 import { Permission } from './permission/permission.js';
 import { ReplicatedLog } from './replication/replicated-log.js';
 import { ReplicatedState } from './replication/replicated-state.js';
@@ -34,6 +36,7 @@ export interface CoreHooks {
   readonly connections: ReadonlyMap<string, Connection>;
   post(message: Message): void;
   roleChanged(newTerm: boolean): void;
+  beforeHandOver(): void;
   /** The fence lets a peer in. */
   admitted(connection: Connection): void;
   /** A follower forwards a request. */
@@ -45,9 +48,10 @@ export interface Components extends FenceComponents, RequestComponents {
   readonly idle: IdleWork;
   readonly batches: Batches;
   readonly outbox: Outbox;
-  readonly features: PeerFeatures;
-  readonly lives: PeerLives;
-  readonly served: PeerChains;
+  readonly lives: OwnLives;
+  readonly view: ClusterView;
+  readonly announcements: Announcements;
+  readonly policy: LeaderPolicy;
   readonly signer: Signer;
   readonly permission: Permission;
   readonly state: ReplicatedState;
@@ -72,11 +76,21 @@ export function createComponents(
   const parse = (bytes: Uint8Array) => parsed.parse(bytes);
   const idle = new IdleWork(() => deps.monotonicMs());
   const batches = new Batches();
-  const features = new PeerFeatures(self.identifier, options.features);
-  const outbox = new Outbox(hexToBytes(options.epoch.name), features.own);
-  const lives = new PeerLives(options, restored.lives, () => connections.keys());
-  const served = new PeerChains({ options, chains, outbox, isConnected });
-  const common = { options, deps, self, own, outbox, features, lives, served, chains, chain, isConnection };
+  const nowMs = (): number => deps.monotonicMs();
+  const lives = ownLives(restored.lives);
+  const view: ClusterView = new ClusterView({
+    options,
+    chains,
+    lives,
+    nowMs,
+    isConnected,
+    isHeld: (chainId) => permission.permits.of(chainId) !== undefined,
+    isAdmitted: (name) =>
+      name === self.name ? !ownStore.isJoining : fence.stores().get(name)?.admission === Admission.ADMITTED,
+    isQuick: (peer) => coordinator.sessions.isQuick(peer),
+  });
+  const outbox = new Outbox(hexToBytes(options.epoch.name), view.ownFeatures);
+  const common = { options, deps, self, own, outbox, lives, view, chains, chain, isConnection };
 
   const signer: Signer = new Signer(
     {
@@ -122,8 +136,21 @@ export function createComponents(
   );
   const isAdmitted = (): boolean => ownStore.releases(deps.monotonicMs()) === 'yes';
   const permission: Permission = new Permission(
-    { batches, signer, state, connections, isAdmitted, verify, ...common },
+    {
+      batches,
+      signer,
+      state,
+      connections,
+      isAdmitted,
+      verify,
+      changed: (chainId) => announcements.recordChanged(chainId),
+      ...common,
+    },
     restored,
+  );
+  const announcements: Announcements = new Announcements(
+    { chains, connections, outbox, notes: permission.notes },
+    nowMs(),
   );
   const log = new ReplicatedLog(
     { options, deps, state, batches, isConnected, mayVote: () => !ownStore.isJoining, post, changed },
@@ -143,13 +170,22 @@ export function createComponents(
     proposeResults: () => requests.results.propose(),
     ...common,
   });
+  const policy: LeaderPolicy = new LeaderPolicy({
+    options,
+    view,
+    log,
+    nowMs,
+    isBusy: () => !requests.requests.isEmpty() || !requests.results.isEmpty,
+    measureAnew: (peer) => coordinator.sessions.measureAnew(peer),
+    beforeHandOver: hooks.beforeHandOver,
+  });
   const requests = createRequests({
     coordinator,
     heights,
     permission,
     state,
     log,
-    fence,
+    policy,
     ownStore,
     connections,
     accept,
@@ -160,9 +196,10 @@ export function createComponents(
     idle,
     batches,
     outbox,
-    features,
     lives,
-    served,
+    view,
+    announcements,
+    policy,
     signer,
     permission,
     state,

@@ -38,10 +38,11 @@ export function statusOf(
     ownStore,
     signs,
     lives,
+    view,
     permission: { permits, sight },
   }: Pick<
     Components,
-    'log' | 'requests' | 'signer' | 'coordinator' | 'fence' | 'ownStore' | 'signs' | 'lives' | 'permission'
+    'log' | 'requests' | 'signer' | 'coordinator' | 'fence' | 'ownStore' | 'signs' | 'view' | 'lives' | 'permission'
   >,
   chainIds: Iterable<string>,
   connected: Iterable<string>,
@@ -64,7 +65,7 @@ export function statusOf(
       nonces: noncesOf(chainId),
       heightAlarm: signs.alarm(chainId),
       life: sentLife(lives.own(chainId)),
-      mismatch: lives.mismatch(chainId),
+      mismatch: view.mismatch(chainId),
       pause: permits.of(chainId),
       seen: sight.judge.highest(chainId),
     })),

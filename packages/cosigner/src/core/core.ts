@@ -80,6 +80,11 @@ export class CosignerCore {
       connections: this.#connections,
       post: (message) => this.#frames.post(message),
       roleChanged: (newTerm) => this.#roleChanged(newTerm),
+      beforeHandOver: () => {
+        this.#components.results.propose();
+        // Until the other one leads, nothing can be signed.
+        this.#step.flushNow();
+      },
       admitted: (connection) => this.#admitted(connection),
       accept: (asked) => this.#accept({ id: this.#nextId++, ...asked }),
     });
@@ -140,9 +145,9 @@ export class CosignerCore {
       throw new Error(`chain ${chain.chainId} already signs with another key; its key changes only by a restart`);
     }
     this.#chains.set(chain.chainId, chain);
-    const { signer, coordinator, state, permission, served } = this.#components;
+    const { signer, coordinator, state, permission, announcements } = this.#components;
     if (before === undefined) {
-      served.tell(this.#connections.keys());
+      announcements.listChanged();
       permission.sight.judge.added(chain.chainId);
     }
     if (before?.next !== undefined && chain.next === undefined) state.verifyAgain(chain.chainId);
@@ -159,8 +164,8 @@ export class CosignerCore {
    * memory and on disk, so that the chain can come back.
    */
   removeChain(chainId: string): void {
-    if (this.#chains.delete(chainId)) this.#components.permission.notes.tell(chainId);
-    this.#components.served.tell(this.#connections.keys());
+    if (this.#chains.delete(chainId)) this.#components.announcements.recordChanged(chainId);
+    this.#components.announcements.listChanged();
     this.#components.requests.advanceAll();
     this.#step.end();
   }
@@ -284,13 +289,14 @@ export class CosignerCore {
 
   /** Time until `tick` must be called if there is no other input before, ms. */
   get quietMs(): number {
-    const { requests, coordinator, signer, log, state, permission } = this.#components;
+    const { requests, coordinator, signer, log, state, permission, policy } = this.#components;
     const now = this.#deps.monotonicMs();
     if (
       !requests.isEmpty() ||
       coordinator.raw.isBusy ||
       signer.answers.hasEarly ||
       state.hasEnd ||
+      policy.isUrgent ||
       permission.commands.isAwaited
     )
       return this.#tickedMs + this.#options.tickMs - now;
@@ -299,6 +305,7 @@ export class CosignerCore {
 
   peerConnected(connection: Connection): void {
     this.#components.fence.connected(connection);
+    this.#components.announcements.connected(connection.peer);
     this.#step.end();
   }
 
@@ -309,12 +316,12 @@ export class CosignerCore {
 
   #lose(connection: Connection): void {
     const { peer } = connection;
-    const { fence, outbox, signer, requests, log, coordinator, served } = this.#components;
+    const { fence, outbox, signer, requests, log, coordinator, view } = this.#components;
     const wasOutside = fence.isOutside(connection);
     if (!wasOutside && !this.#isConnection(connection)) return;
     fence.disconnected(connection);
     outbox.drop(peer);
-    served.forget(peer);
+    view.disconnected(peer);
     this.#components.permission.notes.forget(peer);
     if (wasOutside) return;
     this.#connections.delete(peer);
@@ -363,21 +370,13 @@ export class CosignerCore {
   }
 
   /**
-   * Transfers leadership to `to`, or to the follower with the longest matching log.
+   * Transfers leadership to `to`, or to the peer that the leader policy chooses.
    *
    * @returns undefined if the transfer has begun, else the reason why not
    */
   transferLeadership(to?: string): string | undefined {
-    const problem = this.#transfer(to);
+    const problem = this.#components.policy.handOver(to);
     this.#step.end();
-    return problem;
-  }
-
-  #transfer(to: string | undefined): string | undefined {
-    this.#components.results.propose();
-    const problem = this.#components.log.transferLeadership(to);
-    // Until the other one leads, nothing can be signed.
-    this.#step.flushNow();
     return problem;
   }
 
@@ -474,19 +473,19 @@ export class CosignerCore {
     this.#connections.set(peer, connection);
     signer.reporter.forget(peer);
     log.peerReachable(peer);
-    this.#components.permission.notes.greet(peer);
-    this.#components.served.tell([peer]);
+    this.#components.permission.notes.forget(peer);
+    this.#components.announcements.admitted(peer);
     this.#step.flushNow();
     coordinator.refill.keepReady();
     requests.advanceAll();
   }
 
   #roleChanged(newTerm: boolean): void {
-    const { log, coordinator, handOver } = this.#components;
+    const { log, coordinator, policy } = this.#components;
     const { role, term, leader } = log;
     coordinator.reports.begin(term);
     if (newTerm) coordinator.votes.reset();
-    handOver.restart(this.#deps.monotonicMs());
+    policy.roleChanged(newTerm);
     this.#step.flushNow();
     this.#deps.emit({ kind: 'event', event: { kind: 'role', role, term, leader } });
     this.#step.wake();
@@ -497,7 +496,7 @@ export class CosignerCore {
   }
 
   #accept(asked: IncomingRequest): void {
-    const { parse, requests, handOver, permission } = this.#components;
+    const { parse, requests, policy } = this.#components;
     const request = readRequest(asked, {
       parse,
       sha256: (bytes) => this.#deps.sha256(bytes),
@@ -508,22 +507,8 @@ export class CosignerCore {
       asked.answer({ kind: 'denied', message: request.message });
       return;
     }
-    handOver.asked(asked.origin, request.arrivedMs);
-    // A leader that alone holds a chain must not refuse what the others can sign.
-    const signers = this.leader === this.#options.name ? permission.signersBeside(request.message.chainId) : [];
-    const signer =
-      signers.length === 0 ? undefined : handOver.lacksChain(request.message.chainId, signers, request.arrivedMs);
-    if (signer !== undefined) this.#transfer(signer);
+    policy.asked(request.message.chainId, asked.origin);
     requests.add(request);
-    if (asked.origin === undefined || this.#chains.has(request.message.chainId)) return;
-    const next = handOver.lacksChain(request.message.chainId, this.#peersInTurn(), request.arrivedMs);
-    if (next !== undefined) this.#transfer(next);
-  }
-
-  #peersInTurn(): string[] {
-    const names = this.#options.members.map(({ name }) => name);
-    const own = names.indexOf(this.#options.name);
-    return [...names.slice(own + 1), ...names.slice(0, own)].filter((peer) => this.#connections.has(peer));
   }
 
   /** Whether a node still waits for what a task will give. */

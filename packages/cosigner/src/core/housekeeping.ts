@@ -5,7 +5,6 @@
 
 import { Admission } from '../gen/cosigner/cosigner.js';
 import type { Components } from './components.js';
-import { LeaderChoice } from './lives/leader-choice.js';
 import { Periodic } from './periodic.js';
 import type { Connection, CoreChain, CoreDeps, CoreOptions } from './types.js';
 
@@ -40,12 +39,10 @@ export interface HousekeepingDeps {
     | 'results'
     | 'requests'
     | 'coordinator'
-    | 'handOver'
+    | 'policy'
     | 'signs'
-    | 'permission'
     | 'state'
-    | 'lives'
-    | 'served'
+    | 'announcements'
   >;
   readonly chains: ReadonlyMap<string, CoreChain>;
   readonly connections: ReadonlyMap<string, Connection>;
@@ -60,7 +57,6 @@ export class Housekeeping {
   readonly #waits: Periodic;
   readonly #expire: Periodic;
   readonly #follow: Periodic;
-  readonly #leaderChoice: LeaderChoice;
   /** The chains that this round of looks has not reached. */
   #toFollow: string[] = [];
 
@@ -74,15 +70,6 @@ export class Housekeeping {
     this.#waits = every(WAITS_MS);
     this.#expire = every(EXPIRE_MS);
     this.#follow = every(FOLLOW_MS);
-    const { lives, log, fence } = deps.components;
-    this.#leaderChoice = new LeaderChoice({
-      options: deps.options,
-      lives,
-      log,
-      chainIds: () => deps.chains.keys(),
-      candidates: () =>
-        [...deps.connections.keys()].filter((peer) => fence.stores().get(peer)?.admission === Admission.ADMITTED),
-    });
   }
 
   /** Time until there is something to do, ms. */
@@ -96,35 +83,32 @@ export class Housekeeping {
 
   /** A frame leaves now, with all that waited for it. So the next pause begins, unless another peer's waits. */
   join(nowMs: number): void {
+    // Heartbeats put off the ticks of an idle follower for seconds.
+    this.#deps.components.policy.tick();
+    this.#deps.components.announcements.tick(nowMs);
     this.#deps.components.fence.tick([...this.#deps.connections.keys()], false);
     if (!this.#deps.components.outbox.hasWaiting) this.#all.restart(nowMs);
   }
 
   /** @returns whether it was time for it. All frames are to leave then */
   tick(nowMs: number): boolean {
-    const { outbox, fence, signer, log, results, requests, coordinator, handOver } = this.#deps.components;
+    const { outbox, fence, signer, log, results, requests, coordinator, policy, announcements } = this.#deps.components;
+    policy.tick();
+    announcements.tick(nowMs);
     if (this.#retry.isDue(nowMs)) {
       requests.advanceAll();
       coordinator.refill.keepReady();
-      if (results.isEmpty) this.#leaderChoice.look(nowMs);
       this.#lookAtHeights(nowMs);
     }
     const tells = !this.#hasReported() && this.#tell.isDue(nowMs);
     const waits = this.#waits.isDue(nowMs);
     if (!this.#all.isDue(nowMs, outbox.isUrgent || tells || waits)) return false;
-    if (results.isEmpty) handOver.look(nowMs);
     results.propose();
     fence.tick([...this.#deps.connections.keys()], tells);
-    if (this.#passOn.isDue(nowMs)) {
-      fence.passOn([...this.#deps.connections.keys()]);
-      this.#deps.components.permission.notes.repeat();
-    }
+    if (this.#passOn.isDue(nowMs)) fence.passOn([...this.#deps.connections.keys()]);
     log.compact();
     if (this.#expire.isDue(nowMs)) signer.nonces.pairs.expire(nowMs - NONCES_EXPIRE_MS);
-    if (waits) {
-      this.#tellWaiting();
-      this.#deps.components.served.remind(this.#deps.connections.keys());
-    }
+    if (waits) this.#tellWaiting();
     return true;
   }
 

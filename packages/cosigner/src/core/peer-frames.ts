@@ -33,17 +33,7 @@ export interface PeerFramesDeps {
   readonly emit: CoreDeps['emit'];
   readonly components: Pick<
     Components,
-    | 'fence'
-    | 'requests'
-    | 'forwarding'
-    | 'coordinator'
-    | 'signer'
-    | 'permission'
-    | 'log'
-    | 'outbox'
-    | 'features'
-    | 'copies'
-    | 'served'
+    'fence' | 'requests' | 'forwarding' | 'coordinator' | 'signer' | 'permission' | 'log' | 'outbox' | 'copies' | 'view'
   >;
   isConnected(peer: string): boolean;
   isConnection(connection: Connection): boolean;
@@ -70,7 +60,7 @@ export class PeerFrames {
   take(connection: Connection, bytes: Uint8Array): void {
     this.takeRest();
     const { options, components } = this.#deps;
-    const { fence, requests, coordinator, features, copies, served } = components;
+    const { fence, requests, coordinator, copies, view } = components;
     const member = options.members.find(({ name }) => name === connection.peer);
     if (member === undefined) return;
     this.#guard(connection, () => {
@@ -84,8 +74,7 @@ export class PeerFrames {
         return;
       }
       assertBounded(frame);
-      features.heard(member.identifier, frame.features);
-      if (frame.served !== undefined) served.heard(member.name, frame.served.chainIds);
+      view.heard(member.name, frame);
       if (!fence.take(connection, frame)) return;
       const answersBefore = requests.answered;
       for (const reply of frame.shareReplies) coordinator.sessions.shareReplied(member, reply);
@@ -140,6 +129,7 @@ export class PeerFrames {
         coordinator.refill.published(connection, member, batch, coordinator.sessions.waitsForNonces());
     }
     signer.nonces.requested(connection, frame.nonceRequests);
+    if (frame.askedHeights.length > 0) components.view.nodeAsked(peer);
     for (const asked of frame.askedHeights) requests.askedOfPeer(peer, asked);
     for (const request of frame.forwardRequests) forwarding.asked(connection, request);
     for (const reply of frame.forwardReplies) forwarding.answered(connection, reply);

@@ -19,7 +19,7 @@ const ROUNDS_MAX = 100;
 
 type StepComponents = Pick<
   Components,
-  'state' | 'log' | 'batches' | 'outbox' | 'idle' | 'signer' | 'coordinator' | 'requests' | 'served'
+  'state' | 'log' | 'batches' | 'outbox' | 'idle' | 'signer' | 'coordinator' | 'requests' | 'announcements'
 >;
 
 export class Step {
@@ -51,8 +51,8 @@ export class Step {
   end(all = false): void {
     const { emit } = this.#deps;
     const closed = this.#settle();
-    const { state, outbox, served } = this.#components;
-    served.addReminders();
+    const { state, outbox, announcements } = this.#components;
+    announcements.addReminders();
     // The next epoch waits for what ends this one.
     const isEager = all || state.hasEnd || this.#deps.monotonicMs() < this.#eagerUntilMs;
     const cut = outbox.flush(isEager, (peer, frame) => emit({ kind: 'send', peer, frame }));
@@ -73,7 +73,7 @@ export class Step {
   /** A peer never got its frame, or only a part. So report the contents again from the start. */
   #notReached(peer: string): void {
     this.#components.signer.reporter.forget(peer);
-    this.#components.served.tell([peer]);
+    this.#components.announcements.frameLost(peer);
     this.#components.log.peerUnreachable(peer);
   }
 

@@ -90,9 +90,9 @@ export interface CoreOptions {
   readonly noncesReady?: number;
   /** See `requests/start-queue.ts`; default 8. */
   readonly startsPerTurn?: number;
-  /** See `peer-features.ts`; default all. With 0 it signs as the last release does. */
+  /** See `cluster/features.ts`; default all. With 0 it signs as the last release does. */
   readonly features?: number;
-  /** See `requests/hand-over.ts`; default 10 s. */
+  /** A leader without a request of its own nodes stays for this long; default 10 s. */
   readonly leadsMsMin?: number;
   /** Whether this epoch can end so; default: it never ends. */
   readonly isValidEnd?: (end: EpochEnd) => boolean;

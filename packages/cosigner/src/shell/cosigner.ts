@@ -10,7 +10,7 @@ import type { PeerConnection } from '@quorumsign/peer';
 import type { Logger } from '@quorumsign/runtime';
 import { nextKeyId } from '@quorumsign/sign-state';
 import { type DurableLog, openStore } from '@quorumsign/store';
-import { mismatchProblem } from '../core/lives/peer-lives.js';
+import { mismatchProblem } from '../core/lives/mismatch-problem.js';
 import type { Order, OrderOutcome } from '../core/permission/orders.js';
 import { safetyMargin } from '../core/safety-margin.js';
 import { assertKnownRecords } from '../core/storage/records.js';

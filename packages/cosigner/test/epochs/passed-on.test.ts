@@ -59,6 +59,8 @@ it.each([[['c']], [['a', 'b']]])(
   'a leader with other keys says once why the change waits, if %j have a second key',
   (holders) => {
     const cluster = withSecondKey(holders);
+    // If t members served that chain, the leader policy would end the wait.
+    for (const name of holders.slice(1)) cluster.input(name, (core) => core.removeChain('chain-2'));
     cluster.lead('c');
     cluster.authorise(cluster.change(['a', 'b'], 2, ['a', 'b']), ['a', 'b']);
     cluster.run(5000);

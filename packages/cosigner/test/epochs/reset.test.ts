@@ -1,6 +1,6 @@
 import { encodeVoteSignBytes } from '@quorumsign/sign-state';
 import { describe, expect, it } from 'vitest';
-import { mismatchProblem } from '../../src/core/lives/peer-lives.js';
+import { mismatchProblem } from '../../src/core/lives/mismatch-problem.js';
 import { beginBudget } from '../../src/core/signer/height-budget.js';
 import { foldRecords, heightBudgetRecord } from '../../src/core/storage/records.js';
 import type { CoreChain, Outcome } from '../../src/core/types.js';

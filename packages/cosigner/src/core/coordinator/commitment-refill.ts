@@ -5,8 +5,9 @@
 
 import type { NonceBatch, NonceRequest } from '../../gen/cosigner/cosigner.js';
 import { concat } from '../bytes.js';
+import type { ClusterView } from '../cluster/cluster-view.js';
+import { ANY_CHAIN_NONCES } from '../cluster/features.js';
 import type { IdleWork } from '../idle-work.js';
-import { ANY_CHAIN_NONCES, type PeerFeatures } from '../peer-features.js';
 import { ANY_CHAIN, checkPoints, isSignerSet, NONCES_PER_BATCH_MAX, publishedBy } from '../signer/commitment-batch.js';
 import type { NonceIssuer } from '../signer/nonce-issuer.js';
 import type { Connection, CoreChain, CoreDeps, CoreMember, CoreOptions } from '../types.js';
@@ -32,7 +33,7 @@ export interface CommitmentRefillDeps {
   readonly nonces: NonceIssuer;
   readonly idle: IdleWork;
   readonly outbox: Outbox;
-  readonly features: PeerFeatures;
+  readonly view: Pick<ClusterView, 'allHave'>;
   readonly chains: ReadonlyMap<string, CoreChain>;
   connected(): Iterable<string>;
   isConnection(connection: Connection): boolean;
@@ -53,15 +54,14 @@ export class CommitmentRefill {
 
   /** For which chains the commitments of a set are, if one of them is to be signed. */
   scopeOf(chainId: string, signerSet: readonly number[]): string {
-    return this.#deps.features.allHave(ANY_CHAIN_NONCES, signerSet) ? ANY_CHAIN : chainId;
+    return this.#deps.view.allHave(ANY_CHAIN_NONCES, signerSet) ? ANY_CHAIN : chainId;
   }
 
   keepReady(): void {
-    const { features, chains } = this.#deps;
+    const { view, chains } = this.#deps;
     if (chains.size === 0) return;
     for (const set of this.#sets(SETS_READY_MAX)) {
-      for (const scope of features.allHave(ANY_CHAIN_NONCES, set) ? [ANY_CHAIN] : chains.keys())
-        this.#topUp(scope, set);
+      for (const scope of view.allHave(ANY_CHAIN_NONCES, set) ? [ANY_CHAIN] : chains.keys()) this.#topUp(scope, set);
     }
   }
 

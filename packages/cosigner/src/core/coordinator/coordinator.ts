@@ -7,10 +7,8 @@
  */
 
 import type { ParsedSignBytes } from '@quorumsign/sign-state';
+import type { ClusterView } from '../cluster/cluster-view.js';
 import type { IdleWork } from '../idle-work.js';
-import type { PeerLives } from '../lives/peer-lives.js';
-import type { PeerChains } from '../peer-chains.js';
-import type { PeerFeatures } from '../peer-features.js';
 import type { SignStateReplicator } from '../replication/sign-state-replicator.js';
 import type { Signer } from '../signer/signer.js';
 import type { Connection, CoreChain, CoreDeps, CoreMember, CoreOptions } from '../types.js';
@@ -33,9 +31,7 @@ export interface CoordinatorDeps {
   readonly log: SignStateReplicator;
   readonly outbox: Outbox;
   readonly idle: IdleWork;
-  readonly features: PeerFeatures;
-  readonly lives: PeerLives;
-  readonly served: PeerChains;
+  readonly view: ClusterView;
   readonly chains: ReadonlyMap<string, CoreChain>;
   /** Strict, as `parseSignBytes`. */
   parse(signBytes: Uint8Array): ParsedSignBytes;
@@ -57,20 +53,20 @@ export class Coordinator {
   readonly refill: CommitmentRefill;
 
   constructor(coordinator: CoordinatorDeps) {
-    const { options, deps, own, signer, log, outbox, features } = coordinator;
+    const { options, deps, own, signer, log, outbox, view } = coordinator;
     const isConnected = (peer: string) => coordinator.isConnected(peer);
     const pool = new CommitmentPool();
     this.reports = new MarkReports(
       options.name,
       signer.marks,
       (signBytes) => coordinator.parse(signBytes),
-      (member, chainId) => coordinator.lives.isShared(member, chainId),
+      (member, chainId) => view.sharesLife(member, chainId),
     );
     this.sessions = new Sessions({
       options,
       deps,
       pool,
-      served: coordinator.served,
+      view,
       isConnected,
       scopeOf: (chainId, signerSet) => this.refill.scopeOf(chainId, signerSet),
       refill: (scope, signerSet, isUrgent) => this.refill.used(scope, signerSet, isUrgent),
@@ -84,7 +80,7 @@ export class Coordinator {
       nonces: signer.nonces,
       idle: coordinator.idle,
       outbox,
-      features,
+      view,
       chains: coordinator.chains,
       connected: () => coordinator.connected(),
       isConnection: (connection) => coordinator.isConnection(connection),
@@ -97,7 +93,7 @@ export class Coordinator {
     this.votes = new VoteSigning({
       options,
       deps,
-      features,
+      view,
       reports: this.reports,
       sessions: this.sessions,
       term: () => log.term,
@@ -115,7 +111,7 @@ export class Coordinator {
       options,
       deps,
       sessions: this.sessions,
-      served: coordinator.served,
+      view,
       chain: (chainId) => coordinator.chain(chainId),
       connected: () => [...coordinator.connected()],
       requestShare: (member, request, session) => shares.askRaw(member, request, session),

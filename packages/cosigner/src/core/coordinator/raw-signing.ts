@@ -11,9 +11,9 @@
 import { checkRawBytes, type RawBytesKind } from '@quorumsign/sign-state';
 import type { RawShareRequest } from '../../gen/cosigner/cosigner.js';
 import { bytesToHex } from '../bytes.js';
+import type { ClusterView } from '../cluster/cluster-view.js';
 import { ImpossibleError } from '../errors.js';
 import { noSuchKey, sentKey, withKey } from '../keys/chain-keys.js';
-import type { PeerChains } from '../peer-chains.js';
 import type { CoreChain, CoreDeps, CoreMember, CoreOptions, RawOutcome, RawRequest } from '../types.js';
 import type { Sessions } from './sessions.js';
 import { newTask, type SigningSession, type SigningTask, sentAnyChain } from './signing-task.js';
@@ -27,7 +27,7 @@ export interface RawSigningDeps {
   readonly options: CoreOptions;
   readonly deps: CoreDeps;
   readonly sessions: Sessions;
-  readonly served: Pick<PeerChains, 'shortage'>;
+  readonly view: Pick<ClusterView, 'shortage'>;
   chain(chainId: string): CoreChain | undefined;
   connected(): readonly string[];
   requestShare(member: CoreMember, request: RawShareRequest, session: SigningSession): void;
@@ -109,7 +109,7 @@ export class RawSigning {
       this.#settle(id, {
         kind: 'gave-up',
         reason:
-          this.#deps.served.shortage(task.chain.chainId) ??
+          this.#deps.view.shortage(task.chain.chainId) ??
           `no ${threshold} cosigners signed raw bytes within ${limitMs} ms; connected: ${seen}`,
       });
       if (!this.hasWaiters(task)) this.#end(task);

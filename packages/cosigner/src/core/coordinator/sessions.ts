@@ -8,8 +8,8 @@
  */
 
 import { Refusal, type ShareReply } from '../../gen/cosigner/cosigner.js';
+import type { ClusterView } from '../cluster/cluster-view.js';
 import { lazily } from '../lazily.js';
-import type { PeerChains } from '../peer-chains.js';
 import { ANY_CHAIN } from '../signer/commitment-batch.js';
 import type { CoreDeps, CoreMember, CoreOptions } from '../types.js';
 import { verifiedAggregate } from './aggregate.js';
@@ -24,7 +24,7 @@ export interface SessionsDeps {
   readonly deps: CoreDeps;
   readonly pool: CommitmentPool;
   /** Without it, every member serves every chain. */
-  readonly served?: Pick<PeerChains, 'mayServe'>;
+  readonly view?: Pick<ClusterView, 'mayServe'>;
   isConnected(member: string): boolean;
   /** Which pool of a signer set serves a chain. */
   scopeOf(chainId: string, signerSet: readonly number[]): string;
@@ -192,7 +192,7 @@ export class Sessions {
     if (task.sessionsStarted >= SESSIONS_PER_TASK_MAX && deps.monotonicMs() - task.lastSessionMs < HEDGE_MS_MAX) return;
     const willing = task.rules
       .willing()
-      .filter((name) => !task.excluded.has(name) && this.#deps.served?.mayServe(name, task.chain.chainId) !== false);
+      .filter((name) => !task.excluded.has(name) && this.#deps.view?.mayServe(name, task.chain.chainId) !== false);
     // If the first session has failed, the asker may be why.
     const asker = task.sessionsStarted === 0 ? task.rules.asker : undefined;
     const ordered = this.#ranking.withAsker(this.preferred(willing), asker, deps.monotonicMs());

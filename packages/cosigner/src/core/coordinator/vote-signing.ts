@@ -9,9 +9,10 @@
 
 import { equalBytes, formatHrs, hrsKey, type ParsedSignBytes } from '@quorumsign/sign-state';
 import { Refusal, type ShareRequest } from '../../gen/cosigner/cosigner.js';
+import type { ClusterView } from '../cluster/cluster-view.js';
+import { SHARE_COPIES } from '../cluster/features.js';
 import { ImpossibleError } from '../errors.js';
 import { sentKey } from '../keys/chain-keys.js';
-import { type PeerFeatures, SHARE_COPIES } from '../peer-features.js';
 import type { CoreChain, CoreDeps, CoreMember, CoreOptions, Origin } from '../types.js';
 import type { MarkReports } from './mark-reports.js';
 import type { Sessions } from './sessions.js';
@@ -20,7 +21,7 @@ import { newTask, type SigningSession, type SigningTask, sentAnyChain } from './
 export interface VoteSigningDeps {
   readonly options: CoreOptions;
   readonly deps: CoreDeps;
-  readonly features: PeerFeatures;
+  readonly view: Pick<ClusterView, 'allHave'>;
   readonly reports: MarkReports;
   readonly sessions: Sessions;
   term(): bigint;
@@ -193,9 +194,9 @@ export class VoteSigning {
 
   /** The follower that could put the signature together itself. */
   #askerOf({ origin, wantsVote }: VoteTask): CoreMember | undefined {
-    const { options, features } = this.#deps;
+    const { options, view } = this.#deps;
     const asker = wantsVote ? options.members.find(({ name }) => name === origin?.peer) : undefined;
-    return asker !== undefined && features.allHave(SHARE_COPIES, [asker.identifier]) ? asker : undefined;
+    return asker !== undefined && view.allHave(SHARE_COPIES, [asker.identifier]) ? asker : undefined;
   }
 
   /**
@@ -203,12 +204,12 @@ export class VoteSigning {
    * share leaves after its entry is on disk, so no node has an answer before that.
    */
   #copyTo(asker: CoreMember | undefined, { signerSet }: SigningSession): number | undefined {
-    const { options, features } = this.#deps;
+    const { options, view } = this.#deps;
     if (asker === undefined || !signerSet.includes(asker.identifier)) return undefined;
     const signsToo = options.members.some(
       ({ name, identifier }) => name === options.name && signerSet.includes(identifier),
     );
-    return signsToo && features.allHave(SHARE_COPIES, signerSet) ? asker.identifier : undefined;
+    return signsToo && view.allHave(SHARE_COPIES, signerSet) ? asker.identifier : undefined;
   }
 
   /** The asked members will soon have this message as their mark. */

@@ -4,7 +4,8 @@
 
 import type { MarkRecord } from '@quorumsign/sign-state';
 import { Admission } from '../../gen/cosigner/cosigner.js';
-import type { PeerLives } from '../lives/peer-lives.js';
+import type { ClusterView } from '../cluster/cluster-view.js';
+import type { OwnLives } from '../lives/own-lives.js';
 import type { Batches } from '../storage/batches.js';
 import { admissionRecord, peerStoreRecord, type RestoredCore } from '../storage/records.js';
 import type { Connection, CoreChain, CoreDeps, CoreOptions } from '../types.js';
@@ -17,7 +18,8 @@ interface CreateFenceDeps {
   readonly deps: CoreDeps;
   readonly batches: Batches;
   readonly outbox: Outbox;
-  readonly lives: PeerLives;
+  readonly lives: OwnLives;
+  readonly view: ClusterView;
   readonly chains: ReadonlyMap<string, CoreChain>;
   readonly connections: ReadonlyMap<string, Connection>;
   readonly marks: { latest(chainId: string): MarkRecord | undefined; all(): readonly MarkRecord[] };
@@ -34,7 +36,20 @@ export interface FenceComponents {
 }
 
 export function createFence(
-  { options, deps, batches, outbox, lives, chains, connections, marks, raise, admitted, wasReset }: CreateFenceDeps,
+  {
+    options,
+    deps,
+    batches,
+    outbox,
+    lives,
+    view,
+    chains,
+    connections,
+    marks,
+    raise,
+    admitted,
+    wasReset,
+  }: CreateFenceDeps,
   restored: RestoredCore,
 ): FenceComponents {
   const ownStore: OwnStore = new OwnStore(
@@ -69,6 +84,7 @@ export function createFence(
       own: ownStore,
       outbox,
       lives,
+      view,
       marks: () => marks.all(),
       admitted,
       wasReset,

@@ -13,7 +13,8 @@
 
 import type { MarkRecord } from '@quorumsign/sign-state';
 import type { Frame, KnownStores, StorePosition } from '../../gen/cosigner/cosigner.js';
-import type { PeerLives } from '../lives/peer-lives.js';
+import type { ClusterView } from '../cluster/cluster-view.js';
+import type { OwnLives } from '../lives/own-lives.js';
 import type { HeardStores } from '../storage/records.js';
 import type { Connection, CoreEvent } from '../types.js';
 import { unlikeSeal } from '../wire/first-layout.js';
@@ -29,7 +30,8 @@ export interface FenceDeps {
   readonly own: OwnStore;
   readonly outbox: Outbox;
   /** They travel with the positions. So they are known of every peer that is admitted. */
-  readonly lives: PeerLives;
+  readonly lives: OwnLives;
+  readonly view: Pick<ClusterView, 'heardLives' | 'sharesLife'>;
   /** This cosigner's own marks. A peer whose store was recovered may have forgotten more. */
   marks(): readonly MarkRecord[];
   /** The fence lets a peer in. */
@@ -98,10 +100,10 @@ export class Fence {
     // This peer's report may be the last one that this cosigner has waited for.
     const takesPart = !this.#deps.own.isJoining;
     if (position !== undefined)
-      for (const chainId of this.#deps.lives.heard(peer, lives)) this.#deps.wasReset(peer, chainId);
+      for (const chainId of this.#deps.view.heardLives(peer, lives)) this.#deps.wasReset(peer, chainId);
     if (position !== undefined && remembered !== undefined) {
       this.#unheard.delete(peer);
-      const marks = remembered.marks.filter(({ chainId }) => this.#deps.lives.isShared(peer, chainId));
+      const marks = remembered.marks.filter(({ chainId }) => this.#deps.view.sharesLife(peer, chainId));
       this.#deps.own.heard(peer, position.admission, { ...remembered, marks });
     }
     const outside = this.#outside.get(peer);

@@ -1,7 +1,7 @@
 /** What the parts of this folder share, and the evidence that a running cosigner has for the gate. */
 
 import { compareHrs, type Hrs } from '@quorumsign/sign-state';
-import type { PeerLives } from '../lives/peer-lives.js';
+import type { OwnLives } from '../lives/own-lives.js';
 import type { ReplicatedState } from '../replication/replicated-state.js';
 import type { Sight } from '../sight/sight.js';
 import type { Signer } from '../signer/signer.js';
@@ -16,7 +16,7 @@ export interface PermissionContext {
   readonly deps: CoreDeps;
   readonly batches: Batches;
   readonly outbox: Outbox;
-  readonly lives: PeerLives;
+  readonly lives: OwnLives;
   readonly signer: Signer;
   readonly state: ReplicatedState;
   readonly sight: Sight;

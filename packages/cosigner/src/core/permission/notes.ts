@@ -81,22 +81,17 @@ export class Notes {
     for (const peer of peers) this.#send(peer, chainId, question);
   }
 
-  /** Tells of every chain that is not settled. A peer that knows better answers. */
-  repeat(): void {
-    const { chains, permits, sight } = this.#context;
-    for (const chainId of chains.keys())
-      if (permits.of(chainId) ?? this.#asking(chainId) ?? sight.judge.suspects(chainId)[0]) this.tell(chainId);
+  /** The note of such a chain is repeated. A peer that knows better answers. */
+  isUnsettled(chainId: string): boolean {
+    const { permits, sight } = this.#context;
+    return (permits.of(chainId) ?? this.#asking(chainId) ?? sight.judge.suspects(chainId)[0]) !== undefined;
   }
 
-  /** A peer may have missed a command while it was away. */
-  greet(peer: string): void {
-    const { chains, permits, sight } = this.#context;
-    this.forget(peer);
-    for (const chainId of chains.keys()) {
-      const { number, hold, foreign, resumed, isUntried } = permits.record(chainId);
-      if (number > 0 || isUntried || (hold ?? foreign ?? resumed ?? sight.judge.suspects(chainId)[0]))
-        this.tell(chainId, [peer]);
-    }
+  /** Whether a peer may have missed a command while it was away. */
+  hasHistory(chainId: string): boolean {
+    const { permits, sight } = this.#context;
+    const { number, hold, foreign, resumed, isUntried } = permits.record(chainId);
+    return number > 0 || isUntried || (hold ?? foreign ?? resumed ?? sight.judge.suspects(chainId)[0]) !== undefined;
   }
 
   /**

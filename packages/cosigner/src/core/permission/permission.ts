@@ -19,6 +19,8 @@ import { Permits } from './permits.js';
 export interface PermissionDeps extends Omit<PermissionContext, 'sight' | 'permits' | 'liars'> {
   /** Whether the fence lets shares leave. */
   isAdmitted(): boolean;
+  /** The peers have to hear of a chain. */
+  changed(chainId: string): void;
 }
 
 export class Permission {
@@ -32,8 +34,7 @@ export class Permission {
   readonly #unsynced = new Map<(outcome: OrderOutcome) => void, string>();
 
   constructor(given: PermissionDeps, restored: Pick<RestoredCore, 'pauses' | 'wasRecovered'>) {
-    const { options, chains, lives, signer, state } = given;
-    const changed = (chainId: string): void => this.notes.tell(chainId);
+    const { options, chains, lives, signer, state, changed } = given;
     const height = (chainId: string): bigint =>
       [
         signer.marks.latest(chainId)?.height,
@@ -70,13 +71,6 @@ export class Permission {
     if (!this.#context.chains.has(chainId)) return;
     follow(this.#context, chainId, this.notes.of(chainId));
     this.commands.advance(chainId);
-  }
-
-  /** The peers that sign a chain which this cosigner holds, if they are enough without it. */
-  signersBeside(chainId: string): string[] {
-    if (this.permits.of(chainId) === undefined) return [];
-    const signing = this.notes.of(chainId).filter(({ serves, holdsBack }) => serves && !holdsBack);
-    return signing.length < this.#context.options.threshold ? [] : signing.map(({ peer }) => peer);
   }
 
   /** @param answer - called once, when what it says is on disk here */

@@ -284,11 +284,11 @@ export class ReplicatedLog implements SignStateReplicator {
     return progress.some(({ name, match }) => name === peer && match === lastIndex);
   }
 
-  transferLeadership(to: string | undefined): string | undefined {
+  transferLeadership(to: string | undefined, among?: readonly string[]): string | undefined {
     const { role, leader, progress } = this.#raft.status();
     if (role !== 'leader') return `not the leader; ${leader ?? 'nobody'} leads`;
     if (to === this.#deps.options.name) return `${to} is already the leader`;
-    const furthest = [...progress]
+    const furthest = (among?.flatMap((peer) => progress.filter(({ name }) => name === peer)) ?? progress)
       .filter(({ name }) => this.#deps.isConnected(name))
       .sort((a, b) => (a.match === b.match ? 0 : a.match > b.match ? -1 : 1))[0]?.name;
     const target = to ?? furthest;

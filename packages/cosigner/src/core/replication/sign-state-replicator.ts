@@ -89,9 +89,10 @@ export interface SignStateReplicator {
   /**
    * Transfers leadership to `to`, or to the connected member with the longest matching log.
    *
+   * @param among - the members to choose from without `to`, the preferred first; default all
    * @returns undefined if the transfer has begun, else the reason why not
    */
-  transferLeadership(to: string | undefined): string | undefined;
+  transferLeadership(to: string | undefined, among?: readonly string[]): string | undefined;
 
   /**
    * Stands for election although there is a leader. The others may vote for this member, even if

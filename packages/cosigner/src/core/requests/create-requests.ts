@@ -1,11 +1,10 @@
 /** Builds the components that hold, forward and answer the requests of nodes. */
 
-import { Admission } from '../../gen/cosigner/cosigner.js';
+import type { ClusterView } from '../cluster/cluster-view.js';
+import type { LeaderPolicy } from '../cluster/leader-policy.js';
 import type { Coordinator } from '../coordinator/coordinator.js';
-import type { Fence } from '../fence/fence.js';
 import type { OwnStore } from '../fence/own-store.js';
-import type { PeerLives } from '../lives/peer-lives.js';
-import type { PeerChains } from '../peer-chains.js';
+import type { OwnLives } from '../lives/own-lives.js';
 import type { Permission } from '../permission/permission.js';
 import type { ReplicatedState } from '../replication/replicated-state.js';
 import type { SignStateReplicator } from '../replication/sign-state-replicator.js';
@@ -14,9 +13,7 @@ import type { ChainHeights } from '../signer/chain-heights.js';
 import type { Connection, CoreChain, CoreDeps, CoreMember, CoreOptions, IncomingRequest } from '../types.js';
 import type { Outbox } from '../wire/outbox.js';
 import { Forwarding } from './forwarding.js';
-import { HandOver } from './hand-over.js';
 import { HeightSigns } from './height-signs.js';
-import { LeaderTrust } from './leader-trust.js';
 import { Leaderless } from './leaderless.js';
 import { Requests } from './requests.js';
 import { ResultLog } from './result-log.js';
@@ -26,15 +23,15 @@ interface CreateRequestsDeps {
   readonly options: CoreOptions;
   readonly deps: CoreDeps;
   readonly self: CoreMember;
-  readonly coordinator: Pick<Coordinator, 'reports' | 'votes' | 'sessions'>;
+  readonly coordinator: Pick<Coordinator, 'reports' | 'votes'>;
   readonly heights: ChainHeights;
-  readonly permission: Pick<Permission, 'sight' | 'permits' | 'signersBeside'>;
+  readonly permission: Pick<Permission, 'sight' | 'permits'>;
   readonly state: ReplicatedState;
   readonly log: SignStateReplicator;
-  readonly fence: Pick<Fence, 'stores'>;
   readonly ownStore: Pick<OwnStore, 'releases'>;
-  readonly lives: PeerLives;
-  readonly served: PeerChains;
+  readonly lives: OwnLives;
+  readonly view: ClusterView;
+  readonly policy: LeaderPolicy;
   readonly outbox: Outbox;
   readonly connections: ReadonlyMap<string, Connection>;
   chain(chainId: string): CoreChain | undefined;
@@ -48,13 +45,12 @@ export interface RequestComponents {
   readonly results: ResultLog;
   readonly forwarding: Forwarding;
   readonly copies: ShareCopies;
-  readonly handOver: HandOver;
   readonly leaderless: Leaderless;
   readonly signs: HeightSigns;
 }
 
 export function createRequests(given: CreateRequestsDeps): RequestComponents {
-  const { options, deps, coordinator, heights, state, log, fence, outbox, connections, chain, isConnection } = given;
+  const { options, deps, coordinator, heights, state, log, outbox, connections, chain, isConnection } = given;
   const isLeader = () => log.isLeader;
   const leaderless = new Leaderless(deps.monotonicMs(), () => connections.size === options.members.length - 1);
   const toleratesLiars = safetyMargin(options.threshold, options.members.length) > 0;
@@ -66,17 +62,15 @@ export function createRequests(given: CreateRequestsDeps): RequestComponents {
     reports: coordinator.reports,
     heights,
     signs,
-    lives: given.lives,
-    served: given.served,
+    view: given.view,
     isHearing: () => given.ownStore.releases(deps.monotonicMs()) === 'soon',
     votes: coordinator.votes,
     whyPaused: (message, key) => given.permission.permits.refusal(message, key),
-    isLeftBehind: (chainId) => given.permission.signersBeside(chainId).length > 0,
     chain,
     isLeader,
     term: () => log.term,
     leaderConnection: () => (log.leader === undefined ? undefined : connections.get(log.leader)),
-    whyNot: () => whyUnsigned(given),
+    whyNot: (chainId) => whyUnsigned(given, chainId),
     forward: (request, to) => forwarding.forward(request, to),
     tellHeight: (asked) => {
       for (const peer of connections.keys()) outbox.frame(peer).askedHeights.push(asked);
@@ -87,9 +81,8 @@ export function createRequests(given: CreateRequestsDeps): RequestComponents {
     deps,
     outbox,
     requests,
-    log,
     state,
-    trust: new LeaderTrust(),
+    policy: given.policy,
     chain,
     isConnection,
     isLeader,
@@ -111,24 +104,15 @@ export function createRequests(given: CreateRequestsDeps): RequestComponents {
     isConnected: (peer) => connections.has(peer),
     signed: () => leaderless.signed(),
   });
-  const handOver = new HandOver(
-    {
-      leadsMsMin: options.leadsMsMin,
-      log,
-      sessions: coordinator.sessions,
-      served: given.served,
-      isBusy: () => !requests.isEmpty(),
-      isAdmitted: (peer) => fence.stores().get(peer)?.admission === Admission.ADMITTED,
-    },
-    deps.monotonicMs(),
-  );
-  return { requests, results, forwarding, copies, handOver, leaderless, signs };
+  return { requests, results, forwarding, copies, leaderless, signs };
 }
 
 /** Tells the operator why a request was not signed in time. */
-function whyUnsigned({ options, connections, log }: CreateRequestsDeps): string {
+function whyUnsigned({ options, connections, log, view }: CreateRequestsDeps, chainId: string): string {
   const others = [...connections.keys()].join(' and ') || 'no other cosigner';
   const seen = `${options.name} reaches ${others}, and needs ${options.threshold - 1}`;
   if (!log.hasLeader) return `no leader; ${seen}`;
+  if (log.leader !== undefined && view.needsOtherLeader(log.leader, chainId))
+    return `the leader ${log.leader} cannot sign ${chainId}: quorumsign status says what to fix there`;
   return `no ${options.threshold} cosigners signed within ${options.deadlineMs} ms; ${seen}`;
 }

@@ -16,12 +16,11 @@ import {
   type Timestamp,
 } from '@quorumsign/sign-state';
 import type { ForwardReply, ForwardRequest } from '../../gen/cosigner/cosigner.js';
+import type { LeaderPolicy } from '../cluster/leader-policy.js';
 import { withKey } from '../keys/chain-keys.js';
 import type { ReplicatedState } from '../replication/replicated-state.js';
-import type { SignStateReplicator } from '../replication/sign-state-replicator.js';
 import type { Connection, CoreChain, CoreDeps, HeldRequest, IncomingRequest, Outcome } from '../types.js';
 import type { Outbox } from '../wire/outbox.js';
-import type { LeaderTrust } from './leader-trust.js';
 import type { Requests } from './requests.js';
 
 const NOTHING = new Uint8Array();
@@ -39,9 +38,8 @@ export interface ForwardingDeps {
   readonly deps: CoreDeps;
   readonly outbox: Outbox;
   readonly requests: Requests;
-  readonly log: SignStateReplicator;
   readonly state: ReplicatedState;
-  readonly trust: LeaderTrust;
+  readonly policy: Pick<LeaderPolicy, 'uselessAnswer'>;
   chain(chainId: string): CoreChain | undefined;
   isConnection(connection: Connection): boolean;
   isLeader(): boolean;
@@ -123,7 +121,7 @@ export class Forwarding {
       if (reply.denied !== '' && requests.denyHere(request)) return;
       // The next look at the request forwards it again, perhaps to another leader.
       request.forwardedTo = undefined;
-      this.#useless(from);
+      this.#deps.policy.uselessAnswer(from.peer, request.message.chainId);
       return;
     }
     const { signature, extensionSignature } = reply;
@@ -134,18 +132,12 @@ export class Forwarding {
         event: { kind: 'bad-frame', peer: from.peer, reason: 'a forwarded signature does not verify' },
       });
       request.forwardedTo = undefined;
-      this.#useless(from);
+      this.#deps.policy.uselessAnswer(from.peer, request.message.chainId);
       return;
     }
     this.#deps.signed();
     const extension = request.extension === undefined ? undefined : extensionSignature;
     requests.settle(request, { kind: 'signed', signature, timestamp, extensionSignature: extension });
-  }
-
-  /** The leader's answer proved nothing. After some of these this follower stands for election. */
-  #useless({ peer }: Connection): void {
-    const { log, trust, deps } = this.#deps;
-    if (log.leader === peer && trust.useless(log.term, deps.monotonicMs())) log.takeOver();
   }
 
   #answer(origin: NonNullable<HeldRequest['origin']>, outcome: Outcome): void {

@@ -18,12 +18,12 @@ import {
   type ParsedSignBytes,
 } from '@quorumsign/sign-state';
 import type { AskedHeight } from '../../gen/cosigner/cosigner.js';
+import type { ClusterView } from '../cluster/cluster-view.js';
 import type { MarkReports } from '../coordinator/mark-reports.js';
 import type { VoteSigning } from '../coordinator/vote-signing.js';
 import { keyAt, noSuchKey, withKey } from '../keys/chain-keys.js';
 import { exceededRound } from '../limits.js';
-import { mismatchProblem, type PeerLives } from '../lives/peer-lives.js';
-import type { PeerChains } from '../peer-chains.js';
+import { mismatchProblem } from '../lives/mismatch-problem.js';
 import type { ReplicatedState, VerifiedResult } from '../replication/replicated-state.js';
 import { type ChainHeights, heightProblem } from '../signer/chain-heights.js';
 import type { Connection, CoreChain, CoreDeps, CoreOptions, HeldRequest, Outcome } from '../types.js';
@@ -48,20 +48,17 @@ export interface RequestsDeps {
   readonly heights: ChainHeights;
   readonly signs: HeightSigns;
   readonly votes: VoteSigning;
-  readonly lives: PeerLives;
-  readonly served: PeerChains;
+  readonly view: ClusterView;
   /** Whether this cosigner has just started, and not heard all its peers yet. */
   isHearing(): boolean;
   whyPaused(message: ParsedSignBytes, key: Uint8Array): string | undefined;
-  /** This cosigner holds the chain, and t others sign it. */
-  isLeftBehind(chainId: string): boolean;
   chain(chainId: string): CoreChain | undefined;
   isLeader(): boolean;
   term(): bigint;
   /** The connection to the leader of this term, when there is one. */
   leaderConnection(): Connection | undefined;
   /** Why nothing was signed in time, in words for the log. */
-  whyNot(): string;
+  whyNot(chainId: string): string;
   forward(request: HeldRequest, to: Connection): void;
   /**
    * Reports to the peers what a node of this cosigner asks for. This goes with the next frame to
@@ -95,7 +92,7 @@ export class Requests {
    * A peer reports what its nodes ask for. Every cosigner needs to know, because it may lead next.
    */
   askedOfPeer(cosigner: string, asked: AskedHeight): void {
-    if (!this.#deps.lives.isShared(cosigner, asked.chainId)) return;
+    if (!this.#deps.view.sharesLife(cosigner, asked.chainId)) return;
     if (this.#deps.chain(asked.chainId) !== undefined) this.#deps.signs.asked(asked, { cosigner, node: asked.node });
   }
 
@@ -157,7 +154,7 @@ export class Requests {
 
   /** Why this cosigner cannot have the chain signed, if too few peers are in its life of it. */
   #outvoted({ message }: HeldRequest): string | undefined {
-    const mismatch = this.#deps.lives.mismatch(message.chainId);
+    const mismatch = this.#deps.view.mismatch(message.chainId);
     return mismatch?.signsHere === false ? mismatchProblem(mismatch) : undefined;
   }
 
@@ -169,8 +166,10 @@ export class Requests {
       this.#deny(request, problem.text);
       return;
     }
-    const reason = this.#isRacing(request) ? this.#deps.signs.racingProblem(message) : this.#deps.whyNot();
-    this.settle(request, { kind: 'gave-up', reason: this.#deps.served.shortage(message.chainId) ?? reason });
+    const reason = this.#isRacing(request)
+      ? this.#deps.signs.racingProblem(message)
+      : this.#deps.whyNot(message.chainId);
+    this.settle(request, { kind: 'gave-up', reason: this.#deps.view.shortage(message.chainId) ?? reason });
   }
 
   get size(): number {
@@ -228,7 +227,7 @@ export class Requests {
     if (this.#outvoted(request) !== undefined) return;
     if (this.#answeredByResult(request, chain)) return;
     // No other leader would help, and the search for one would cost the other chains votes.
-    if (this.#deps.served.shortage(chain.chainId) !== undefined) return;
+    if (this.#deps.view.shortage(chain.chainId) !== undefined) return;
     if (this.#deps.isLeader()) this.#lead(request, chain, hasTurn);
     else this.#follow(request);
   }
@@ -236,7 +235,7 @@ export class Requests {
   #follow(request: HeldRequest): void {
     if (request.origin !== undefined) return; // Forwarded to a leader that is none any more; its follower asks the next.
     const to = this.#deps.leaderConnection();
-    if (to === undefined || !this.#deps.lives.isShared(to.peer, request.message.chainId)) return;
+    if (to === undefined || !this.#deps.view.sharesLife(to.peer, request.message.chainId)) return;
     const before = request.forwardedTo;
     if (before?.connection.connectionId === to.connectionId && before.term === this.#deps.term()) return;
     request.forwardedTo = { connection: to, term: this.#deps.term() };
@@ -305,14 +304,13 @@ export class Requests {
   }
 
   #lead(request: HeldRequest, chain: CoreChain, hasTurn: boolean): void {
-    const { votes, state, reports } = this.#deps;
+    const { options, view, votes, state, reports } = this.#deps;
     const { message } = request;
-    // The leadership is being handed over.
-    if (this.#deps.isLeftBehind(message.chainId)) return;
     const problem = this.#problem(chain, request);
     const proposed = votes.proposedAt(message);
     if (problem?.isFinal === true) {
-      this.#deny(request, problem.text);
+      // A leader that alone holds a chain must not refuse what the others can sign.
+      if (!view.needsOtherLeader(options.name, message.chainId)) this.#deny(request, problem.text);
       return;
     }
     if (proposed !== undefined) {

@@ -118,7 +118,7 @@ export interface Frame {
   stores?:
     | KnownStores
     | undefined;
-  /** What the sender can do beyond release 23270f7, as bits (`peer-features.ts`); missing: nothing. */
+  /** What the sender can do beyond release 23270f7, as bits (`features.ts`); missing: nothing. */
   features?: number | undefined;
   shareCopies?:
     | ShareCopies

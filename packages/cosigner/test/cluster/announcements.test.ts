@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { PeerChains } from '../src/core/peer-chains.js';
-import { Outbox } from '../src/core/wire/outbox.js';
-import { CHAIN, CoreCluster } from './core-cluster.js';
+import { Announcements } from '../../src/core/cluster/announcements.js';
+import { Outbox } from '../../src/core/wire/outbox.js';
+import { CHAIN, CoreCluster } from '../core-cluster.js';
 
 const NEW = 'new-1';
 
@@ -119,6 +119,20 @@ it('raw bytes that too few serve say who lacks the chain', async () => {
 
 it('no list waits for a peer that has gone', () => {
   const outbox = new Outbox(new Uint8Array());
-  new PeerChains({ chains: new Map(), outbox, isConnected: (peer) => peer === 'c2' }).tell(['c2', 'c3']);
+  const announcements = new Announcements({ chains: new Map(), outbox, connections: new Map([['c2', {}]]) }, 0);
+  for (const peer of ['c2', 'c3']) announcements.frameLost(peer);
   expect([outbox.has('c2'), outbox.has('c3')]).toEqual([true, false]);
+});
+
+it('a note is repeated while its chain is unsettled, once after that, and after a lost frame', () => {
+  const told: number[] = [];
+  let second = 0;
+  const notes = { tell: () => told.push(second), isUnsettled: () => second <= 2, hasHistory: () => true };
+  const [chains, connections] = [new Map([[CHAIN, {}]]), new Map([['c2', {}]])];
+  const announcements = new Announcements({ chains, connections, notes, outbox: new Outbox(new Uint8Array()) }, 0);
+  for (second = 1; second <= 7; second++) {
+    if (second === 6) announcements.frameLost('c2');
+    announcements.tick(1000 * second);
+  }
+  expect(told).toEqual([1, 2, 3, 6]);
 });

@@ -1,0 +1,251 @@
+/**
+ * Who can sign what, as far as this cosigner knows (ADR 36). There is one record for each member.
+ * Requests, signer sets, the leader policy and the status all read it here.
+ *
+ * A member announces only facts about itself. They decide whether it is asked and who leads. They
+ * never release a share, hold a chain or move this cosigner to another life.
+ */
+
+import type { CurrentLife, CurrentLives, Frame } from '../../gen/cosigner/cosigner.js';
+import type { OwnLives } from '../lives/own-lives.js';
+import type { CoreOptions, LifeMismatch } from '../types.js';
+import { ALL_FEATURES } from './features.js';
+
+/** A member is near the nodes for this long after one of its nodes has asked. */
+const NEAR_MS = 10_000;
+/** An honest leader gives useless answers too at times, so distrust has to end. */
+const DISTRUST_MS = 600_000;
+
+export type CanSign =
+  | { readonly ok: true }
+  | { readonly ok: false; readonly reason: 'AWAY' | 'NOT_ADMITTED' | 'NOT_SERVED' | 'OTHER_LIFE' | 'HELD' };
+
+/** A connected and admitted member, as the leader policy compares it. */
+export interface Member {
+  readonly name: string;
+  readonly isTrusted: boolean;
+  readonly signableChains: number;
+  /** Undefined: it was not measured. */
+  readonly isQuick: boolean | undefined;
+  /** Nodes ask through it, and it is not known to lack a connection. */
+  readonly isNear: boolean;
+}
+
+/** What other parts of this cosigner know first hand. The view reads it there, and keeps no copy. */
+export interface ClusterViewDeps {
+  readonly options: Pick<CoreOptions, 'name' | 'members' | 'threshold' | 'features'>;
+  readonly chains: ReadonlyMap<string, unknown>;
+  readonly lives: OwnLives;
+  nowMs(): number;
+  isHeld(chainId: string): boolean;
+  isConnected(peer: string): boolean;
+  /** Whether the others have admitted a member's store. Until then it neither signs nor leads. */
+  isAdmitted(member: string): boolean;
+  isQuick(peer: string): boolean | undefined;
+}
+
+interface MemberRecord {
+  readonly identifier: number;
+  features: number;
+  /** Undefined: it is away, or its release sends no list. It may then serve any chain. */
+  served: Pick<ReadonlySet<string>, 'has' | 'keys'> | undefined;
+  /** Only the chains that it has reset. */
+  lives: ReadonlyMap<string, CurrentLife>;
+  /** What its last note of each served chain said. */
+  readonly held: Map<string, boolean>;
+  askedMs: number;
+  reachesAll: boolean;
+}
+
+export class ClusterView {
+  readonly ownFeatures: number;
+  readonly #deps: ClusterViewDeps;
+  readonly #self: string;
+  readonly #names: readonly string[];
+  readonly #records = new Map<string, MemberRecord>();
+  #distrusted: { readonly name: string; readonly untilMs: number } | undefined;
+
+  constructor(deps: ClusterViewDeps) {
+    const { options, chains, lives } = deps;
+    this.#deps = deps;
+    this.#self = options.name;
+    this.#names = options.members.map(({ name }) => name);
+    this.ownFeatures = options.features ?? ALL_FEATURES;
+    for (const { name, identifier } of options.members) {
+      const isSelf = name === options.name;
+      this.#records.set(name, {
+        identifier,
+        features: isSelf ? this.ownFeatures : 0,
+        served: isSelf ? chains : undefined,
+        lives: byChain(isSelf ? lives.sent : undefined),
+        held: new Map(),
+        askedMs: Number.NEGATIVE_INFINITY,
+        reachesAll: true,
+      });
+    }
+  }
+
+  /** Reads what a peer announces in a frame. */
+  heard(peer: string, { features = 0, served, pauses }: Pick<Frame, 'features' | 'served' | 'pauses'>): void {
+    const record = this.#records.get(peer);
+    if (record === undefined) return;
+    record.features = features & this.ownFeatures;
+    if (served !== undefined) {
+      record.served = new Set(served.chainIds);
+      for (const chainId of record.held.keys()) if (!record.served.has(chainId)) record.held.delete(chainId);
+    }
+    // Notes of other chains are dropped, so that a Byzantine peer cannot fill the memory.
+    for (const { pause, holdsBack } of pauses?.notes ?? [])
+      if (pause !== undefined && record.served?.has(pause.chainId)) record.held.set(pause.chainId, holdsBack);
+  }
+
+  /**
+   * A peer has sent the position of its store, and its lives with it.
+   *
+   * @returns the chains that it has reset since it was last heard
+   */
+  heardLives(peer: string, lives: CurrentLives | undefined): string[] {
+    const record = this.#records.get(peer);
+    if (record === undefined) return [];
+    const before = record.lives;
+    record.lives = byChain(lives);
+    return (lives?.chains ?? []).flatMap(({ chainId, resets }) =>
+      (before.get(chainId)?.resets ?? 0) === resets ? [] : chainId,
+    );
+  }
+
+  /** A node has asked through a member. @param reachesAll - as in `Origin`; undefined: not said */
+  nodeAsked(member: string, reachesAll?: boolean): void {
+    const record = this.#records.get(member);
+    if (record === undefined) return;
+    record.askedMs = this.#deps.nowMs();
+    record.reachesAll = reachesAll ?? record.reachesAll;
+  }
+
+  /** Only one member is distrusted at a time. So one of a chain's t signers can always be made leader. */
+  distrust(name: string): void {
+    this.#distrusted = { name, untilMs: this.#deps.nowMs() + DISTRUST_MS };
+  }
+
+  /** The peer may come back as another release. Its lives stay, to show a reset in between. */
+  disconnected(peer: string): void {
+    const record = this.#records.get(peer);
+    if (record === undefined) return;
+    record.served = undefined;
+    record.held.clear();
+    record.askedMs = Number.NEGATIVE_INFINITY;
+  }
+
+  /** Whether a member would give a share of a chain to a leader; by default, to this cosigner. */
+  canSign(member: string, chainId: string, leader: string = this.#self): CanSign {
+    if (!this.#isPresent(member)) return { ok: false, reason: 'AWAY' };
+    if (!this.#deps.isAdmitted(member)) return { ok: false, reason: 'NOT_ADMITTED' };
+    if (!this.mayServe(member, chainId)) return { ok: false, reason: 'NOT_SERVED' };
+    if (this.#life(member, chainId) !== this.#life(leader, chainId)) return { ok: false, reason: 'OTHER_LIFE' };
+    return this.#holds(member, chainId) ? { ok: false, reason: 'HELD' } : { ok: true };
+  }
+
+  /** Whether a chain would be signed if this member led: it can sign, and so can t − 1 others. */
+  isSignable(leader: string, chainId: string): boolean {
+    if (!this.canSign(leader, chainId, leader).ok) return false;
+    let missing = this.#deps.options.threshold - 1;
+    for (const name of this.#names)
+      if (missing > 0 && name !== leader && this.canSign(name, chainId, leader).ok) missing--;
+    return missing === 0;
+  }
+
+  /** How many chains would be signed if this member led. */
+  signableChains(leader: string): number {
+    const chainIds = this.#records.get(leader)?.served?.keys() ?? this.#chainIds();
+    return [...chainIds].filter((chainId) => this.isSignable(leader, chainId)).length;
+  }
+
+  /** Whether a leader cannot sign a chain that would be signed under another one. */
+  needsOtherLeader(leader: string, chainId: string): boolean {
+    return !this.isSignable(leader, chainId) && this.#names.some((name) => this.isSignable(name, chainId));
+  }
+
+  /** Whether that is so for any chain. It is much cheaper than {@link candidates}. */
+  leavesChainsOut(leader: string): boolean {
+    return [...this.#chainIds()].some((chainId) => this.needsOtherLeader(leader, chainId));
+  }
+
+  /** The members that could lead, in the order of the configuration. */
+  candidates(): Member[] {
+    const nowMs = this.#deps.nowMs();
+    return [...this.#records]
+      .filter(([name]) => this.#isPresent(name) && this.#deps.isAdmitted(name))
+      .map(([name, { askedMs, reachesAll }]) => ({
+        name,
+        isTrusted: this.#distrusted?.name !== name || nowMs >= this.#distrusted.untilMs,
+        signableChains: this.signableChains(name),
+        // Otherwise a peer could win the leadership by not syncing its disk.
+        isQuick: name === this.#self || this.#deps.isQuick(name),
+        isNear: reachesAll && nowMs - askedMs < NEAR_MS,
+      }));
+  }
+
+  mayServe(member: string, chainId: string): boolean {
+    return this.#records.get(member)?.served?.has(chainId) ?? true;
+  }
+
+  /** The members that are known not to serve a chain. */
+  lacking(chainId: string): string[] {
+    return this.#names.filter((name) => !this.mayServe(name, chainId));
+  }
+
+  /** @returns why no leader could have the chain signed; undefined: t members may serve it */
+  shortage(chainId: string): string | undefined {
+    const { threshold } = this.#deps.options;
+    const lacking = this.lacking(chainId);
+    if (this.#names.length - lacking.length >= threshold) return undefined;
+    return `${chainId} needs ${threshold} cosigners, and is not served by ${lacking.join(' and ')}: give them its entry and key share, or remove it here`;
+  }
+
+  /** Whether a member is in this cosigner's life of a chain. */
+  sharesLife(member: string, chainId: string): boolean {
+    return this.#life(member, chainId) === this.#life(this.#self, chainId);
+  }
+
+  /** @returns undefined if all connected peers are in this cosigner's life of the chain */
+  mismatch(chainId: string): LifeMismatch | undefined {
+    if (this.#names.every((name) => this.sharesLife(name, chainId) || !this.#isPresent(name))) return undefined;
+    const { threshold } = this.#deps.options;
+    const present = this.#names.filter((name) => this.#isPresent(name)).sort();
+    const lives = present.map((cosigner) => ({ cosigner, life: this.#life(cosigner, chainId) }));
+    const signsHere = present.filter((name) => this.sharesLife(name, chainId)).length >= threshold;
+    return { chainId, threshold, lives, signsHere };
+  }
+
+  /** Whether this cosigner and the members with these identifiers all have a feature. */
+  allHave(feature: number, identifiers: readonly number[]): boolean {
+    for (const { identifier, features } of this.#records.values())
+      if ((features & feature) === 0 && identifiers.includes(identifier)) return false;
+    return true;
+  }
+
+  #isPresent(member: string): boolean {
+    return member === this.#self || this.#deps.isConnected(member);
+  }
+
+  #life(member: string, chainId: string): number {
+    return this.#records.get(member)?.lives.get(chainId)?.life ?? 0;
+  }
+
+  /** A hold is meant for the whole cluster. So a peer shares this cosigner's hold until it says otherwise. */
+  #holds(member: string, chainId: string): boolean {
+    const { chains, isHeld } = this.#deps;
+    const said = this.#records.get(member)?.held.get(chainId);
+    return said ?? (chains.has(chainId) && isHeld(chainId) && this.sharesLife(member, chainId));
+  }
+
+  #chainIds(): Set<string> {
+    const chainIds = new Set<string>();
+    for (const { served } of this.#records.values()) for (const chainId of served?.keys() ?? []) chainIds.add(chainId);
+    return chainIds;
+  }
+}
+
+function byChain(lives: CurrentLives | undefined): Map<string, CurrentLife> {
+  return new Map(lives?.chains.map((each) => [each.chainId, each]));
+}

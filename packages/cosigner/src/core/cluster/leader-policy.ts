@@ -1,0 +1,209 @@
+/**
+ * Decides who should lead (ADR 36). Raft replaces a leader that is gone. A living leader is moved
+ * only here, by one ranking and under one cooldown, or on an operator's word.
+ *
+ * A leader hands over by itself, which costs no vote. A Byzantine leader, or one of an older release,
+ * may not. A follower then stands for election.
+ */
+
+import { Periodic } from '../periodic.js';
+import type { CoreOptions, Origin } from '../types.js';
+import type { ClusterView, Member } from './cluster-view.js';
+
+/** A cosigner moves the leadership to the same member, or to itself, at most once in this time. */
+const COOLDOWN_MS = 10_000;
+/** A move that only saves milliseconds is not worth a failed election, so it is this much rarer. */
+const COOLDOWN_FACTOR = 60;
+const LOOK_MS = 100;
+/** A pause or a reload reaches the members one after the other. A shorter advantage moves no leader. */
+const SETTLE_MS = 250;
+/** A follower leaves the leader this long to hand over, and each further follower a little longer. */
+const PATIENCE_MS = 1500;
+const STAGGER_MS = 300;
+/** A leader has lost its nodes when this many requests in a row came through other members. */
+const FORWARDED_MIN = 8;
+/** Silence is not counted: an honest leader with slow disks is silent too (ADR 16). */
+const USELESS_ANSWERS_MAX = 3;
+
+/**
+ * The members that may be given the leadership, the best first: by signable chains, then speed, then
+ * nearness to the nodes. The leader wins a tie.
+ */
+export function rank(view: Pick<ClusterView, 'candidates'>, leader?: string): Member[] {
+  return view
+    .candidates()
+    .filter(({ isTrusted }) => isTrusted)
+    .sort(
+      (a, b) =>
+        b.signableChains - a.signableChains ||
+        Number(b.isQuick !== false) - Number(a.isQuick !== false) ||
+        Number(b.isNear) - Number(a.isNear) ||
+        Number(b.name === leader) - Number(a.name === leader),
+    );
+}
+
+/** The part of `SignStateReplicator` that concerns the leader. */
+export interface Leadership {
+  readonly leader: string | undefined;
+  readonly hasLeader: boolean;
+  hasAll(peer: string): boolean;
+  transferLeadership(to: string | undefined, among?: readonly string[]): string | undefined;
+  takeOver(): void;
+}
+
+export interface LeaderPolicyDeps {
+  readonly options: Pick<CoreOptions, 'name' | 'leadsMsMin'>;
+  readonly view: ClusterView;
+  readonly log: Leadership;
+  nowMs(): number;
+  /** Whether a node waits for an answer, or a signature for its entry in the log. */
+  isBusy(): boolean;
+  /** Forgets how fast a peer was. The next signature asks it. */
+  measureAnew(peer: string): void;
+  beforeHandOver(): void;
+}
+
+export class LeaderPolicy {
+  readonly #deps: LeaderPolicyDeps;
+  readonly #look: Periodic;
+  /** By member: when its cooldown began. */
+  readonly #triedMs = new Map<string, number>();
+  /** Since when a move would have more chains signed. */
+  #outrankedMs: number | undefined;
+  #isUrgent = false;
+  #hasHandedOver = false;
+  #uselessAnswers = 0;
+  /** The requests since the last one of an own node, and the peer whose speed is being measured. */
+  #forwarded: { readonly sinceMs: number; count: number; measured?: string | undefined };
+
+  constructor(deps: LeaderPolicyDeps) {
+    this.#deps = deps;
+    this.#look = new Periodic(LOOK_MS, deps.nowMs());
+    this.#forwarded = { sinceMs: deps.nowMs(), count: 0 };
+  }
+
+  /** Whether a vote waits for the next {@link tick}. */
+  get isUrgent(): boolean {
+    return this.#isUrgent;
+  }
+
+  /** The term, the leader or this cosigner's role has changed. */
+  roleChanged(isNewTerm: boolean): void {
+    this.#outrankedMs = undefined;
+    this.#hasHandedOver = false;
+    this.#forwarded = { sinceMs: this.#deps.nowMs(), count: 0 };
+    if (isNewTerm) this.#uselessAnswers = 0;
+  }
+
+  /** A node has asked. @param origin - undefined for a node of this cosigner */
+  asked(chainId: string, origin: Origin | undefined): void {
+    const { options, view, log, nowMs } = this.#deps;
+    view.nodeAsked(origin?.peer ?? options.name, origin?.reachesAll);
+    if (origin === undefined) this.#forwarded = { sinceMs: nowMs(), count: 0 };
+    else this.#forwarded.count++;
+    if (log.leader === options.name && !this.#hasHandedOver)
+      this.#isUrgent ||= view.needsOtherLeader(options.name, chainId);
+  }
+
+  /** A peer's answer to a forwarded request has proved nothing. */
+  uselessAnswer(peer: string, chainId: string): void {
+    const { options, view, log } = this.#deps;
+    // A leader that has announced that it cannot sign the chain loses rank for that, but no trust.
+    if (log.leader !== peer || !view.canSign(peer, chainId).ok) return;
+    this.#uselessAnswers++;
+    if (this.#uselessAnswers < USELESS_ANSWERS_MAX || this.#isCooling(options.name)) return;
+    view.distrust(peer);
+    this.#moveTo(options.name);
+  }
+
+  /**
+   * An operator moves the leadership, stops this cosigner, or gives it slow work.
+   *
+   * @param to - undefined: of the peers with the most signable chains, the one with the longest log
+   * @returns undefined if the hand-over has begun, else the reason why not
+   */
+  handOver(to: string | undefined): string | undefined {
+    const { options, view, log, beforeHandOver } = this.#deps;
+    const best = withMostChains(rank(view).filter(({ name }) => name !== options.name)).map(({ name }) => name);
+    beforeHandOver();
+    const problem = log.transferLeadership(to, best.length === 0 ? undefined : best);
+    if (problem !== undefined) return problem;
+    this.#hasHandedOver = true;
+    this.#outrankedMs = undefined;
+    return undefined;
+  }
+
+  tick(): void {
+    const { options, view, log, nowMs } = this.#deps;
+    const isUrgent = this.#isUrgent;
+    this.#isUrgent = false;
+    if (!this.#look.isDue(nowMs(), isUrgent) || !log.hasLeader || log.leader === undefined) return;
+    const move = view.leavesChainsOut(log.leader) ? this.#moveForChains(log.leader, isUrgent) : undefined;
+    if (move === undefined) {
+      this.#outrankedMs = undefined;
+      if (log.leader === options.name) this.#followNodes();
+      return;
+    }
+    this.#outrankedMs ??= nowMs();
+    const to = move.to.find((name) => !this.#isCooling(name));
+    if (to !== undefined && nowMs() - this.#outrankedMs >= move.afterMs) this.#moveTo(to);
+  }
+
+  /** @returns undefined if no move that this cosigner can make would have more chains signed */
+  #moveForChains(leader: string, isUrgent: boolean): { readonly to: string[]; readonly afterMs: number } | undefined {
+    const { options, view } = this.#deps;
+    const signedNow = view.signableChains(leader);
+    const isBetter = ({ signableChains }: Member): boolean => signableChains > signedNow;
+    if (leader === options.name) {
+      const to = withMostChains(rank(view).filter(isBetter)).map(({ name }) => name);
+      // A hand-over that is under way gets its time.
+      const afterMs = this.#hasHandedOver ? PATIENCE_MS / 2 : isUrgent ? 0 : SETTLE_MS;
+      return to.length === 0 ? undefined : { to, afterMs };
+    }
+    // Followers must agree on their turns. They agree on the chains, but not on speed or trust.
+    const better = view.candidates().filter(isBetter);
+    const turn = better
+      .sort((a, b) => b.signableChains - a.signableChains)
+      .findIndex(({ name }) => name === options.name);
+    return turn < 0 ? undefined : { to: [options.name], afterMs: PATIENCE_MS + turn * STAGGER_MS };
+  }
+
+  /** A vote needs two hops less if the leader serves its node (ADR 22). That can wait for a quiet moment. */
+  #followNodes(): void {
+    const { options, view, log, nowMs, isBusy, measureAnew } = this.#deps;
+    const { leadsMsMin = COOLDOWN_MS } = options;
+    const forwarded = this.#forwarded;
+    if (forwarded.count < FORWARDED_MIN || nowMs() - forwarded.sinceMs < leadsMsMin || isBusy()) return;
+    const near = withMostChains(rank(view, options.name)).filter(
+      ({ name, isNear }) => isNear && name !== options.name && !this.#isCooling(name, COOLDOWN_FACTOR * leadsMsMin),
+    );
+    const next = near.find(({ name }) => name === forwarded.measured) ?? near[0];
+    if (next === undefined) forwarded.count = 0;
+    if (next === undefined || !log.hasAll(next.name)) return;
+    // A leader waits for its own disk at each vote, so an old measurement is not good enough.
+    if (forwarded.measured !== next.name) {
+      forwarded.measured = next.name;
+      measureAnew(next.name);
+    } else if (next.isQuick !== undefined) {
+      this.#forwarded = { sinceMs: nowMs(), count: 0 };
+      if (next.isQuick) this.#moveTo(next.name);
+      // Each measurement slows a vote. But the member must stay free to lead for the sake of a chain.
+      else this.#triedMs.set(next.name, nowMs() - COOLDOWN_MS);
+    }
+  }
+
+  #isCooling(member: string, forMs: number = COOLDOWN_MS): boolean {
+    return this.#deps.nowMs() - (this.#triedMs.get(member) ?? Number.NEGATIVE_INFINITY) < forMs;
+  }
+
+  #moveTo(member: string): void {
+    const { options, log, nowMs } = this.#deps;
+    this.#triedMs.set(member, nowMs());
+    if (member === options.name) log.takeOver();
+    else this.handOver(member);
+  }
+}
+
+function withMostChains(ranked: readonly Member[]): Member[] {
+  return ranked.filter(({ signableChains }) => signableChains === ranked[0]?.signableChains);
+}
