@@ -59,6 +59,15 @@ it('state reset is refused beside new blocks, and passes just after the chain ha
   inclusion = 'signed';
 }, 60_000);
 
+it('a further reset needs its number if the chain halts with its cosigners', async () => {
+  const { power } = chain;
+  [chain.power, inclusion] = [1000 * power, undefined];
+  await voteAt('alpha', 10n, Date.now());
+  expect((await reset('alpha')).err).toContain('only waits for this validator');
+  expect(await reset('alpha', '--reset-number', '2')).toMatchObject({ code: 0 });
+  [chain.power, inclusion] = [power, 'signed'];
+}, 60_000);
+
 it('state reset passes beside a new chain that has overtaken the old one', async () => {
   await voteAt('beta', 10n, Date.now() - 3_600_000);
   expect(await reset('beta', '--reset-number', '1')).toMatchObject({ code: 0 });

@@ -32,3 +32,14 @@ it('precommits wait until every endpoint has answered, and follow the heights', 
   watch.showEndpoint(CHAIN, { name: 'new', state: 'live', height: 18n });
   expect(told).toEqual(['0 live', '1 live', 'precommit']);
 });
+
+it.each([
+  [true, 1],
+  [undefined, 0],
+])('a start after votes waits for the endpoints only if the entry was gone: %s', async (hasReturned, wanted) => {
+  let looks = 0;
+  const evidence = new Evidence(undefined, { view: () => ({ endpoints: [] }), firstLook: async () => void looks++ });
+  const mark = { height: 5n, round: 0, step: 'precommit' };
+  await evidence.lookBeforeSigning({ chains: [{ chainId: 'main-1', mark, hasReturned }] });
+  expect(looks).toBe(wanted);
+});

@@ -7,8 +7,15 @@ const tests = (folder, names) => names.map((name) => `packages/${folder}/${name}
 
 export const TARGETS = {
   gate: {
-    mutate: sources('cosigner/src/core/permission', ['gate', 'entries', 'highest-of', 'first-records', 'quiet-blocks']),
-    tests: tests('cosigner/test/permission', ['gate', 'entries', 'first-records', 'quiet-blocks']),
+    mutate: sources('cosigner/src/core/permission', [
+      'gate',
+      'floors',
+      'entries',
+      'highest-of',
+      'first-records',
+      'quiet-blocks',
+    ]),
+    tests: tests('cosigner/test/permission', ['gate', 'floors', 'entries', 'first-records', 'quiet-blocks']),
   },
   'share-release': {
     mutate: sources('cosigner/src/core/signer', ['share-release']),

@@ -29,11 +29,6 @@ export const EXPLAINED = {
     because('Either of two equal heights is the highest.', ['height > max', 'height >= max']),
   ],
   'packages/cosigner/src/core/signer/share-release.ts': [
-    because(
-      'The signer always passes this function.',
-      ['this.#deps.whyPaused?.(message, chain.group.groupKey)', 'this.#deps.whyPaused(message, chain.group.groupKey)'],
-      ['this.#deps.whyPaused?.(message, pending.key)', 'this.#deps.whyPaused(message, pending.key)'],
-    ),
     because('Only a bug in the parser throws another error, and no share leaves either way.', [
       '!(error instanceof SignBytesError)',
       'false',

@@ -24,7 +24,7 @@ export const CARELESS_BUGS = [
   ),
   careless(
     'a mistyped floor stays for good',
-    patch('permits', 'covers !== undefined && mark?.height === replaces', 'false'),
+    patch('permits', 'floor !== undefined && withdrawn.includes(height)', 'false'),
   ),
   careless(
     'a mark voids standBy',

@@ -23,7 +23,7 @@ export const SIGHT_BUGS = [
   ),
   bug(
     'a paused cosigner gives shares',
-    [{ file: SIGNER, from: 'signer.whyPaused?.(message, key)', to: 'undefined' }],
+    [{ file: SIGNER, from: 'signer.whyPaused(message, key)', to: 'undefined' }],
     ENDPOINTS,
   ),
 ];

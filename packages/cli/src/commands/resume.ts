@@ -48,15 +48,24 @@ export async function resume(
     context,
   );
   if (given === undefined && !neverSigned)
-    context.stderr.write(`waiting for blocks without a signature of this key\n${IF_HALTED}\n`);
+    context.stderr.write(
+      `waiting for blocks without a signature of this key, unless the cluster signs already\n${IF_HALTED}\n`,
+    );
   const answer = await ask(options, { method: 'POST', path: '/resume', body, timeoutMs: QUIET_WAIT_MS_MAX + 30_000 });
-  const { floor, wasPaused, missing = [], stillPaused = [], warnings = [] } = resumedSchema.parse(answer);
+  const {
+    floor,
+    exact = `height ${floor}`,
+    wasPaused,
+    missing = [],
+    stillPaused = [],
+    warnings = [],
+  } = resumedSchema.parse(answer);
   for (const warning of warnings) context.stderr.write(`warning: ${warning}\n`);
   const away = missing.filter((name) => !stillPaused.includes(name));
   const lines = [
     ...(flags.replaces === undefined ? [] : [`Floor ${flags.replaces} of ${chainId} does not count any more`]),
     wasPaused
-      ? `${chainId} is signed again, above height ${floor}`
+      ? `${chainId} is signed again, above ${exact}`
       : `${chainId} was not paused here. It is signed above height ${floor}`,
     ...(stillPaused.length === 0 ? [] : [`${stillPaused.join(' and ')} did not follow. Run the same command there`]),
     ...(away.length === 0

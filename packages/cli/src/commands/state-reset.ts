@@ -126,7 +126,7 @@ function refusalError(refusal: ResetRefusal, chainId: string, cosigner: string):
     case 'CHAIN_GOES_ON':
       return new CliError({
         code: 'REFUSED',
-        problem: `${chainId} goes on: an RPC endpoint shows new blocks, and this validator's vote at height ${refusal.shown}. After a reset, the votes up to height ${refusal.height} could be signed twice. ${cosigner} has reset number ${refusal.from}: if that is the number of the chain that runs, just start it. Only if those votes are of a chain that has ended, give the new --reset-number and --forget-up-to ${refusal.height}. Nothing was changed`,
+        problem: `${chainId} goes on, or only waits for this validator: an RPC endpoint shows its vote at height ${refusal.shown}. After a reset, the votes up to height ${refusal.height} could be signed twice. ${cosigner} has reset number ${refusal.from}: if that is the number of the chain that runs, just start it. Only if those votes are of a chain that has ended, give the new --reset-number and --forget-up-to ${refusal.height}. Nothing was changed`,
       });
     case 'HIDDEN_VOTES':
       return new CliError({

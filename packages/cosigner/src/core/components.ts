@@ -126,7 +126,7 @@ export function createComponents(
     {
       batches,
       connections,
-      marks,
+      marks: { latest: (chainId) => marks.latest(chainId), all: () => permission.permits.sureMarks() },
       raise: (mark) => permission.permits.signed(mark),
       admitted,
       wasReset: (peer, chainId) => coordinator.reports.wasReset(peer, chainId),

@@ -67,6 +67,7 @@ export function statusOf(
       life: sentLife(lives.own(chainId)),
       mismatch: view.mismatch(chainId),
       pause: permits.of(chainId),
+      ...(permits.record(chainId).returned && { hasReturned: true }),
       seen: sight.judge.highest(chainId),
     })),
   };

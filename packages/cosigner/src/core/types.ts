@@ -329,6 +329,8 @@ export interface CoreStatus {
     readonly life?: number | undefined;
     readonly mismatch?: LifeMismatch | undefined;
     readonly pause?: Pause | undefined;
+    /** Its entry was gone, and this cosigner has given no share since. */
+    readonly hasReturned?: true;
     /** The highest precommit of the key that the chain has shown. `timeMs`: since 1970, by its signer. */
     readonly seen?: { readonly height: bigint; readonly timeMs: number } | undefined;
   }[];

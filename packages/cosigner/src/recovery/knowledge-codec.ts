@@ -16,6 +16,7 @@ import {
 import { z } from 'zod';
 import { isMarkError } from '../core/errors.js';
 import { LIVES_APART_MAX } from '../core/lives/chain-lives.js';
+import { FLOORS_MAX } from '../core/storage/chain-record.js';
 import { DIGEST_DIGITS, INTENTS_MAX, SIGNED_MAX } from './known-chains.js';
 import { distinct } from './lists.js';
 import type { ChainStanding, HomeKnowledge } from './types.js';
@@ -142,7 +143,7 @@ const standing = z.strictObject({
   number: z.int().min(0),
   foreign: z.strictObject({ signBytes, signature: bytes(64) }).optional(),
   isEveryKey: z.literal(true).optional(),
-  withdrawn: whole(2n ** 64n - 1n).optional(),
+  withdrawn: list(whole(2n ** 64n - 1n), FLOORS_MAX).optional(),
   isGone: z.literal(true).optional(),
   keys: list(bytes(32), 2).optional(),
 });

@@ -6,6 +6,7 @@
 
 import { compareHrs, equalBytes, tryParseSignBytes } from '@quorumsign/sign-state';
 import type { Grant } from '../core/permission/claims.js';
+import { believedWithdrawn } from '../core/permission/floors.js';
 import { believed } from '../core/permission/following.js';
 import { released } from '../core/permission/gate.js';
 import { type ChainRecord, NO_RECORD } from '../core/storage/chain-record.js';
@@ -53,14 +54,14 @@ export function recoveredRecord(witnesses: readonly Witness[], carrying: RecordC
   const { life, liars, grant } = carrying;
   const all = witnesses.flatMap(({ standing }) => standing ?? []);
   const { hold, number } = carriedHold(witnesses, carrying);
-  const withdrawn = all.flatMap((each) => (each.life === life && each.withdrawn) || []);
+  const withdrawn = all.map((each) => (each.life === life && each.withdrawn) || []);
   const record: ChainRecord = {
     ...NO_RECORD,
     ...secondSigner(witnesses, carrying),
     life,
     hold,
     number,
-    withdrawn: withdrawn.sort((a, b) => Number(b - a))[liars] ?? 0n,
+    withdrawn: believedWithdrawn(withdrawn, liars),
     entry: all.some(({ isGone }) => isGone) ? 'gone' : 'unknown',
     keys: recordedKeys(witnesses, carrying),
   };

@@ -64,7 +64,7 @@ function inStore(state: RestoredStore, chainId: string, shareSets: Sources['shar
     number,
     foreign: foreign && sentPrecommit(foreign),
     isEveryKey: isEveryKey || undefined,
-    withdrawn: withdrawn || undefined,
+    withdrawn: withdrawn.length > 0 ? withdrawn : undefined,
     isGone: entry === 'gone' || undefined,
     keys: isOtherKey ? keys : undefined,
   };

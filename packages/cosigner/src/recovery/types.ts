@@ -76,7 +76,7 @@ export interface ChainStanding {
   readonly number: number;
   readonly foreign?: Pick<ClaimedSignature, 'signBytes' | 'signature'> | undefined;
   readonly isEveryKey?: true | undefined;
-  readonly withdrawn?: bigint | undefined;
+  readonly withdrawn?: readonly bigint[] | undefined;
   /** The chain had no entry at the last load. */
   readonly isGone?: true | undefined;
   /** Undefined: those of the home's shares. */

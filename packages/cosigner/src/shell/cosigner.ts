@@ -267,6 +267,7 @@ class CosignerShell implements Cosigner {
           resetNumber: chain?.life,
           resetProblem: chain?.mismatch && mismatchProblem(chain.mismatch),
           pause: chain?.pause,
+          hasReturned: chain?.hasReturned,
           seen: chain?.seen,
           nodes,
         };

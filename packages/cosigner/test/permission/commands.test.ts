@@ -224,11 +224,41 @@ describe('a mistyped floor', () => {
     cluster.own('a', 91n);
   });
 
-  it('stays after a change of epoch, where it may cover the votes of others', () => {
-    const cluster = signing();
+  it('gives way to the floor that it has covered', () => {
+    const cluster = standingBy();
+    for (const height of [70n, 700n]) cluster.release('a', height);
+    cluster.restart();
+    expect(cluster.release('b', 62n, { replaces: 700n }).warnings).toContain('FLOOR_STAYS');
+    expect(cluster.states()).toEqual(all('70'));
+    expect(cluster.vote('a', 66n)).toBe('denied');
+  });
+
+  it.each([[[900n, 700n]], [[700n, 900n]]])('and a second one are corrected in the order %s', (order) => {
+    const cluster = standingBy();
+    for (const height of [700n, 900n]) cluster.release('a', height);
+    for (const replaces of order) cluster.release('b', 70n, { replaces });
+    expect(cluster.states()).toEqual(all('70'));
+  });
+
+  it('does not come back with a member that has missed two corrections', () => {
+    const cluster = standingBy();
+    cluster.release('a', 700n);
+    cluster.kill('c');
+    cluster.release('a', 70n, { replaces: 700n });
     cluster.release('a', 900n);
-    cluster.authorise(cluster.change(THREE, 2, THREE), THREE);
+    cluster.release('a', 90n, { replaces: 900n });
+    cluster.start('c');
     cluster.run(2000);
-    expect(cluster.release('a', 9n, { replaces: 900n })).toMatchObject({ code: 'NOT_CORRECTABLE' });
+    expect(cluster.states()).toEqual(all('90'));
+  });
+
+  it('in the file of one recovered member is no vote for the others', () => {
+    const cluster = signing();
+    for (const name of THREE) cluster.kill(name);
+    cluster.recover('a', 10n, []);
+    cluster.list(['a'], { floor: 900n });
+    for (const name of ['b', 'c']) cluster.recover(name, 10n, []);
+    cluster.run(1000);
+    expect(cluster.states()).toEqual(['900', '10', '10']);
   });
 });

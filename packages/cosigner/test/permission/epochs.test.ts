@@ -5,7 +5,7 @@ import { foldRecords, markRecord } from '../../src/core/storage/records.js';
 import { chainsToCarry, LONE_CHAINS_MAX, recordToBegin } from '../../src/epochs/proofs/carried-records.js';
 import type { VerifiedClosing } from '../../src/epochs/proofs/closings.js';
 import { CHAIN } from '../epochs/epoch-cluster.js';
-import { all, at, type OperatedCluster, signing, THREE } from './operated-cluster.js';
+import { all, at, FOUR, OperatedCluster, signing, THREE } from './operated-cluster.js';
 
 const NEW = ['d', 'e', 'f'];
 
@@ -37,6 +37,17 @@ describe('members that are all new', () => {
     cluster.own('d', 2n);
   });
 
+  it('can correct a mistyped floor, but not below a mark of the old ones', () => {
+    const cluster = signing(THREE, 2, NEW);
+    for (const name of ['a', 'b']) cluster.input(name, (core) => core.remember(at(20n)));
+    cluster.release('a', 900n);
+    replaceAll(cluster);
+    cluster.release('d', 9n, { replaces: 900n });
+    expect(cluster.states()).toEqual(all('20'));
+    expect(cluster.release('d', 9n, { replaces: 20n })).toMatchObject({ code: 'NOT_CORRECTABLE' });
+    cluster.own('e', 21n);
+  });
+
   it('know that the cluster was recovered', () => {
     const cluster = signing(THREE, 2, NEW);
     for (const name of THREE) cluster.kill(name);
@@ -56,6 +67,19 @@ describe('members that are all new', () => {
     expect(foldRecords(cluster.member('d').disk).marks).toHaveLength(CHAIN_RECORDS_MAX);
     expect(cluster.list(NEW, { chainId: 'one-more', floor: 0n })).toMatch(/never forgets one/);
   });
+});
+
+it("a far floor in one member's file does not keep an epoch from beginning", () => {
+  const names = [...THREE, 'e'];
+  const cluster = new OperatedCluster(FOUR, 3, ['e']);
+  cluster.run(1000);
+  cluster.input('a', (core) => core.allowJump(CHAIN, 50_000n, () => {}));
+  cluster.kill('d');
+  expect(cluster.list(['a'], { floor: 50_000n })).toBeUndefined();
+  cluster.authorise(cluster.change(names, 3, THREE), names);
+  cluster.run(3000);
+  expect(cluster.epochs()).toEqual([2, 2, 2, -1, 2]);
+  expect(cluster.states()).toEqual(['50000', '0', '0', '0']);
 });
 
 it('a signature that the chain has shown refutes a floor after a refresh too', () => {

@@ -12,7 +12,7 @@ const OTHER = floorMark(500n, 'other', 0);
 
 const FREE: ChainRecord = { ...NO_RECORD, hold: undefined, entry: 'listed', isUntried: true };
 const HELD: ChainRecord = { ...NO_RECORD, hold: 'standby', number: 1, entry: 'standby' };
-const typed = (height: bigint, mark?: MarkRecord) => ({ fileFloor: floor(height), covers: { mark } });
+const typed = (height: bigint, mark?: MarkRecord) => ({ fileFloor: floor(height), covers: { mark, floors: [] } });
 
 type Said = Partial<FirstChain>;
 const chain = (said: Said): FirstChain => ({ chainId, floor: undefined, ...said });
@@ -25,7 +25,11 @@ describe('a first store', () => {
     ['has a typed floor that can be corrected', [NINE], { ...FREE, ...typed(9n) }],
     ['has an exact step that cannot be corrected', [{ floor: EXACT }], { ...FREE, fileFloor: EXACT }],
     ['holds a chain that stands by', [{ ...NINE, ...STANDS_BY }], HELD],
-    ['takes a higher floor', [NINE, { floor: floor(10n) }], { ...FREE, ...typed(10n) }],
+    [
+      'takes a higher floor',
+      [NINE, { floor: floor(10n) }],
+      { ...FREE, ...typed(10n), covers: { floors: [floor(9n)] } },
+    ],
     ['does not take a lower floor', [NINE, { floor: floor(8n) }], { ...FREE, ...typed(9n) }],
     ['remembers the step that a floor covers', [{ floor: EXACT }, NINE], { ...FREE, ...typed(9n, EXACT) }],
     ['keeps its hold when it gets a floor', [STANDS_BY, NINE], { ...HELD, ...typed(9n) }],

@@ -20,7 +20,10 @@ const vote = (height: bigint, seconds?: bigint): MarkRecord => ({
   signBytes: precommit(height, seconds).message,
 });
 const voted = (height: bigint): MemberMark => ({ mark: vote(height) });
-const typed = (height: bigint, over?: MarkRecord): MemberMark => ({ mark: floor(height), covers: { mark: over } });
+const typed = (height: bigint, over?: MarkRecord): MemberMark => ({
+  mark: floor(height),
+  covers: { mark: over, floors: [] },
+});
 
 /** Unless a case says otherwise, an operator claims the floor 100. */
 const ask = (claim: Partial<Claim>, evidence: Evidence) =>
@@ -34,7 +37,11 @@ type Case<Result> = [name: string, claim: Partial<Claim>, evidence: Evidence, re
 function grants(...cases: Case<MarkRecord | undefined>[]): void {
   for (const [name, claim, evidence, granted] of cases)
     it(name, () =>
-      expect(ask(claim, evidence)).toMatchObject({ kind: 'granted', floor: granted, replaces: claim.replaces }),
+      expect(ask(claim, evidence)).toMatchObject({
+        kind: 'granted',
+        floor: granted,
+        withdrawn: claim.withdrawn ?? (claim.replaces ? [claim.replaces] : []),
+      }),
     );
 }
 
@@ -86,8 +93,8 @@ describe('the gate, with a signature of the key,', () => {
     ['takes a floor at its height', {}, { signed: bare(100n) }, floor(100n)],
     ['takes its exact step', { floor: signed }, { signed }, signed],
     ['does not hold its own votes against a signing cluster', {}, signing, floor(100n)],
-    ['does not do so after a correction either', {}, { ...signing, withdrawn: 900n }, floor(100n)],
-    ['lets a signing cluster repeat a correction', { replaces: 900n }, { ...signing, withdrawn: 900n }, floor(100n)],
+    ['does not do so after a correction either', {}, { ...signing, withdrawn: [900n] }, floor(100n)],
+    ['lets a signing cluster repeat a correction', { replaces: 900n }, { ...signing, withdrawn: [900n] }, floor(100n)],
   );
 });
 
@@ -155,7 +162,7 @@ describe('the gate, with a mistyped floor,', () => {
     ['a correction that names another value', corrects, { own: typed(901n) }, missing],
     ['a correction where there is no mark', corrects, { peers: [{ mark: undefined }] }, missing],
     ['to correct a vote', corrects, { own: voted(900n) }, { code: 'NOT_CORRECTABLE', height: 900n }],
-    ['a file that still has it', FILE, { withdrawn: 100n }, { code: 'WITHDRAWN', height: 100n }],
+    ['a file that still has it', FILE, { withdrawn: [100n] }, { code: 'WITHDRAWN', height: 100n }],
   );
   grants(
     ['corrects its own', corrects, { own: typed(900n) }, floor(100n)],
@@ -169,8 +176,15 @@ describe('the gate, with a mistyped floor,', () => {
     ['keeps the vote of a peer at that height', corrects, { own: typed(900n), peers: [voted(900n)] }, vote(900n)],
     ['keeps another floor of a peer', corrects, { own: typed(900n), peers: [typed(800n)] }, floor(800n)],
     ['bears a peer that tells of one without a mark', {}, { peers: [{ ...typed(9n), mark: undefined }] }, floor(100n)],
-    ['lets the operator type it again', {}, { withdrawn: 100n }, floor(100n)],
-    ['takes another floor from a file', FILE, { withdrawn: 900n }, floor(100n)],
+    ['passes on what peers have corrected', { by: 'peer', withdrawn: [800n, 900n] }, {}, floor(100n)],
+    [
+      'corrects one that a higher one covers',
+      { replaces: 900n },
+      { own: { mark: floor(950n), covers: { mark: undefined, floors: [floor(900n)] } } },
+      floor(950n),
+    ],
+    ['lets the operator type it again', {}, { withdrawn: [100n] }, floor(100n)],
+    ['takes another floor from a file', FILE, { withdrawn: [900n] }, floor(100n)],
   );
 });
 
@@ -199,7 +213,7 @@ describe('a grant', () => {
     ['ends no later hold', floor(99n), 4, {}],
     ['ends the hold of a second signer that it covers', bare(100n), 4, { foreign: undefined, isEveryKey: false }],
   ])('%s', (_, granted, number, changes) => {
-    const grant = { kind: 'granted', floor: granted, replaces: undefined, warnings: [] } as const;
+    const grant = { kind: 'granted', floor: granted, withdrawn: [], warnings: [] } as const;
     expect(released(held, grant, number)).toEqual({ ...held, ...changes });
   });
 });

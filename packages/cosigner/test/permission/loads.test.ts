@@ -87,6 +87,35 @@ describe('an entry that comes back without standBy', () => {
     expect(cluster.pauses()).toEqual(all('second-signer'));
   });
 
+  it('is paused too if the chain shows that only after a restart', () => {
+    const cluster = signing();
+    cluster.unlist(THREE);
+    const foreign = cluster.foreign(5n);
+    cluster.list(THREE);
+    cluster.run(1000);
+    cluster.restart();
+    expect(cluster.core('a').status().chains[0].hasReturned).toBe(true);
+    cluster.show(foreign);
+    expect(cluster.pauses()).toEqual(all('second-signer'));
+  });
+
+  it.each([
+    [3_600_000, 'second-signer'],
+    [1000, '-'],
+  ])('on a chain that was reset %d ms before such a vote: %s', (agoMs, cause) => {
+    const cluster = signing();
+    for (const name of THREE) cluster.kill(name);
+    const lives = { life: 1, others: new Map([[0, at(1n)]]), resetMs: START_MS - agoMs, floor: 0n, batches: 0 };
+    for (const name of THREE) cluster.member(name).disk.push(livesRecord(CHAIN, lives));
+    cluster.restart(THREE);
+    cluster.unlist(THREE);
+    const foreign = cluster.foreign(5n);
+    cluster.list(THREE);
+    cluster.witness(5n);
+    cluster.show(foreign);
+    expect(cluster.pauses()).toEqual(all(cause));
+  });
+
   it('is not paused by what the other members have signed', () => {
     const cluster = signing();
     cluster.unlist(['c']);

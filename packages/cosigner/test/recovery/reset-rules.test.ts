@@ -190,7 +190,7 @@ describe('the record at a reset', () => {
   const held = (hold: string, number: number) => ({ record: { hold, number } });
   const standing = recorded({ hold: 'standby', number: 1, entry: 'standby' });
   const untried = recorded({ isUntried: true });
-  const typed = recorded({ hold: 'operator', number: 4, covers: { mark: undefined } });
+  const typed = recorded({ hold: 'operator', number: 4, covers: { mark: undefined, floors: [] } });
   const foreign = { message: markAt(3n).signBytes ?? expect.fail(), signature: new Uint8Array(64) };
   const mixed = {
     pauses: new Map([...(recorded({}, 'two').pauses ?? []), ...(recorded({ entry: 'unknown' }, 'three').pauses ?? [])]),
@@ -223,7 +223,7 @@ describe('the record at a reset', () => {
       'lets a floor that stays be corrected',
       [FLOORED, typed],
       { life: 0 },
-      { record: { covers: { mark: undefined } } },
+      { record: { covers: { mark: undefined, floors: [] } } },
     ],
     [
       'lets no floor be corrected that it has raised',

@@ -65,7 +65,7 @@ const voted = (mark: MarkRecord, more: Partial<Witness> = {}) => knows({ signed:
 
 describe('a recovered record', () => {
   const liar = { liars: 1 };
-  const granted = { grant: { kind: 'granted', floor: floor(77n), replaces: undefined, warnings: [] } } as const;
+  const granted = { grant: { kind: 'granted', floor: floor(77n), withdrawn: [], warnings: [] } } as const;
   const paused = says({ hold: 'operator', number: 3 });
   const unclaimed = says({ hold: 'new' });
   const foreign = signatureOf(markAt(90n));
@@ -111,11 +111,11 @@ describe('a recovered record', () => {
     ['holds a new chain that no home signs', [unclaimed, says({ hold: 'recovery' })], granted, { hold: 'standby' }],
     [
       'keeps a corrected floor that enough homes know',
-      [5n, 9n, 7n].map((withdrawn) => says({ withdrawn })),
+      [[5n, 7n], [9n], [7n]].map((withdrawn) => says({ withdrawn })),
       liar,
-      { withdrawn: 7n },
+      { withdrawn: [7n] },
     ],
-    ['drops a corrected floor of another life', [says({ withdrawn: 9n })], { life: 1 }, { withdrawn: 0n }],
+    ['drops a corrected floor of another life', [says({ withdrawn: [9n] })], { life: 1 }, { withdrawn: [] }],
     ['knows from one home that the entry was gone', [says(), says({ isGone: true })], {}, { entry: 'gone' }],
     [
       'keeps the highest vote of a second signer',

@@ -3,7 +3,7 @@
 import type { ChainView } from '@quorumsign/chain-watch';
 import { type ChainEvidence, type Claim, warningText } from '@quorumsign/cosigner';
 import { addressOf } from '@quorumsign/keystore';
-import { decodeMarkRecord, floorMark, parseSignBytes } from '@quorumsign/sign-state';
+import { decodeMarkRecord, floorMark, formatHrs, isFloor, parseSignBytes } from '@quorumsign/sign-state';
 import { z } from 'zod';
 import { awaitQuiet, type QuietDeps } from '../chain/await-quiet.js';
 import type { Other } from '../cluster/others.js';
@@ -28,6 +28,8 @@ const bodySchema = z.strictObject({
 
 export const resumedSchema = z.object({
   floor: z.string(),
+  /** With its round and step, if later steps of that height can be signed. */
+  exact: z.string().optional(),
   wasPaused: z.boolean(),
   /** Members that have not stored it, and those of them that are there and hold the chain. */
   missing: z.array(z.string()).optional(),
@@ -73,6 +75,7 @@ export async function resume(body: unknown, deps: ResumeDeps): Promise<z.output<
     );
   return {
     floor: String(above),
+    ...(done.mark !== undefined && !isFloor(done.mark) && { exact: formatHrs(done.mark) }),
     wasPaused,
     missing: [...done.missing],
     stillPaused: [...done.stillHeld],

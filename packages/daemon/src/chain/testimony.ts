@@ -50,9 +50,14 @@ export class Evidence implements Pick<ChainWatchEvents, 'precommit' | 'changed'>
     if (this.#haveAnswered(chainId)) this.#passOn(chainId);
   }
 
-  /** A store that has signed nothing may be an emptied one. So it first sees what the chain shows. */
+  /**
+   * A store that has signed nothing may be an emptied one, and another signer may have had a chain whose
+   * entry was gone. So the cosigner first sees what these chains show.
+   */
   async lookBeforeSigning({ chains }: Pick<CosignerStatus, 'chains'>): Promise<void> {
-    const unsigned = chains.filter(({ mark, pause }) => pause === undefined && (mark === undefined || isFloor(mark)));
+    const unsigned = chains.filter(
+      ({ mark, pause, hasReturned }) => pause === undefined && (hasReturned || mark === undefined || isFloor(mark)),
+    );
     if (unsigned.every(({ chainId }) => this.#watch.view(chainId) === undefined)) return;
     await this.#watch.firstLook(FIRST_LOOK_MS_MAX);
     for (const { chainId } of unsigned) this.#passOn(chainId);

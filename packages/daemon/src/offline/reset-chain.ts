@@ -31,7 +31,7 @@ export async function resetChain(context: HomeContext, request: ChainResetReques
 
 /** Evidence that cannot be had is named, and does not block. */
 async function refute(
-  { home, config, chain, onUnchecked }: ChainResetRequest,
+  { home, config, chain, claim, onUnchecked }: ChainResetRequest,
   plan: (shown: ResetEvidence) => ResetVerdict,
   context: HomeContext,
 ): Promise<ResetVerdict | undefined> {
@@ -43,7 +43,11 @@ async function refute(
   );
   if (read === undefined) return undefined;
   const [endpoints, publicKeys] = read;
-  const { refused, isChecked } = await watchReset({ chainId, endpoints, publicKeys }, plan, context);
+  const { refused, isChecked } = await watchReset(
+    { chainId, endpoints, publicKeys, isNumbered: claim.life !== undefined },
+    plan,
+    context,
+  );
   if (refused?.kind === 'refused') return refused;
   if (!isChecked) unchecked('no RPC endpoint shows its blocks');
   return undefined;

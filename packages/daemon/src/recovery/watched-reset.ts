@@ -1,6 +1,9 @@
 /**
  * Plans a reset against what the chain's endpoints show. At one look, a chain that has just halted is
  * like one that goes on. So an endpoint's word against a reset counts only once it shows a new block.
+ *
+ * A chain that needs this validator halts whenever the cosigners are stopped for a reset. That halt is
+ * no evidence, so there a further reset needs its number.
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -30,7 +33,7 @@ export interface WatchedReset {
 
 /** @param plan - `planReset` with the store and the claim */
 export async function watchReset(
-  chain: WatchedChain,
+  { isNumbered, ...chain }: WatchedChain & { readonly isNumbered: boolean },
   plan: (shown: ResetEvidence) => ResetVerdict,
   context: Pick<DaemonContext, 'environment'>,
 ): Promise<WatchedReset> {
@@ -56,7 +59,9 @@ export async function watchReset(
           const header = await watch.readCommit(chainId, name, refusal.height - 1n);
           if ('height' in header && plan({ tip, farAbove, votes, header }).kind === 'plan') return undefined;
         }
-        return (await advances(watch, { chainId, name, tip })) ? verdict : undefined;
+        if (await advances(watch, { chainId, name, tip })) return verdict;
+        const mayBeRepeated = refusal.code === 'CHAIN_GOES_ON' && refusal.from > 0 && !isNumbered;
+        return mayBeRepeated && watch.view(chainId)?.isNeeded ? verdict : undefined;
       }),
     );
     return { refused: verdicts.find((each) => each !== undefined), isChecked: usable.length > 0 };

@@ -10,7 +10,7 @@ export type Excuse =
   | 'STILL_RUNNING'
   /** The wait for quiet blocks ran on a clock that is behind, and no member or block showed that. */
   | 'WRONG_CLOCK'
-  /** A chain was handed over by removing its entry, without `pause`. The entry comes back without `standBy`. */
+  /** An entry was removed without `pause` and is back without `standBy`, and no endpoint shows the other signer. */
   | 'ENTRY_BACK'
   /** Somebody else signs with a copy of the key. */
   | 'STOLEN_KEY';

@@ -55,12 +55,9 @@ export function* rollBackByRemoval(scene: Scene): Script {
   for (const host of fleet.hosts) host.configure(undefined);
   yield* fleet.heal();
   yield BLOCK_MS;
-  const heights = fleet.hosts.map(
-    ({ site }) => site.store?.marks.find(({ chainId }) => chainId === CHAIN)?.height ?? 0n,
-  );
   yield* startOutside(
     scene,
-    heights.reduce((a, b) => (a > b ? a : b)),
+    storedHeights(fleet.hosts).reduce((a, b) => (a > b ? a : b)),
   );
   if (stage.random.chance(0.5)) for (const host of fleet.some()) host.configure({ standBy: true });
 }
@@ -85,11 +82,13 @@ export function* typo(scene: Scene): Script {
 }
 
 /** Configuration management puts an earlier quorumsign.yaml back. */
-export function* oldFile({ stage, fleet, judge }: Scene, entries: readonly Entry[] = fleet.entries): Script {
+export function* oldFile(scene: Scene, entries: readonly Entry[] = scene.fleet.entries): Script {
+  const { stage, fleet, judge } = scene;
   const entry = stage.random.pick(entries);
   stage.count('slip', 'old-file');
+  const isRefuted = isReturnRefuted(scene, entry);
   for (const host of stage.random.chance(0.5) ? fleet.hosts : fleet.some()) {
-    if (host.entry === undefined && !entry.standBy && judge.pause === undefined)
+    if (host.entry === undefined && !entry.standBy && judge.pause === undefined && !isRefuted)
       judge.claims.add({ excuse: 'ENTRY_BACK' });
     const restarts = host.status !== undefined && stage.random.chance(0.3);
     if (restarts) host.stop();
@@ -97,6 +96,22 @@ export function* oldFile({ stage, fleet, judge }: Scene, entries: readonly Entry
     if (restarts) host.start();
     yield stage.random.pick([0, 100]);
   }
+}
+
+/** Whether every look at the endpoints shows a vote of the outside signer above all that the cluster knows. */
+function isReturnRefuted({ stage, ledger, fleet }: Scene, { floor = 0n }: Entry): boolean {
+  // A schedule is shorter than the minute after a reset in which a vote may be of the old chain.
+  if (ledger.life > 0) return false;
+  const known = [floor, ...storedHeights(fleet.hosts)];
+  const isShown = (lag: number): boolean => {
+    const vote = ledger.blocks.at(-1 - lag)?.vote;
+    return vote !== undefined && ledger.states.includes(vote) && known.every((height) => vote.height > height);
+  };
+  return (stage.plan.careless?.endpoints ?? []).some((lags) => lags.every(isShown));
+}
+
+function storedHeights(hosts: readonly Host[]): bigint[] {
+  return hosts.map(({ site }) => site.store?.marks.find(({ chainId }) => chainId === CHAIN)?.height ?? 0n);
 }
 
 function* startOutside({ ledger, stage, nodes }: Scene, height: bigint): Script {

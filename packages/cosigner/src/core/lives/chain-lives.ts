@@ -55,9 +55,16 @@ export function isNear(life: number, other: number): boolean {
   return Math.abs(life - other) <= LIVES_APART_MAX;
 }
 
-/** Of the marks of all lives, those that a store in `life` keeps beside its own. */
+/**
+ * Of the marks of all lives, those that a store in `life` keeps beside its own. The oldest one stands for
+ * the lives before it too, because an old file's floor is known by these marks.
+ */
 export function othersOf(marks: ReadonlyMap<number, MarkRecord>, life: number): Map<number, MarkRecord> {
-  return new Map([...marks].filter(([other]) => other !== life && isNear(life, other)));
+  const others = new Map([...marks].filter(([other]) => other !== life && isNear(life, other)));
+  const oldest = life - LIVES_APART_MAX;
+  for (const [other, mark] of marks)
+    if (other < oldest && mark.height > (others.get(oldest)?.height ?? 0n)) others.set(oldest, mark);
+  return others;
 }
 
 /** A life as it is sent. The first one is left out, so a chain without a reset costs no byte. */

@@ -1,6 +1,7 @@
 /** What goes into the gate (`gate.ts`), and what comes out. `gate-words.ts` puts it into sentences. */
 
 import type { Hrs, MarkRecord, ParsedSignBytes } from '@quorumsign/sign-state';
+import type { ChainRecord } from '../storage/chain-record.js';
 
 /** Somebody says that nothing else has signed above a floor, and that nothing else will. */
 export interface Claim {
@@ -13,6 +14,8 @@ export interface Claim {
   readonly proof?: { readonly message: ParsedSignBytes; readonly signature: Uint8Array } | undefined;
   /** The height of a mistyped floor that this claim corrects. */
   readonly replaces?: bigint | undefined;
+  /** From peers: the heights of the floors that they have corrected. */
+  readonly withdrawn?: readonly bigint[] | undefined;
   /** The height of the floor once more. It overrules what endpoints say of the chain, but no signature. */
   readonly accepts?: bigint | undefined;
 }
@@ -20,7 +23,7 @@ export interface Claim {
 export interface MemberMark {
   readonly mark: MarkRecord | undefined;
   /** As in `ChainRecord`: defined if the mark is only a typed floor. */
-  readonly covers?: { readonly mark: MarkRecord | undefined } | undefined;
+  readonly covers?: ChainRecord['covers'];
 }
 
 /** What RPC endpoints say. None of it is proven. */
@@ -48,8 +51,8 @@ export interface Evidence {
   readonly chain?: ChainEvidence | undefined;
   /** The last reset: when, in ms since 1970, and the highest mark from before it. */
   readonly reset?: { readonly atMs: number; readonly height: bigint } | undefined;
-  /** The height of a floor that was corrected. */
-  readonly withdrawn?: bigint | undefined;
+  /** The heights of floors that were corrected. */
+  readonly withdrawn?: readonly bigint[] | undefined;
   /** Verifies with the chain's keys. */
   isOfKey?(signBytes: Uint8Array, signature: Uint8Array): boolean;
   /** Whether the chain can have reached a floor since this cosigner saw it last. */
@@ -78,8 +81,8 @@ export interface Grant {
   readonly kind: 'granted';
   /** Nothing at or below it may be signed. Undefined: the key has never signed. */
   readonly floor: MarkRecord | undefined;
-  /** The height of the typed floor that gives way to this one. */
-  readonly replaces: bigint | undefined;
+  /** The heights of the typed floors that give way to this one. */
+  readonly withdrawn: readonly bigint[];
   readonly warnings: readonly GateWarning[];
 }
 

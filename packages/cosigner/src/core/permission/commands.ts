@@ -7,10 +7,12 @@
  */
 
 import { keysOf } from '../keys/chain-keys.js';
+import { FAR_HEIGHTS_MIN } from '../sight/witnesses.js';
 import type { ChainRecord } from '../storage/chain-record.js';
 import type { Evidence, MemberMark } from './claims.js';
 import { highestSigned, ownEvidence, type PermissionContext } from './context.js';
-import { isAbove, isSameKey } from './following.js';
+import { isAbove, withoutFloors } from './floors.js';
+import { isSameKey } from './following.js';
 import { askGate } from './gate.js';
 import { holdText, refusalText } from './gate-words.js';
 import { highestOf } from './highest-of.js';
@@ -143,14 +145,15 @@ export class Commands {
       {
         ...evidence,
         isSigning,
-        peers: claim?.replaces === undefined ? answers : withoutOtherTypos(answers, claim.replaces, evidence),
+        own: withoutOtherTypos(permits.mark(chainId), claim, evidence),
+        peers: answers.map((note) => withoutOtherTypos(note, claim, evidence)),
         signed: highestSigned(this.#context, chainId),
         chain: { ...order.chain, ...evidence.chain },
       },
     );
     if (verdict.kind === 'refused') return refused(verdict.refusal.code, refusalText(chainId, verdict.refusal));
-    const { replaces } = verdict;
-    // A member with a new store has taken that floor for a vote. The correction would change nothing.
+    const replaces = claim?.replaces;
+    // A member has that floor as a vote, as an older release does. The correction would change nothing.
     if (replaces !== undefined && verdict.floor?.height === replaces && isAbove(verdict.floor, claim?.floor))
       return refused('NOT_CORRECTABLE', refusalText(chainId, { code: 'NOT_CORRECTABLE', height: replaces }));
     const isCorrection = replaces !== undefined;
@@ -268,12 +271,11 @@ export class Commands {
   }
 }
 
-/** Each of two mistyped floors would have the other's correction refused. So the other one stays where it is. */
-function withoutOtherTypos(answers: readonly Note[], replaces: bigint, { chain }: Evidence): MemberMark[] {
-  return answers.map((note) => {
-    const height = note.mark?.height ?? 0n;
-    return height !== replaces && height > (chain?.farAbove ?? height) ? (note.covers ?? note) : note;
-  });
+/** Each of two mistyped floors would have the other's correction refused. So a far one stays where it is. */
+function withoutOtherTypos(member: MemberMark, claim: ResumeOrder['claim'], { chain }: Evidence): MemberMark {
+  if (claim?.replaces === undefined) return member;
+  const farAbove = chain?.farAbove ?? (claim.floor?.height ?? 0n) + BigInt(FAR_HEIGHTS_MIN);
+  return withoutFloors(member, (height) => height !== claim.replaces && height > farAbove);
 }
 
 function heldAgain(chainId: string): OrderRefused {

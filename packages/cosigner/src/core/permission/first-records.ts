@@ -8,6 +8,7 @@ import { ImpossibleError } from '../errors.js';
 import { type ChainRecord, NO_RECORD, storedRecord } from '../storage/chain-record.js';
 import { markRecord, newStoreRecords, type RestoredCore } from '../storage/records.js';
 import type { CoreRecord } from '../types.js';
+import { withFloor, withVote } from './floors.js';
 import { askGate, released } from './gate.js';
 
 export interface FirstChain {
@@ -32,7 +33,7 @@ export function firstChainRecords(
   if (verdict.kind === 'refused') throw new ImpossibleError(`the first floor of ${chainId}: ${verdict.refusal.code}`);
   const mark = verdict.floor;
   const before: ChainRecord = store.pauses?.get(chainId) ?? { ...NO_RECORD, entry: 'listed' };
-  const covers = mark !== undefined && isFloor(mark) ? (before.covers ?? own) : undefined;
+  const { covers } = (mark && isFloor(mark) ? withFloor : withVote)({ ...own, covers: before.covers }, mark);
   const record = { ...released(before, verdict, 0), fileFloor: mark, covers, isUntried: before.number === 0 };
   return [...(mark === undefined ? [] : [markRecord(mark)]), storedRecord(chainId, record, mark !== undefined)];
 }

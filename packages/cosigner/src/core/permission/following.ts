@@ -5,10 +5,11 @@
  * A resume ends only holds up to its number. So a member that was away cannot undo a later one.
  */
 
-import { compareHrs, equalBytes, type Hrs, type MarkRecord } from '@quorumsign/sign-state';
+import { compareHrs, equalBytes, type MarkRecord } from '@quorumsign/sign-state';
 import { keysOf } from '../keys/chain-keys.js';
 import { QUIET_BLOCKS } from '../sight/quiet.js';
 import { isUntried, ownEvidence, type PermissionContext } from './context.js';
+import { believedWithdrawn, isAbove, sureMark } from './floors.js';
 import { askGate } from './gate.js';
 import { highestOf } from './highest-of.js';
 import { type Note, vouches } from './notes.js';
@@ -58,15 +59,14 @@ function followResume(context: PermissionContext, chainId: string, notes: readon
   const floor = floors.filter((each) => each !== undefined).sort((a, b) => compareHrs(b, a))[sure ? liars : 0];
   if (pause === undefined && number === own.number && !isAbove(floor, own.resumed)) return;
   if (pause !== undefined && isOvertaken(context, chainId, notes, number)) return;
-  const isCorrected = number > own.number && agreed.filter((each) => each.withdrawn === note.withdrawn).length > liars;
-  const replaces = isCorrected && note.withdrawn > 0n && note.withdrawn !== own.withdrawn ? note.withdrawn : undefined;
+  // A peer with this cosigner's own number may have missed that such a floor was right after all.
+  const withdrawn = believedWithdrawn(number > own.number ? agreed.map((each) => each.withdrawn) : [], liars);
   const { own: mine, canBeAt } = ownEvidence(context, chainId);
   const verdict = askGate(
-    { chainId, by: 'peer', floor, replaces },
+    { chainId, by: 'peer', floor, withdrawn },
     {
       peers: floors.map((mark) => ({ mark })),
       liars,
-      withdrawn: replaces,
       canBeAt: (each) => !isAbove(each, mine?.mark) || canBeAt?.(each) === true,
     },
   );
@@ -122,15 +122,11 @@ function followMarks(context: PermissionContext, chainId: string, notes: readonl
 }
 
 function takeVotes({ permits, liars, signer, deps }: PermissionContext, chainId: string, notes: readonly Note[]): void {
-  const peers = notes.map((note) => note.covers ?? { mark: note.mark });
+  const peers = notes.map((note) => ({ mark: sureMark(note) }));
   const canBeAt = (floor: MarkRecord): boolean => signer.heights.canBeAt(floor);
   const verdict = askGate({ chainId, by: 'peer', floor: undefined }, { peers, liars, canBeAt });
   if (verdict.kind === 'granted' && verdict.floor !== undefined)
     permits.signed({ ...verdict.floor, timeMs: deps.wallMs() });
-}
-
-export function isAbove(a: Hrs | undefined, b: Hrs | undefined): boolean {
-  return a !== undefined && (b === undefined || compareHrs(a, b) > 0);
 }
 
 export function isSameKey(a: Uint8Array | undefined, b: Uint8Array | undefined): boolean {

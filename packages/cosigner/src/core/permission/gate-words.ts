@@ -18,7 +18,7 @@ export function refusalText(chainId: string, refusal: GateRefusal): string {
     case 'WITHDRAWN':
       return `floor ${refusal.height} of ${chainId} was corrected, so it does not count. If it is right after all, run ${resume} --floor ${refusal.height}`;
     case 'ABOVE_CEILING':
-      return `floor ${refusal.height} is above where ${chainId} can be by now, and up to it nothing could be signed any more. Correct it. If the chain is really there, run quorumsign state allow-jump ${chainId} --to ${refusal.height} on every cosigner, and give the floor again. A cosigner that does not start needs its entry without the floor until then`;
+      return `floor ${refusal.height} is above where ${chainId} can be by now, and up to it nothing could be signed any more. Correct it, with --replaces ${refusal.height} if another cosigner has it already. If the chain is really there, run quorumsign state allow-jump ${chainId} --to ${refusal.height} on every cosigner, and give the floor again. A cosigner that does not start needs its entry without the floor until then`;
     case 'ABOVE_CHAIN':
       return `floor ${refusal.height} is far above ${chainId}, whose endpoints are at height ${refusal.tip}. Nothing could be signed up to it. ${wayOut(refusal, 'Correct it')}`;
     case 'KEEPS_HALTED':

@@ -10,6 +10,7 @@ import { compareHrs, isFloor, type MarkRecord } from '@quorumsign/sign-state';
 import { BELIEVED_AHEAD_MAX } from '../fence/fence-rule.js';
 import type { ChainRecord } from '../storage/chain-record.js';
 import type { Claim, Evidence, GateRefusal, GateVerdict, GateWarning, Grant, MemberMark } from './claims.js';
+import { typedFloors, withoutFloors } from './floors.js';
 import { highestOf } from './highest-of.js';
 
 export function askGate(claim: Claim, evidence: Evidence): GateVerdict {
@@ -23,7 +24,8 @@ export function askGate(claim: Claim, evidence: Evidence): GateVerdict {
     tooLow(claim, evidence) ??
     tooHigh(floor, claim, evidence);
   if (refusal !== undefined) return { kind: 'refused', refusal };
-  return { kind: 'granted', floor, replaces: claim.replaces, warnings: warningsOf(known, claim, evidence) };
+  const withdrawn = claim.replaces === undefined ? (claim.withdrawn ?? []) : [claim.replaces];
+  return { kind: 'granted', floor, withdrawn, warnings: warningsOf(known, claim, evidence) };
 }
 
 /** The record of a chain whose hold, and every earlier one, a grant has ended. */
@@ -45,8 +47,8 @@ function knownMark(claim: Claim, { own, peers = [], liars = 0 }: Evidence): Mark
   return highestOf([mine, ...theirs.filter(({ height }) => height <= sure + BELIEVED_AHEAD_MAX)]);
 }
 
-function markOf({ mark, covers }: MemberMark, { replaces }: Claim): MarkRecord | undefined {
-  return covers !== undefined && mark?.height === replaces ? covers.mark : mark;
+function markOf(member: MemberMark, { replaces }: Claim): MarkRecord | undefined {
+  return withoutFloors(member, (height) => height === replaces).mark;
 }
 
 function ofAnother({ chainId, floor, proof }: Claim, { isOfKey }: Evidence): GateRefusal | undefined {
@@ -60,7 +62,7 @@ function ofAnother({ chainId, floor, proof }: Claim, { isOfKey }: Evidence): Gat
 function outdated({ by, floor, proof }: Claim, { reset, withdrawn, chain }: Evidence): GateRefusal | undefined {
   if (floor === undefined) return undefined;
   const { height } = floor;
-  if (by === 'file' && height === withdrawn) return { code: 'WITHDRAWN', height };
+  if (by === 'file' && withdrawn?.includes(height)) return { code: 'WITHDRAWN', height };
   if (reset === undefined) return undefined;
   // A floor that the new chain has passed costs nothing, wherever it came from.
   const isOldFile = by === 'file' && height <= reset.height && height > (chain?.tip ?? 0n);
@@ -69,15 +71,16 @@ function outdated({ by, floor, proof }: Claim, { reset, withdrawn, chain }: Evid
 }
 
 function badCorrection({ replaces }: Claim, { own, peers = [], withdrawn }: Evidence): GateRefusal | undefined {
-  if (replaces === undefined || replaces === withdrawn) return undefined;
-  const there = [own, ...peers].filter((each) => each?.mark?.height === replaces);
-  if (there.some((each) => each?.covers !== undefined)) return undefined;
-  return { code: there.length === 0 ? 'NO_SUCH_FLOOR' : 'NOT_CORRECTABLE', height: replaces };
+  if (replaces === undefined || withdrawn?.includes(replaces)) return undefined;
+  const members = own === undefined ? peers : [own, ...peers];
+  if (members.flatMap(typedFloors).some(({ height }) => height === replaces)) return undefined;
+  const isMarked = members.some(({ mark }) => mark?.height === replaces);
+  return { code: isMarked ? 'NOT_CORRECTABLE' : 'NO_SUCH_FLOOR', height: replaces };
 }
 
 /** Raising it to that signature would not do: whoever made it may have signed more. */
 function tooLow({ floor, replaces }: Claim, { signed, isSigning, withdrawn }: Evidence): GateRefusal | undefined {
-  const allowsMore = !isSigning || (replaces !== undefined && replaces !== withdrawn);
+  const allowsMore = !isSigning || (replaces !== undefined && !withdrawn?.includes(replaces));
   if (!allowsMore || signed === undefined || (floor !== undefined && compareHrs(signed, floor) <= 0)) return undefined;
   return { code: 'SIGNED_ABOVE', height: floor?.height ?? 0n, signed };
 }

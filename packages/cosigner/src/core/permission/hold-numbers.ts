@@ -68,5 +68,5 @@ export class HoldNumbers {
 /** An offer has the number of the hold that it would end, unless it replaces a floor or a key. */
 function namesHold({ hold, isOffer, withdrawn, keys }: Note, own: ChainRecord): boolean {
   if (!isOffer) return hold !== undefined;
-  return (withdrawn === 0n || withdrawn === own.withdrawn) && isSameKey(keys[0], own.keys[0]);
+  return withdrawn.every((height) => own.withdrawn.includes(height)) && isSameKey(keys[0], own.keys[0]);
 }

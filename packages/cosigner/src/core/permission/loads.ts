@@ -55,11 +55,14 @@ export class Loads {
         chainId,
         `${chainId} is signed, so standBy has no effect. To stop signing, run quorumsign pause ${chainId}`,
       );
-    if (before.entry === 'gone' && record.hold === undefined) permits.returned(chainId, floor);
     const verdict = this.#ask(chainId, floor);
     if (verdict.kind === 'refused') this.#warn(chainId, refusalText(chainId, verdict.refusal));
     const isReleased = verdict.kind === 'granted' && claimedBy !== undefined;
-    const next = isReleased ? { ...released(record, verdict, 0), isUntried: claimedBy === 'file' } : record;
+    const mark = highestOf([permits.mark(chainId).mark, verdict.kind === 'granted' ? verdict.floor : undefined]);
+    const returned = before.entry === 'gone' && record.hold === undefined ? { mark } : record.returned;
+    const next = isReleased
+      ? { ...released(record, verdict, 0), isUntried: claimedBy === 'file' }
+      : { ...record, returned };
     if (verdict.kind === 'granted' && verdict.floor !== undefined)
       permits.setFloor(chainId, verdict, { ...next, fileFloor: highestOf([next.fileFloor, floor]) });
     else if (isSame(chainId, before, next)) return;

@@ -10,7 +10,8 @@ import { Sight } from '../sight/sight.js';
 import type { RestoredCore } from '../storage/records.js';
 import { Commands } from './commands.js';
 import { isUntried, type PermissionContext } from './context.js';
-import { follow, isAbove } from './following.js';
+import { isAbove } from './floors.js';
+import { follow } from './following.js';
 import { Loads } from './loads.js';
 import { Notes } from './notes.js';
 import { notServed, type Order, type OrderOutcome, refused } from './orders.js';
@@ -50,6 +51,7 @@ export class Permission {
       ...given,
       permits,
       changed,
+      resetMs: (chainId) => lives.all?.get(chainId)?.resetMs ?? 0,
       refutesFile: (message) =>
         permits.refutesReturn(message) ||
         (isUntried({ permits, state }, message.chainId) && isAbove(message, permits.record(message.chainId).fileFloor)),

@@ -29,8 +29,8 @@ import {
 } from '../storage/chain-record.js';
 import type { CoreChain, CoreDeps, Pause } from '../types.js';
 import type { Grant, MemberMark } from './claims.js';
+import { isAbove, sureMark, withFloor, withoutFloors, withVote } from './floors.js';
 import { holdText, secondSignerText } from './gate-words.js';
-import { highestOf } from './highest-of.js';
 
 export interface PermitsDeps {
   readonly deps: Pick<CoreDeps, 'emit' | 'verify'>;
@@ -49,8 +49,6 @@ export class Permits {
   readonly #records: Map<string, ChainRecord>;
   /** The key that made a precommit; undefined: the chain does not have that key any more. */
   readonly #signers = new WeakMap<Precommit, { readonly chain: CoreChain; readonly key: Uint8Array | undefined }>();
-  /** By chain whose entry has come back, until its next vote here: how far the key was known to have signed. */
-  readonly #returned = new Map<string, MarkRecord | undefined>();
 
   constructor(deps: PermitsDeps, restored: ChainRecords | undefined) {
     this.#deps = deps;
@@ -142,46 +140,40 @@ export class Permits {
   }
 
   /** Sets the floor of a grant, and stores the record that goes with it. */
-  setFloor(chainId: string, { floor, replaces }: Grant, record: ChainRecord): void {
+  setFloor(chainId: string, { floor, withdrawn }: Grant, record: ChainRecord): void {
     const { signer, batches } = this.#deps;
-    const { mark, covers } = this.mark(chainId);
-    const isCorrected = covers !== undefined && mark?.height === replaces;
-    const next = highestOf([isCorrected ? covers.mark : mark, floor]);
-    const order = next === undefined ? 0 : mark === undefined ? 1 : compareHrs(next, mark);
-    if (next !== undefined && order < 0) {
+    const before = this.mark(chainId);
+    const corrected = withoutFloors(before, (height) => floor !== undefined && withdrawn.includes(height));
+    const { mark, covers } = withFloor(corrected, floor);
+    if (mark !== undefined && isAbove(before.mark, mark)) {
       batches.write([voidingRecord(chainId, record)]);
-      signer.lower(next);
-    } else if (next !== undefined && order > 0) signer.raise(next);
-    const moved = next?.signBytes === undefined ? (covers ?? { mark }) : undefined;
-    this.write(chainId, { ...record, covers: order === 0 ? covers : moved });
+      signer.lower(mark);
+    } else if (mark !== undefined && isAbove(mark, before.mark)) signer.raise(mark);
+    this.write(chainId, { ...record, covers });
   }
 
   /** The key has signed this, or a member has marked it. It is no claim, and no correction goes below it. */
   signed(proven: MarkRecord): void {
     const { chainId } = proven;
-    const { mark, covers } = this.mark(chainId);
-    const sure = covers === undefined ? mark : covers.mark;
-    if (sure !== undefined && compareHrs(proven, sure) <= 0) return;
-    const isHidden = mark !== undefined && compareHrs(proven, mark) < 0;
+    const before = this.mark(chainId);
+    if (!isAbove(proven, sureMark(before))) return;
     this.#deps.signer.raise(proven);
     if (this.#records.has(chainId))
-      this.write(chainId, { ...this.record(chainId), covers: isHidden ? { mark: proven } : undefined });
+      this.write(chainId, { ...this.record(chainId), covers: withVote(before, proven).covers });
   }
 
-  /** An entry that comes back claims that nobody has signed meanwhile, or not above its floor. */
-  returned(chainId: string, floor: MarkRecord | undefined): void {
-    this.#returned.set(chainId, highestOf([this.mark(chainId).mark, floor]));
+  /** The marks without the typed floors, for a store that takes each for a vote. */
+  sureMarks(): MarkRecord[] {
+    return this.#deps.signer.marks.all().flatMap(({ chainId }) => sureMark(this.mark(chainId)) ?? []);
   }
 
   refutesReturn(signed: ParsedSignBytes): boolean {
-    const known = this.#returned.get(signed.chainId);
-    const isAbove = known === undefined || compareHrs(signed, known) > 0;
-    return this.#returned.has(signed.chainId) && isAbove && !this.isSettled(signed.chainId, signed);
+    const { returned } = this.record(signed.chainId);
+    return returned !== undefined && isAbove(signed, returned.mark) && !this.isSettled(signed.chainId, signed);
   }
 
   /** This cosigner has moved its mark to a message, to sign it. */
   voted(chainId: string): void {
-    this.#returned.delete(chainId);
     const record = this.#records.get(chainId);
     if (record !== undefined) this.#records.set(chainId, afterMark(record));
   }

@@ -1,7 +1,7 @@
 /** What a granted resume makes of a chain's record, for the cosigner that was asked and for those that follow. */
 
 import type { MarkRecord } from '@quorumsign/sign-state';
-import type { ChainRecord } from '../storage/chain-record.js';
+import { type ChainRecord, FLOORS_MAX } from '../storage/chain-record.js';
 import type { Grant } from './claims.js';
 import type { PermissionContext } from './context.js';
 import { released } from './gate.js';
@@ -16,16 +16,16 @@ export interface Resume {
 }
 
 export function afterResume(record: ChainRecord, { grant, number, keys = record.keys }: Resume): ChainRecord {
-  const { floor, replaces } = grant;
-  // A correction also takes the place of the floors that the mistyped one had covered.
+  const { floor, withdrawn } = grant;
   const kept = (old: MarkRecord | undefined): MarkRecord | undefined =>
-    old !== undefined && replaces !== undefined && old.height <= replaces ? undefined : old;
-  const isRightAfterAll = floor !== undefined && floor.height >= record.withdrawn;
+    old !== undefined && withdrawn.includes(old.height) ? undefined : old;
+  // A corrected floor that is given again was right after all.
+  const earlier = record.withdrawn.filter((height) => height !== floor?.height && !withdrawn.includes(height));
   return {
     ...released(record, grant, number),
     resumed: highestOf([kept(record.resumed), floor]),
     fileFloor: kept(record.fileFloor),
-    withdrawn: replaces ?? (isRightAfterAll ? 0n : record.withdrawn),
+    withdrawn: [...earlier, ...withdrawn].slice(-FLOORS_MAX),
     isUntried: false,
     keys,
   };

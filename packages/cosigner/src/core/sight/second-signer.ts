@@ -33,6 +33,8 @@ export interface SecondSignerDeps {
     isSettled(chainId: string, signed: Hrs): boolean;
     secondSigner(proof: Precommit): void;
   };
+  /** When the chain was last reset here, ms since 1970; 0: not known. */
+  resetMs(chainId: string): number;
   /** A file says that the key has not signed this far, and this store has given no share since. */
   refutesFile(message: ParsedSignBytes): boolean;
   readonly witnesses: Witnesses;
@@ -130,8 +132,10 @@ export class SecondSigner {
     const before = highest.get(chainId);
     if (before === undefined || compareHrs(sighting, before) > 0 || (isEarlier && this.#isOutdated(chainId, before)))
       highest.set(chainId, sighting);
-    if (permits.holdsKeyOf(precommit) || this.mayBeOurs(message) || (isEarlier && wasReset)) return;
-    if (isEarlier) this.#deps.signedBefore({ ...sighting, chainId, signBytes: message });
+    if (permits.holdsKeyOf(precommit) || this.mayBeOurs(message)) return;
+    if (isEarlier && wasReset && signedMs < (this.#deps.resetMs(chainId) || begunMs) + CLOCKS_APART_MS) return;
+    // The old chain may have gone on after this cosigner's reset, and a mark never falls again.
+    if (isEarlier && !wasReset) this.#deps.signedBefore({ ...sighting, chainId, signBytes: message });
     const hadNoPart = !isEarlier && precommits.hadPartIn(message) === 'no' && this.#deps.isCurrent();
     if (hadNoPart || this.#deps.refutesFile(message)) this.#disown(precommit, disownedBy);
   }

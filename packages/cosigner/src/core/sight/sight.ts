@@ -16,7 +16,7 @@ import type { CoreChain, CoreDeps } from '../types.js';
 import { SecondSigner, type SecondSignerDeps } from './second-signer.js';
 import { Witnesses } from './witnesses.js';
 
-export interface SightDeps extends Pick<SecondSignerDeps, 'options' | 'refutesFile' | 'changed'> {
+export interface SightDeps extends Pick<SecondSignerDeps, 'options' | 'resetMs' | 'refutesFile' | 'changed'> {
   readonly deps: CoreDeps;
   readonly signer: Signer;
   readonly state: ReplicatedState;

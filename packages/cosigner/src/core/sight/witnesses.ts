@@ -26,7 +26,7 @@ const LIVE_MS_MIN = 5000;
 
 /** An endpoint still counts as live when it is about a minute behind. */
 const LAG_MS_MAX = 90_000;
-const FAR_HEIGHTS_MIN = 100;
+export const FAR_HEIGHTS_MIN = 100;
 
 /** The newest block of the live endpoints, and the height above which a floor is a mistake. */
 export function chainEvidence(

@@ -59,7 +59,7 @@ export interface ShareReleaseDeps extends NonceUseDeps {
    */
   whyNoShares(): string | undefined;
   /** The same for one message: its chain is held for this key, or was resumed above it. */
-  whyPaused?(message: ParsedSignBytes, key: Uint8Array): string | undefined;
+  whyPaused(message: ParsedSignBytes, key: Uint8Array): string | undefined;
   /** The mark has moved to this message. */
   marked?(message: ParsedSignBytes): void;
   wallMs(): number;
@@ -116,7 +116,7 @@ export class ShareRelease {
     if (known === undefined) return { ...refused(`unknown chain ${message.chainId}`), unknownChain: true };
     const chain = withKey(known, request.key, message.height);
     if (chain === undefined) return refused(noSuchKey(message.chainId));
-    const problem = this.#deps.whyPaused?.(message, chain.group.groupKey) ?? checkMessages(request.messages, message);
+    const problem = this.#deps.whyPaused(message, chain.group.groupKey) ?? checkMessages(request.messages, message);
     if (problem !== undefined) return refused(problem);
 
     const mark = marks.latest(message.chainId);
@@ -177,7 +177,7 @@ export class ShareRelease {
    */
   release(pending: PendingRelease): ShareAnswer {
     const { request, message, from } = pending;
-    const closed = this.#deps.whyNoShares() ?? this.#deps.whyPaused?.(message, pending.key);
+    const closed = this.#deps.whyNoShares() ?? this.#deps.whyPaused(message, pending.key);
     if (closed !== undefined) return discard(pending, closed);
     if (this.#deps.chain(message.chainId) === undefined) return discard(pending, `unknown chain ${message.chainId}`);
     if (this.#deps.term() !== request.term || this.#deps.leader() !== from.peer)

@@ -42,7 +42,7 @@ export interface SignerDeps {
   /** Whether the fence lets shares leave; `soon`: within a moment. */
   releases(): 'yes' | 'soon' | 'no';
   /** Why the chain's record forbids this message; undefined: it does not. */
-  whyPaused?(message: ParsedSignBytes, key: Uint8Array): string | undefined;
+  whyPaused(message: ParsedSignBytes, key: Uint8Array): string | undefined;
   /** The mark of a chain has moved to a message. */
   voted?(chainId: string): void;
   /** Takes the reply when this cosigner asked itself. */
@@ -97,7 +97,7 @@ export class Signer {
         if (this.closing.isClosed) return 'this epoch is closed, and the next one has not begun here';
         return signer.releases() === 'no' ? NOT_ADMITTED : undefined;
       },
-      whyPaused: (message, key) => signer.whyPaused?.(message, key),
+      whyPaused: (message, key) => signer.whyPaused(message, key),
       marked: (message) => {
         this.precommits.marked(message);
         signer.voted?.(message.chainId);

@@ -18,6 +18,8 @@ import { PauseRecord, type SignedPrecommit } from '../../gen/cosigner/cosigner.j
 import type { CoreRecord } from '../types.js';
 
 export const RECORD_PAUSE = 13;
+/** A record keeps so many covered floors, and so many corrected ones. */
+export const FLOORS_MAX = 4;
 
 /** The position in each list is what is stored and sent. */
 const HOLDS = [undefined, 'new', 'standby', 'operator', 'recovery'] as const;
@@ -46,10 +48,12 @@ export interface ChainRecord {
   readonly resumed: MarkRecord | undefined;
   /** The highest floor that came from a file. */
   readonly fileFloor: MarkRecord | undefined;
-  /** Defined while the mark is only a typed floor. A correction never goes below the mark in here. */
-  readonly covers: { readonly mark: MarkRecord | undefined } | undefined;
-  /** The height of a mistyped floor that was corrected; 0: none. */
-  readonly withdrawn: bigint;
+  /** Defined while the mark is only a typed floor. `permission/floors.ts` reads and changes it. */
+  readonly covers: { readonly mark: MarkRecord | undefined; readonly floors: readonly MarkRecord[] } | undefined;
+  /** The heights of mistyped floors that were corrected, the latest last. */
+  readonly withdrawn: readonly bigint[];
+  /** The entry has come back, which claims that nobody has signed above this mark. It lasts until the next share. */
+  readonly returned: { readonly mark: MarkRecord | undefined } | undefined;
   /** A file has released the chain, and this store has given no share for it. */
   readonly isUntried: boolean;
   /** The chain's entry at the last load. `unknown`: this release has not loaded it with this store. */
@@ -67,7 +71,8 @@ const NEW_LIFE = {
   resumed: undefined,
   fileFloor: undefined,
   covers: undefined,
-  withdrawn: 0n,
+  withdrawn: [],
+  returned: undefined,
   isUntried: false,
 } as const;
 
@@ -84,7 +89,8 @@ export function recordInLife(record: ChainRecord, life: number): ChainRecord {
  * while an older release signs. To say anything else, write the record after the mark.
  */
 export function afterMark(record: ChainRecord): ChainRecord {
-  return record.covers === undefined && !record.isUntried ? record : { ...record, covers: undefined, isUntried: false };
+  if (!record.covers && !record.returned && !record.isUntried) return record;
+  return { ...record, covers: undefined, returned: undefined, isUntried: false };
 }
 
 export function sentPrecommit({ message, signature }: Precommit): SignedPrecommit {
@@ -92,7 +98,8 @@ export function sentPrecommit({ message, signature }: Precommit): SignedPrecommi
 }
 
 export function sentRecord(chainId: string, record: ChainRecord): PauseRecord {
-  const { life, foreign, resumed, fileFloor, covers, withdrawn, isUntried, isEveryKey } = record;
+  const { life, foreign, resumed, fileFloor, covers, withdrawn, returned, isUntried, isEveryKey } = record;
+  const bytesOf = (mark: MarkRecord | undefined): Uint8Array => (mark ? encodeMarkRecord(mark) : new Uint8Array());
   return {
     version: 1,
     chainId,
@@ -105,8 +112,10 @@ export function sentRecord(chainId: string, record: ChainRecord): PauseRecord {
       entry: ENTRIES.indexOf(record.entry),
       keys: [...record.keys],
       fileFloor: fileFloor && encodeMarkRecord(fileFloor),
-      covers: covers && (covers.mark === undefined ? new Uint8Array() : encodeMarkRecord(covers.mark)),
-      withdrawn,
+      covers: covers && bytesOf(covers.mark),
+      coveredFloors: covers?.floors.map(bytesOf) ?? [],
+      withdrawn: [...withdrawn],
+      returned: returned && bytesOf(returned.mark),
       isUntried,
       isEveryKey,
     },
@@ -157,8 +166,12 @@ export function readRecord({ chainId, life, foreign, resumed, permit }: PauseRec
     entry: ENTRIES[permit.entry] ?? 'unknown',
     keys: permit.keys.slice(0, 2).map((key) => Uint8Array.from(key.subarray(0, 32))),
     fileFloor: markOf(permit.fileFloor),
-    covers: permit.covers && { mark: markOf(permit.covers) },
-    withdrawn: permit.withdrawn,
+    covers: permit.covers && {
+      mark: markOf(permit.covers),
+      floors: permit.coveredFloors.slice(0, FLOORS_MAX).flatMap((each) => markOf(each) ?? []),
+    },
+    withdrawn: permit.withdrawn.slice(-FLOORS_MAX),
+    returned: permit.returned && { mark: markOf(permit.returned) },
     isUntried: permit.isUntried,
     isEveryKey: permit.isEveryKey,
   };

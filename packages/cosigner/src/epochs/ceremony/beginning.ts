@@ -3,7 +3,8 @@
 import { chainOfKeyId, equalBytes, isFloor, type MarkRecord, tryParseSignBytes } from '@quorumsign/sign-state';
 import { type ChainLives, FIRST_LIFE, marksByLife } from '../../core/lives/chain-lives.js';
 import { safetyMargin } from '../../core/safety-margin.js';
-import type { ChainRecord } from '../../core/storage/chain-record.js';
+import { type ChainRecord, NO_RECORD, recordInLife } from '../../core/storage/chain-record.js';
+import { type ClosedChain, coversToBegin, withoutLoneFloors } from '../proofs/carried-floors.js';
 import { inLife, lifeToBegin, otherLives } from '../proofs/carried-lives.js';
 import { type Carrying, markOfOther, markToBegin, SUSPICIOUS_AHEAD, tooHigh } from '../proofs/carried-marks.js';
 import { chainsToCarry, recordToBegin } from '../proofs/carried-records.js';
@@ -107,12 +108,16 @@ export class Beginning {
         lowersThreshold,
         hasVoted,
       });
-      const mark = this.#markOf(chainId, life, { ...carrying, mayWait, own: own.get(life) });
+      const chain = { chainId, life, closings: verified.map((closing) => inLife(closing, chainId, life)) };
+      const mark = this.#markOf(chain, { ...carrying, mayWait, own: own.get(life) });
       if (mark === 'waits') return mark;
       if (mark !== undefined) marks.push(mark);
       const beginner = { ...carrying, own: stored.pauses?.get(chainId), life, isNew, lowersThreshold };
       const record = recordToBegin(chainId, verified, beginner);
-      if (record !== undefined) pauses.set(chainId, record);
+      const mine = recordInLife(beginner.own ?? NO_RECORD, life);
+      const covers = coversToBegin(chain, { mark, own: { mark: own.get(life), covers: mine.covers } }, carrying);
+      if (record !== undefined)
+        pauses.set(chainId, record.life === life ? { ...record, covers, returned: mine.returned && { mark } } : record);
       const others = otherLives({ chainId, life }, own, verified, carrying);
       // From now on the floor of a reset may hide votes of the others, so nobody lowers it.
       if (before !== undefined || life > 0 || others.size > 0)
@@ -122,17 +127,17 @@ export class Beginning {
     return { marks, lives, pauses, wasRecovered };
   }
 
-  #markOf(chainId: string, life: number, carrying: Omit<Carrying, 'signedHeight'>): MarkRecord | undefined | 'waits' {
-    const { named, closings } = this.#context;
-    const ofLife = closings.verified.map((closing) => inLife(closing, chainId, life));
-    const passedOn = named.change.chains.find((chain) => chain.chainId === chainId);
+  #markOf(chain: ClosedChain, carrying: Omit<Carrying, 'signedHeight'>): MarkRecord | undefined | 'waits' {
+    const { chainId, life, closings: ofLife } = chain;
+    const passedOn = this.#context.named.change.chains.find((each) => each.chainId === chainId);
     if (passedOn === undefined) return markOfOther(chainId, ofLife, carrying);
     // A signature only clears a mark that is suspicious, so it is not verified for the others.
     const heights = ofLife.map(({ marks }) => marks.get(chainId)?.height ?? 0n);
     const isDoubtful = carrying.liars > 0 && heights.some((a) => heights.some((b) => a - b > SUSPICIOUS_AHEAD));
     const signedHeight = isDoubtful ? this.#highestSigned(chainId, life) : 0n;
-    this.#warnOfHighMarks(chainId, ofLife, { ...carrying, signedHeight });
-    return markToBegin(chainId, ofLife, { ...carrying, signedHeight });
+    const believed = withoutLoneFloors(chain, { ...carrying, signedHeight });
+    this.#warnOfHighMarks(chainId, believed, { ...carrying, signedHeight });
+    return markToBegin(chainId, believed, { ...carrying, signedHeight });
   }
 
   /** The height of the highest signature that a closing has; 0: none. */

@@ -5,6 +5,7 @@
  */
 
 import { compareHrs } from '@quorumsign/sign-state';
+import { believedWithdrawn } from '../../core/permission/floors.js';
 import { believed } from '../../core/permission/following.js';
 import { afterMark, type ChainRecord, NO_RECORD, recordInLife } from '../../core/storage/chain-record.js';
 import type { Beginner } from './carried-lives.js';
@@ -42,7 +43,6 @@ export function recordToBegin(
   carrying: RecordCarrying,
 ): ChainRecord | undefined {
   const { life, isNew, lowersThreshold } = carrying;
-  // From now on a floor may cover votes of the others, so nobody lowers it.
   const own = carrying.own && afterMark(carrying.own);
   if (closings.every(({ records }) => records === undefined)) return own;
   const all = closings.flatMap(({ records }) => records?.get(chainId) ?? []).map((each) => recordInLife(each, life));
@@ -65,7 +65,10 @@ function agreedRecord(all: readonly ChainRecord[], { threshold, liars, life, wal
     ({ foreign }) => foreign && (resumed === undefined || compareHrs(foreign.message, resumed) > 0),
   );
   const { foreign, isEveryKey } = proofs[liars] ?? NO_RECORD;
-  const withdrawn = all.map((each) => each.withdrawn).sort((a, b) => Number(b - a))[liars] ?? 0n;
+  const withdrawn = believedWithdrawn(
+    all.map((each) => each.withdrawn),
+    liars,
+  );
   const record = { ...NO_RECORD, life, resumed, foreign, isEveryKey, withdrawn };
   const held = free.length >= threshold ? [] : all.filter(({ hold, number }) => hold && number > (ended ?? 0));
   const [last, sure] = [believed(held, 0), believed(held, liars)];

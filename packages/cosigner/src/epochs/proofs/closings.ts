@@ -124,7 +124,11 @@ function contentOf(
     records: {
       chains: [...(member.pauses ?? [])].map(([chainId, record]) => {
         const resumed = record.resumed && bareUnless(false, record.resumed);
-        return sentRecord(chainId, { ...afterMark(record), resumed, fileFloor: undefined, keys: [] });
+        const covers = record.covers && {
+          ...record.covers,
+          mark: record.covers.mark && bareUnless(false, record.covers.mark),
+        };
+        return sentRecord(chainId, { ...afterMark(record), covers, resumed, fileFloor: undefined, keys: [] });
       }),
       wasRecovered: member.wasRecovered === true,
     },

@@ -202,9 +202,12 @@ export interface Permit {
   /** These two are as in a mark's own record. An empty `covers`: the floor covers no mark. */
   fileFloor?: Uint8Array | undefined;
   covers?: Uint8Array | undefined;
-  withdrawn: bigint;
+  withdrawn: bigint[];
   isUntried: boolean;
   isEveryKey: boolean;
+  /** These are as in a mark's own record too. */
+  coveredFloors: Uint8Array[];
+  returned?: Uint8Array | undefined;
 }
 
 export interface KnownStores {
@@ -1659,9 +1662,11 @@ function createBasePermit(): Permit {
     keys: [],
     fileFloor: undefined,
     covers: undefined,
-    withdrawn: 0n,
+    withdrawn: [],
     isUntried: false,
     isEveryKey: false,
+    coveredFloors: [],
+    returned: undefined,
   };
 }
 
@@ -1688,17 +1693,27 @@ export const Permit: MessageFns<Permit> = {
     if (message.covers !== undefined) {
       writer.uint32(50).bytes(message.covers);
     }
-    if (message.withdrawn !== 0n) {
-      if (BigInt.asUintN(64, message.withdrawn) !== message.withdrawn) {
-        throw new globalThis.Error("value provided for field message.withdrawn of type uint64 too large");
+    if (message.withdrawn.length !== 0) {
+      writer.uint32(58).fork();
+      for (const v of message.withdrawn) {
+        if (BigInt.asUintN(64, v) !== v) {
+          throw new globalThis.Error("a value provided in array field withdrawn of type uint64 is too large");
+        }
+        writer.uint64(v);
       }
-      writer.uint32(56).uint64(message.withdrawn);
+      writer.join();
     }
     if (message.isUntried !== false) {
       writer.uint32(64).bool(message.isUntried);
     }
     if (message.isEveryKey !== false) {
       writer.uint32(72).bool(message.isEveryKey);
+    }
+    for (const v of message.coveredFloors) {
+      writer.uint32(82).bytes(v!);
+    }
+    if (message.returned !== undefined) {
+      writer.uint32(90).bytes(message.returned);
     }
     return writer;
   },
@@ -1765,12 +1780,22 @@ export const Permit: MessageFns<Permit> = {
             continue;
           }
           case 7: {
-            if (tag !== 56) {
-              break;
+            if (tag === 56) {
+              message.withdrawn.push(reader.uint64() as bigint);
+
+              continue;
             }
 
-            message.withdrawn = reader.uint64() as bigint;
-            continue;
+            if (tag === 58) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.withdrawn.push(reader.uint64() as bigint);
+              }
+
+              continue;
+            }
+
+            break;
           }
           case 8: {
             if (tag !== 64) {
@@ -1786,6 +1811,22 @@ export const Permit: MessageFns<Permit> = {
             }
 
             message.isEveryKey = reader.bool();
+            continue;
+          }
+          case 10: {
+            if (tag !== 82) {
+              break;
+            }
+
+            message.coveredFloors.push(reader.bytes());
+            continue;
+          }
+          case 11: {
+            if (tag !== 90) {
+              break;
+            }
+
+            message.returned = reader.bytes();
             continue;
           }
         }
