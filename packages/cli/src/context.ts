@@ -78,6 +78,11 @@ export function printAnswer(
   context.stdout.write(text.endsWith('\n') ? text : `${text}\n`);
 }
 
+/** Prints the warnings of an operation. */
+export function warnOn({ stderr }: Pick<CommandContext, 'stderr'>): (text: string) => void {
+  return (text) => stderr.write(`!! ${withoutControls(text)}\n`);
+}
+
 /**
  * Replaces control characters. Text from a file or from another party must not control the
  * terminal.

@@ -21,6 +21,7 @@ export {
 export { type Claimed, claimedBy, signedMark } from './history/signed-mark.js';
 export { type Names, openNames } from './names.js';
 export { grantFloor } from './offline/grant-floor.js';
+export { removeStoppedKey } from './offline/remove-stopped-key.js';
 export { resetChain } from './offline/reset-chain.js';
 export type { DaemonOptions } from './options.js';
 export { type ReadHeight, readChainHeights } from './recovery/chain-heights.js';

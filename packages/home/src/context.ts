@@ -21,3 +21,6 @@ export interface ConfiguredHome {
   readonly home: string;
   readonly config: Config;
 }
+
+/** Takes a warning at once, because a question or a failure may come before the operation returns. */
+export type Warn = (text: string) => void;

@@ -70,6 +70,7 @@ export {
   type NodeTlsSources,
   type PlannedCosigner,
 } from './create/cluster-plan.js';
+export { createCluster, dealFirstKey } from './create/create-cluster.js';
 export { type DealtKey, dealKey, type KeyPlan } from './create/deal-key.js';
 export { assertNothingThere, unfinishedFolders, writeFreshFolder } from './create/fresh-folder.js';
 export { checkObjectName, turnIntoSecrets, turnSharesIntoSecret } from './create/helm-secrets.js';
@@ -81,7 +82,27 @@ export { chainCountNotes, firstReleaseNotes, newSettingNotes, resetNotes } from 
 export { homePaths } from './home-paths.js';
 export type { HorcruxHome } from './horcrux/horcrux-home.js';
 export { findShard, listShardChains, openHorcruxHome } from './horcrux/horcrux-home.js';
+export { type ImportedShard, type ImportRequest, importShards } from './horcrux/import-shards.js';
+export { writePublicShard, writePublicShards } from './horcrux/public-shards.js';
 export { raiseFloor } from './horcrux/raise-floor.js';
+export { readShards, shardFilesByChain } from './horcrux/read-shards.js';
+export { dealNextKey } from './keys/deal-next-key.js';
+export { type ExportRequest, exportKeys } from './keys/export-keys.js';
+export { changePassphrase, type InitHomeKeyRequest, initHomeKey, readHomeRecipient } from './keys/home-key.js';
+export { type ListedKey, listKeys } from './keys/list-keys.js';
+export { assertNoOldKey } from './keys/new-chains.js';
+export { dealAgain } from './keys/old-shares.js';
+export { type PublicKeyForms, publicKeyForms } from './keys/public-key.js';
+export { type RemovalRequest, removeOldKey } from './keys/remove-old-key.js';
+export { findRescuedKey, planRescue, type RescuePlan, rescueInPlace } from './keys/rescue-key.js';
+export {
+  HOME_KEY_FORM,
+  NEW_HOME_KEY_FORM,
+  parseKeyOfHome,
+  readKeyOfNewHome,
+  type ShareLocks,
+} from './keys/share-locks.js';
+export { dealToMembers, planSplit, type SplitTarget, writeSplit } from './keys/split-keys.js';
 export { loadHome } from './load-home.js';
 export {
   copyAddedShares,

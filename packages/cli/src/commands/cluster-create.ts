@@ -5,19 +5,18 @@
 
 import { join, resolve } from 'node:path';
 import { noKeyYet } from '@quorumsign/console';
-import type { ClusterPlan } from '@quorumsign/home';
 import {
   assertNothingThere,
+  type ClusterPlan,
   chainCountNotes,
   checkObjectName,
+  createCluster,
+  publicKeyForms,
   readNodeTlsFiles,
   safetyMarginWarning,
-  writeCluster,
 } from '@quorumsign/home';
-import { addressOf } from '@quorumsign/keystore';
 import type { MarkRecord, Step } from '@quorumsign/sign-state';
-import type { CommandContext, GlobalOptions } from '../context.js';
-import { printAnswer } from '../context.js';
+import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
 import type { CreateFlags } from '../create/create-options.js';
 import { floorText } from '../create/floor.js';
 import { type PlannedChain, planChain, planListedChains } from '../create/plan-chains.js';
@@ -61,8 +60,7 @@ export async function clusterCreate(
   for (const warning of warnings) if (warning !== undefined) context.stderr.write(`warning: ${warning}\n`);
   const sharesEncrypted = (homeKeys ?? passphrase) !== undefined;
   const readme = readmeText({ ...first, more, source: kind, sharesEncrypted, helm });
-  await writeCluster({ ...first, more, out, passphrase, homeKeys, nodeTls, readme, helm }, context);
-  for (const { dealt } of chains) for (const share of dealt?.shares ?? []) share.destroy();
+  await createCluster(context, { ...first, more, out, passphrase, homeKeys, nodeTls, readme, helm });
   const shards =
     kind === 'shards' ? { shards: plan.cosigners.map(({ id, name }) => ({ shard: id, cosigner: name })) } : {};
   const keyLines = flags.chains === undefined ? linesOfOne(first) : [first, ...more].map(lineOfMany);
@@ -103,8 +101,8 @@ function describe({ floor, ...chain }: PlannedChain): NewChain {
   // A state file that says "height 0" may have been reset, and Horcrux's state is read later.
   const neverSigned =
     floor.mark === undefined && floor.warning === undefined && chain.kind !== 'shards' && !floor.standBy;
-  const publicKey = key && Buffer.from(key).toString('base64');
-  return { ...chain, floor: floor.mark, neverSigned, address: key && addressOf(key), publicKey };
+  const forms = key && publicKeyForms(key);
+  return { ...chain, floor: floor.mark, neverSigned, address: forms?.address, publicKey: forms?.publicKey };
 }
 
 interface ChainJson {

@@ -51,7 +51,7 @@ export async function readChainList(file: string, flags: ChainFlags): Promise<Li
 /** Does the work for each chain in turn. The message of an error names flags, so a line before it names the entry. */
 export async function forEachListed<T>(
   chains: readonly ListedChain[],
-  { stderr }: Pick<CommandContext, 'stderr'>,
+  context: Pick<CommandContext, 'stderr'>,
   work: (chain: ListedChain) => Promise<T>,
 ): Promise<T[]> {
   const results: T[] = [];
@@ -59,11 +59,15 @@ export async function forEachListed<T>(
     try {
       results.push(await work(chain));
     } catch (error) {
-      stderr.write(`The entry of ${chain.chainId} in --chains cannot be used. Nothing was written.\n`);
+      blameEntry(chain.chainId, context);
       throw error;
     }
   }
   return results;
+}
+
+export function blameEntry(chainId: string, { stderr }: Pick<CommandContext, 'stderr'>): void {
+  stderr.write(`The entry of ${chainId} in --chains cannot be used. Nothing was written.\n`);
 }
 
 function refuseFlagsOfOne({ chainId, key, noKey, state, floor, neverSigned, node, listen }: ChainFlags): void {

@@ -3,13 +3,19 @@
  * Horcrux, which stay where they are. Or there is none yet, and the cosigners make it together.
  */
 
-import type { ForeignShares, Frost } from '@quorumsign/frost';
-import { type ClusterPlan, chooseFloor, type Dealt, dealKey, type Floor, STANDBY } from '@quorumsign/home';
+import {
+  type ClusterPlan,
+  chooseFloor,
+  type Dealt,
+  dealFirstKey,
+  type Floor,
+  readShards,
+  STANDBY,
+} from '@quorumsign/home';
 import type { CommandContext } from '../context.js';
 import { usageError } from '../errors.js';
 import type { CreateFlags } from './create-options.js';
 import { floorRequestOf, grantedFloor } from './floor.js';
-import { readShards } from './read-shards.js';
 
 export interface KeySource {
   readonly kind: 'new' | 'split' | 'shards' | 'none';
@@ -19,22 +25,16 @@ export interface KeySource {
 }
 
 /** @throws CliError `USAGE`, `FLOOR_MISSING`; KeystoreError */
-export async function findKey(
-  flags: CreateFlags,
-  plan: ClusterPlan,
-  frost: Frost & ForeignShares,
-  context: CommandContext,
-): Promise<KeySource> {
+export async function findKey(flags: CreateFlags, plan: ClusterPlan, context: CommandContext): Promise<KeySource> {
   if (flags.shards.length > 0) {
     refuseOtherKeys(flags);
-    const group = await readShards(flags.shards, plan, frost);
+    const group = await readShards(flags.shards, plan);
     const floor = flags.rpc?.length ? STANDBY : { mark: undefined, warning: undefined };
     return { kind: 'shards', floor, dealt: { group, shares: undefined } };
   }
   if (plan.noKey)
     return { kind: 'none', floor: await chooseFloor(context, floorRequestOf(flags, plan.chainId)), dealt: undefined };
-  const identifiers = plan.cosigners.map(({ id }) => id);
-  const dealt = await dealKey({ keyFile: flags.key, threshold: plan.threshold, identifiers, epoch: 1 }, frost, context);
+  const dealt = await dealFirstKey(context, { plan, keyFile: flags.key });
   const floor = await grantedFloor(flags, plan.chainId, dealt, context);
   return { kind: flags.key === undefined ? 'new' : 'split', floor, dealt };
 }

@@ -1,14 +1,12 @@
 /** The chains of a new cluster, each with its key: one from the flags, or many from `--chains`. */
 
-import { loadFrost } from '@quorumsign/frost';
-import type { ClusterPlan } from '@quorumsign/home';
+import { type ClusterPlan, shardFilesByChain } from '@quorumsign/home';
 import type { CommandContext } from '../context.js';
 import { usageError } from '../errors.js';
 import { forEachListed, readChainList } from './chain-list.js';
 import type { CreateFlags } from './create-options.js';
 import { findKey, type KeySource } from './key-source.js';
 import { planCluster } from './plan-cluster.js';
-import { shardFilesByChain } from './read-shards.js';
 
 export interface PlannedChain extends KeySource {
   /** The cluster as if it had only this chain. */
@@ -18,7 +16,7 @@ export interface PlannedChain extends KeySource {
 /** @throws CliError `USAGE`, `FLOOR_MISSING`; KeystoreError */
 export async function planChain(flags: CreateFlags, context: CommandContext): Promise<PlannedChain> {
   const planned = planCluster(flags);
-  const source = await findKey(flags, planned, await loadFrost(), context);
+  const source = await findKey(flags, planned, context);
   return { ...source, plan: { ...planned, standBy: source.floor.standBy } };
 }
 
@@ -30,7 +28,7 @@ export async function planListedChains(
 ): Promise<PlannedChain[]> {
   if (flags.cluster === undefined) throw usageError('--chains needs --cluster NAME, which can never be changed');
   const listed = await readChainList(file, flags);
-  const shards = await shardFilesByChain(flags.shards, await loadFrost());
+  const shards = await shardFilesByChain(flags.shards);
   const forgotten = [...shards.keys()].filter((chainId) => !listed.some((chain) => chain.chainId === chainId));
   if (forgotten.length > 0)
     throw usageError(

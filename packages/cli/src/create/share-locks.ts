@@ -3,8 +3,16 @@
  * passphrase, or not at all.
  */
 
-import { findPassphrase, type PassphraseCommand } from '@quorumsign/home';
-import { backupKeyProblem, type PreparedHomeKey, readPreparedHomeKey } from '@quorumsign/keystore';
+import {
+  findPassphrase,
+  HOME_KEY_FORM,
+  NEW_HOME_KEY_FORM,
+  type PassphraseCommand,
+  parseKeyOfHome,
+  readKeyOfNewHome,
+  type ShareLocks,
+} from '@quorumsign/home';
+import type { PreparedHomeKey } from '@quorumsign/keystore';
 import type { CommandContext } from '../context.js';
 import { usageError } from '../errors.js';
 import type { CreateFlags } from './create-options.js';
@@ -12,17 +20,7 @@ import { splitTarget } from './split-target.js';
 
 export type LockFlags = Pick<CreateFlags, 'homeKey' | 'passphraseFile' | 'plaintextShares'>;
 
-/** With neither, the shares are in the clear. */
-export interface ShareLocks<Key> {
-  /** By cosigner. */
-  readonly homeKeys: ReadonlyMap<string, Key> | undefined;
-  readonly passphrase: string | undefined;
-}
-
 type PublicKey = Pick<PreparedHomeKey, 'recipient'>;
-
-const NEW_HOME = 'NAME=FILE for each cosigner, with the file that quorumsign keys init has written on its machine';
-const OLD_HOME = 'NAME=age1… for each cosigner, as quorumsign keys show --home-key prints it on its machine';
 
 /** For homes that are made here. @throws CliError `USAGE`, `FILE`; KeystoreError */
 export function locksForNewHomes(
@@ -30,11 +28,7 @@ export function locksForNewHomes(
   names: readonly string[],
   context: CommandContext,
 ): Promise<ShareLocks<PreparedHomeKey>> {
-  return chooseLocks(flags, names, context, { form: NEW_HOME, isOfHomes: false }, async (value) => {
-    if (/^(age1[a-z0-9]{58}$|AGE-SECRET-KEY-)/i.test(value))
-      throw usageError(`A new home needs more than a key on the command line. Give --home-key ${NEW_HOME}`);
-    return await readPreparedHomeKey(value);
-  });
+  return chooseLocks(flags, names, context, { form: NEW_HOME_KEY_FORM, isOfHomes: false }, readKeyOfNewHome);
 }
 
 /** For shares that are copied into homes. @throws CliError `USAGE`, `FILE` */
@@ -43,15 +37,9 @@ export function locksForHomes(
   names: readonly string[],
   context: CommandContext,
 ): Promise<ShareLocks<PublicKey>> {
-  return chooseLocks(flags, names, context, { form: OLD_HOME, isOfHomes: true }, async (recipient, name) => {
-    if (backupKeyProblem(recipient) === undefined) return { recipient };
-    if (recipient.startsWith(`${name}=`))
-      throw usageError(
-        `--home-key has "${name}=" twice. Write --home-key ${name}=age1…: the line that quorumsign keys show --home-key prints has the name already`,
-      );
-    // The text is left out: it may be a private key.
-    throw usageError(`The home key of ${name} is mistyped, or is no public key. Give --home-key ${OLD_HOME}`);
-  });
+  return chooseLocks(flags, names, context, { form: HOME_KEY_FORM, isOfHomes: true }, async (recipient, name) =>
+    parseKeyOfHome({ name, recipient }),
+  );
 }
 
 async function chooseLocks<Key extends PublicKey>(

@@ -3,8 +3,7 @@
  * nobody ever has it whole.
  */
 
-import { assertNotLeftBehind, readCurrentEpoch } from '@quorumsign/home';
-import { addressIn, addressOf } from '@quorumsign/keystore';
+import { assertNoOldKey, publicKeyForms } from '@quorumsign/home';
 import { z } from 'zod';
 import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../../context.js';
 import { usageError } from '../../errors.js';
@@ -30,10 +29,7 @@ export async function isMadeTogether(
   context: CommandContext,
 ): Promise<boolean> {
   const { config } = await loadCommandConfig(options.home, context, [chainId]);
-  // The chain only seems to have no key. A second one would be another validator.
-  const current = await readCurrentEpoch(options.home, config);
-  if (current !== undefined && (await addressIn(current.directory, chainId)) === undefined)
-    await assertNotLeftBehind(current.directory, chainId);
+  await assertNoOldKey({ home: options.home, config }, chainId);
   const chain = config.chains.find((each) => each.chainId === chainId);
   if (chain?.key === 'generate') return true;
   const together = 'The cosigners make a key together only for a chain that has key: generate in every quorumsign.yaml';
@@ -58,7 +54,7 @@ export async function keysGenerate(chainId: string, options: GlobalOptions, cont
     timeoutMs: GENERATE_MS_MAX,
   });
   const { publicKey } = madeSchema.parse(body);
-  const address = addressOf(Buffer.from(publicKey, 'base64'));
+  const { address } = publicKeyForms(Buffer.from(publicKey, 'base64'));
   printAnswer(context, options, {
     json: { chainId, address, publicKey },
     text: `the cosigners have made the key of ${chainId}, and sign with it\naddress    ${address}\npublic key ${publicKey}\nBack up every home now with quorumsign backup: the key exists nowhere else`,

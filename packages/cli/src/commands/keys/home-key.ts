@@ -1,30 +1,20 @@
 /** `keys init` and `keys show --home-key`: the key to which the shares of one home are encrypted. */
 
-import { resolve } from 'node:path';
 import { ConsoleError } from '@quorumsign/console';
-import { assertNothingThere, findPassphrase, homePaths, passphraseCommandOf } from '@quorumsign/home';
-import { hasHomeKey, prepareHomeKey, readHomeKey } from '@quorumsign/keystore';
+import { type InitHomeKeyRequest, initHomeKey, readHomeRecipient } from '@quorumsign/home';
 import { z } from 'zod';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
-import { CliError, usageError } from '../../errors.js';
+import { CliError } from '../../errors.js';
 import { ask } from '../admin.js';
 import { loadCommandConfig } from '../usable-config.js';
 
-export interface InitFlags {
-  readonly out: string;
-  readonly passphraseFile?: string | undefined;
-}
+export type InitFlags = InitHomeKeyRequest;
 
-const NO_TERMINAL = 'There is no terminal to ask for the passphrase. Give --passphrase-file FILE';
 const answerSchema = z.object({ homeKey: z.string().nullable() });
 
-/** It needs no home. @throws CliError `USAGE`, `FILE`, `WOULD_OVERWRITE`; KeystoreError */
+/** It needs no home. @throws HomeError `USAGE`, `FILE`, `WOULD_OVERWRITE`; KeystoreError */
 export async function keysInit(flags: InitFlags, options: GlobalOptions, context: CommandContext): Promise<void> {
-  const out = resolve(flags.out);
-  await assertNothingThere(out);
-  const passphrase = await findPassphrase(context, { passphraseFile: flags.passphraseFile, isNew: true });
-  if (passphrase === undefined) throw usageError(NO_TERMINAL);
-  const homeKey = await prepareHomeKey(out, { passphrase, workFactor: context.shareWorkFactor });
+  const { out, homeKey } = await initHomeKey(context, flags);
   printAnswer(context, options, {
     json: { out, homeKey },
     text: [
@@ -49,14 +39,7 @@ export async function showHomeKey(
 ): Promise<void> {
   const { home } = options;
   const { config } = await loadCommandConfig(home, context);
-  const directory = homePaths(home).shares;
-  let homeKey = await askCosigner(options);
-  if (homeKey === undefined && (await hasHomeKey(directory))) {
-    const command = passphraseCommandOf(home, config);
-    const passphrase = await findPassphrase(context, { passphraseFile, command, isNew: false });
-    if (passphrase === undefined) throw usageError(`${NO_TERMINAL}, or start the cosigner`);
-    homeKey = (await readHomeKey({ directory, passphrase }))?.recipient;
-  }
+  const homeKey = (await askCosigner(options)) ?? (await readHomeRecipient(context, { home, config, passphraseFile }));
   const { cosigner } = config;
   if (homeKey === undefined) {
     const problem = `${cosigner} has no shares/home.key. If its key shares are encrypted, quorumsign config check says what to do`;

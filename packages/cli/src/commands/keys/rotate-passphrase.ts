@@ -1,14 +1,6 @@
 /** `keys rotate-passphrase`: another passphrase for the shares of a home. */
 
-import {
-  assertNotRootIn,
-  assertStopped,
-  findPassphrase,
-  homePaths,
-  type PassphraseCommand,
-  passphraseCommandOf,
-} from '@quorumsign/home';
-import { readBackupKey, replaceHomeKey, rotatePassphrase } from '@quorumsign/keystore';
+import { changePassphrase, findPassphrase, type PassphraseCommand, passphraseCommandOf } from '@quorumsign/home';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { usageError } from '../../errors.js';
 import { loadCommandConfig } from '../usable-config.js';
@@ -33,20 +25,13 @@ export async function keysRotatePassphrase(
 ): Promise<void> {
   const { config } = await loadCommandConfig(options.home, context);
   const command = passphraseCommandOf(options.home, config);
-  await assertNotRootIn(options.home);
-  const files = {
-    directory: homePaths(options.home).shares,
-    backup: config.keys.backup,
-    workFactor: context.shareWorkFactor,
-  };
-  if (flags.identity === undefined) {
-    const passphrase = await oldPassphrase(flags, command, context);
-    await rotatePassphrase({ ...files, passphrase }, await newPassphrase(flags, context));
-  } else {
-    await assertStopped(options.home);
-    const backupKey = await readBackupKey(flags.identity);
-    await replaceHomeKey({ ...files, backupKey, passphrase: await newPassphrase(flags, context) });
-  }
+  await changePassphrase(context, {
+    home: options.home,
+    config,
+    identity: flags.identity,
+    oldPassphrase: () => oldPassphrase(flags, command, context),
+    newPassphrase: () => newPassphrase(flags, context),
+  });
   if (command !== undefined)
     context.stderr.write(
       '!! The next start runs keys.passphraseCommand. Make sure that it prints the new passphrase\n',

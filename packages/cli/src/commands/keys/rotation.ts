@@ -1,7 +1,6 @@
 /** `keys next`, `keys switch` and `keys remove`: a chain gets another consensus key (ADR 28). */
 
-import { shellWord } from '@quorumsign/home';
-import { addressOf } from '@quorumsign/keystore';
+import { publicKeyForms, shellWord } from '@quorumsign/home';
 import { z } from 'zod';
 import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../../context.js';
 import { usageError } from '../../errors.js';
@@ -34,8 +33,7 @@ export async function keysNext(chainId: string, options: GlobalOptions, context:
 
 /** The key in the forms that a rotation takes, and what comes next. */
 export function describeNextKey(chainId: string, key: Uint8Array): { readonly json: object; readonly text: string } {
-  const [address, publicKey] = [addressOf(key), Buffer.from(key).toString('base64')];
-  const cosmosPublicKey = { '@type': '/cosmos.crypto.ed25519.PubKey', key: publicKey };
+  const { address, publicKey, cosmosPublicKey } = publicKeyForms(key);
   const lines = [
     `address    ${address}`,
     `public key ${publicKey}`,

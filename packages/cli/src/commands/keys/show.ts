@@ -3,31 +3,19 @@
  * identities towards nodes.
  */
 
-import { createHash } from 'node:crypto';
 import { noKeyYet } from '@quorumsign/console';
 import {
-  checkChainName,
-  findFurtherChains,
-  findLeftBehind,
   homePaths,
-  identifierIn,
-  keyName,
-  leftBehindText,
-  readCurrentEpoch,
-  readNextKey,
+  type ListedKey,
+  listKeys,
+  type PublicKeyForms,
+  publicKeyForms,
   readNodeIdentity,
-  readSwitchRecords,
-  type SwitchRecord,
-  splitByKey,
-  staleFileWarnings,
-  switchHeightOf,
 } from '@quorumsign/home';
-import { addressOf, listDiskShares, readGroup, surveyKeys } from '@quorumsign/keystore';
 import { peerIdOf, secretConnectionIdOf, secretConnectionKeyOf } from '@quorumsign/privval/signer';
-import { chainOfKeyId } from '@quorumsign/sign-state';
 import { bech32 } from '@scure/base';
 import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../../context.js';
-import { CliError, usageError } from '../../errors.js';
+import { usageError } from '../../errors.js';
 import { loadCommandConfig } from '../usable-config.js';
 
 export interface KeysShowFlags {
@@ -55,89 +43,40 @@ export async function keysShow(flags: KeysShowFlags, options: GlobalOptions, con
   }
   assertPrefix(flags.prefix, context);
   const { config, bad } = await loadCommandConfig(options.home, context);
-  const current = await readCurrentEpoch(options.home, config);
-  if (current === undefined)
-    throw new CliError({
-      code: 'HOME',
-      problem: `${config.cosigner} has no share yet: it gets one by the change of epoch that admits it`,
-    });
-  const { directory } = current;
-  const identifier = identifierIn(current, config);
-  const further = await findFurtherChains(directory, config);
-  const switches = await readSwitchRecords(options.home);
-  const survey = (await surveyKeys(homePaths(options.home).shares)).filter(
-    ({ folder, stale }) => folder === directory && stale.length > 0,
-  );
-  const keys = [];
-  const { keyed, keyless } = await splitByKey(directory, config);
-  for (const { chainId } of keyless) context.stderr.write(`${chainId}: ${noKeyYet(chainId)}\n`);
-  for (const { chainId } of keyed) {
-    // Until its share is made, the public key is that of the other chain.
-    const held = further.find((each) => each.chainId === chainId)?.keyOf ?? chainId;
-    await checkChainName(directory, held);
-    const restored = survey.find((each) => each.chainId === chainId);
-    const { folder, keyId } = restored?.key ?? { folder: directory, keyId: held };
-    const { groupKey, verificationShares, epoch, threshold } = await readGroup(folder, keyId);
-    const next =
-      restored === undefined
-        ? await readNextKey(directory, chainId)
-        : restored.next && (await readGroup(restored.next.folder, restored.next.keyId)).groupKey;
-    const share = verificationShares.get(identifier) ?? new Uint8Array();
-    keys.push({
+  const listed = await listKeys({
+    home: options.home,
+    config,
+    bad,
+    onKeyless: (chainId) => context.stderr.write(`${chainId}: ${noKeyYet(chainId)}\n`),
+  });
+  for (const note of listed.notes) context.stderr.write(`${withoutControls(note)}\n`);
+  const keys = listed.keys.map(({ chainId, groupKey, ...share }) => {
+    const { address, publicKey } = publicKeyForms(groupKey);
+    return {
       chainId,
-      address: addressOf(groupKey),
-      publicKey: Buffer.from(groupKey).toString('base64'),
+      address,
+      publicKey,
       ...(flags.prefix === undefined ? {} : cosmosForms(flags.prefix, groupKey)),
-      epoch,
-      threshold,
-      identifier,
-      shareFingerprint: createHash('sha256').update(share).digest('hex').slice(0, 16),
-      ...nextKeyOf(next, chainId, switches),
-    });
-  }
-  const { shares } = homePaths(options.home);
-  const unlisted = (await listDiskShares(shares)).filter(
-    ({ folder, chainId }) =>
-      folder === directory &&
-      !bad.has(chainId) &&
-      config.chains.every((each) => each.chainId !== chainOfKeyId(chainId)),
-  );
-  for (const note of [
-    ...(await staleFileWarnings(shares)),
-    ...unlisted.map((share) => `This home also has a key share of ${keyName(share)}, which is not in quorumsign.yaml`),
-    ...(await findLeftBehind(shares, current.epoch)).map(leftBehindText),
-  ])
-    context.stderr.write(`${withoutControls(note)}\n`);
+      ...share,
+    };
+  });
   printAnswer(context, options, { json: keys, text: keys.map(keyText).join('\n\n') });
-}
-
-function nextKeyOf(key: Uint8Array | undefined, chainId: string, switches: readonly SwitchRecord[]) {
-  if (key === undefined) return {};
-  const publicKey = Buffer.from(key).toString('base64');
-  const record = switches.find((each) => each.chainId === chainId && each.key === publicKey);
-  const fromHeight = (record && switchHeightOf(record))?.toString() ?? null;
-  const cosmosPublicKey = { '@type': '/cosmos.crypto.ed25519.PubKey', key: publicKey };
-  return { next: { address: addressOf(key), publicKey, cosmosPublicKey, fromHeight } };
 }
 
 /** The forms in which a Cosmos SDK shows and accepts a consensus key. */
 function cosmosForms(prefix: string, groupKey: Uint8Array) {
-  const address = createHash('sha256').update(groupKey).digest().subarray(0, 20);
+  const { address, cosmosPublicKey } = publicKeyForms(groupKey);
   const amino = Uint8Array.from([...AMINO_ED25519, ...groupKey]);
   return {
-    bech32Address: bech32.encode(prefix, bech32.toWords(address)),
+    bech32Address: bech32.encode(prefix, bech32.toWords(Buffer.from(address, 'hex'))),
     bech32PublicKey: bech32.encode(`${prefix}pub`, bech32.toWords(amino)),
-    cosmosPublicKey: {
-      '@type': '/cosmos.crypto.ed25519.PubKey',
-      key: Buffer.from(groupKey).toString('base64'),
-    },
+    cosmosPublicKey,
   };
 }
 
-type ShownKey = { chainId: string; address: string; publicKey: string; epoch: number; identifier: number } & {
-  shareFingerprint: string;
-} & Partial<ReturnType<typeof cosmosForms>> &
-  Awaited<ReturnType<typeof nextKeyOf>>;
+type ShownKey = Omit<ListedKey, 'groupKey'> &
+  Pick<PublicKeyForms, 'address' | 'publicKey'> &
+  Partial<ReturnType<typeof cosmosForms>>;
 
 function keyText(key: ShownKey): string {
   const lines = [`chain       ${key.chainId}`, `address     ${key.address}`, `public key  ${key.publicKey}`];

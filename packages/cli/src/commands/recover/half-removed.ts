@@ -1,8 +1,7 @@
 /** `keys remove` gives the next key the chain's own id. So homes from before and after it do not fit together. */
 
 import type { HomeKnowledge } from '@quorumsign/cosigner';
-import { shellWord } from '@quorumsign/home';
-import { addressOf } from '@quorumsign/keystore';
+import { publicKeyForms, shellWord } from '@quorumsign/home';
 import { equalBytes, nextKeyId } from '@quorumsign/sign-state';
 
 /** For each home that still has an old key which another one has removed: the way out. */
@@ -14,7 +13,7 @@ export function halfRemovedTexts(homes: readonly HomeKnowledge[]): string[] {
         const next = chains.find((each) => each.chainId === nextKeyId(chainId))?.key;
         if (next === undefined || !all.some((each) => each.chainId === chainId && equalBytes(each.key, next)))
           return [];
-        return `${cosigner} still has the old key of ${chainId}, which another machine has removed. To use its share of the new key, end recover there, and run: quorumsign keys remove --stopped --chain-id ${shellWord(chainId)} --address ${addressOf(key)}`;
+        return `${cosigner} still has the old key of ${chainId}, which another machine has removed. To use its share of the new key, end recover there, and run: quorumsign keys remove --stopped --chain-id ${shellWord(chainId)} --address ${publicKeyForms(key).address}`;
       }),
     ),
   );

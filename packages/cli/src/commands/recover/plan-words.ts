@@ -10,8 +10,7 @@ import {
   type RecoveryWarning,
   secondSignerText,
 } from '@quorumsign/cosigner';
-import type { Config } from '@quorumsign/home';
-import { addressOf } from '@quorumsign/keystore';
+import { type Config, publicKeyForms } from '@quorumsign/home';
 
 export const HEIGHT_ADVICE =
   'Wait for two more blocks. Then read the newest height from a node of somebody else, or from an explorer. With a lower one, the validator can double sign and be tombstoned.';
@@ -93,7 +92,7 @@ export function warningTexts(plan: RecoveryPlan, { chains }: Config): string[] {
 function warningText(warning: RecoveryWarning, { from }: RecoveryDraft): string {
   switch (warning.kind) {
     case 'key-left-behind':
-      return `Epoch ${epochLabel(from)} does not have the key of ${warning.chainId} (${addressOf(warning.key)}). Its share stays in shares/ of ${warning.cosigner}, with epoch ${epochLabel(warning.epoch)}: keep it. If enough shares of that key are left, also in backups, quorumsign keys rescue brings it back after the recovery. Until then, or until you move its files away, the members cannot change.`;
+      return `Epoch ${epochLabel(from)} does not have the key of ${warning.chainId} (${publicKeyForms(warning.key).address}). Its share stays in shares/ of ${warning.cosigner}, with epoch ${epochLabel(warning.epoch)}: keep it. If enough shares of that key are left, also in backups, quorumsign keys rescue brings it back after the recovery. Until then, or until you move its files away, the members cannot change.`;
     case 'signed-at-next-height': {
       const { chainId, height, round, step, isServed } = warning;
       return `THE VALIDATOR MAY HAVE SIGNED AT THE NEXT HEIGHT: ${chainId} ${height}, round ${round}, ${step}.${isServed ? ' It gives that same vote again.' : ''} If the chain goes on, read the height again. If it stands still, nobody can rule out a second signature there: ask the other validators first.`;

@@ -2,9 +2,9 @@
 
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type ForeignShares, type Frost, FrostError, type GroupPublic } from '@quorumsign/frost';
-import type { ClusterPlan } from '@quorumsign/home';
+import { FrostError, type GroupPublic, loadFrost } from '@quorumsign/frost';
 import { addressOf, type PublicShard, readPublicShard } from '@quorumsign/keystore';
+import type { ClusterPlan } from '../create/cluster-plan.js';
 import { usageError } from '../errors.js';
 
 interface ReadShard extends PublicShard {
@@ -12,7 +12,8 @@ interface ReadShard extends PublicShard {
 }
 
 /** @param paths - files, or directories with such files. @throws KeystoreError */
-export async function shardFilesByChain(paths: readonly string[], frost: Frost): Promise<Map<string, string[]>> {
+export async function shardFilesByChain(paths: readonly string[]): Promise<Map<string, string[]>> {
+  const frost = await loadFrost();
   const byChain = new Map<string, string[]>();
   for (const path of paths) {
     // What is no directory is read as a file, with the error of a file.
@@ -25,12 +26,9 @@ export async function shardFilesByChain(paths: readonly string[], frost: Frost):
   return byChain;
 }
 
-/** @throws CliError `USAGE`; KeystoreError */
-export async function readShards(
-  files: readonly string[],
-  plan: ClusterPlan,
-  frost: Frost & ForeignShares,
-): Promise<GroupPublic> {
+/** @throws HomeError `USAGE`; KeystoreError */
+export async function readShards(files: readonly string[], plan: ClusterPlan): Promise<GroupPublic> {
+  const frost = await loadFrost();
   const shards: ReadShard[] = [];
   for (const file of files) {
     const shard = { file, ...(await readPublicShard(file, frost)) };

@@ -1,10 +1,12 @@
 /** Gives the rule of an export what the home knows of its chains, and puts the verdict into words. */
 
 import { type ChainOfHome, checkExport, type ExportRefusal, type LiveSign } from '@quorumsign/cosigner';
-import { type CurrentEpoch, type StoppedSigner, shellWord } from '@quorumsign/home';
 import { listShares, readGroup } from '@quorumsign/keystore';
 import { chainOfKeyId, isNextKeyId } from '@quorumsign/sign-state';
-import { CliError, usageError } from '../../errors.js';
+import { HomeError, usageError } from '../errors.js';
+import type { CurrentEpoch } from '../shares/current-epoch.js';
+import { shellWord } from '../shares/keys-aside.js';
+import type { StoppedSigner } from '../store/last-signer.js';
 
 const SIGNS: Readonly<Record<LiveSign, string>> = {
   'has-nodes': 'it has nodes in quorumsign.yaml',
@@ -15,7 +17,7 @@ const SIGNS: Readonly<Record<LiveSign, string>> = {
 /**
  * @param only - undefined: all chains of this home
  * @returns `warnings` say where the exported state may say less than the key has signed
- * @throws CliError `USAGE`, `REFUSED`; KeystoreError
+ * @throws HomeError `USAGE`, `REFUSED`; KeystoreError
  */
 export async function chooseChains(
   { config, restored, markOf }: StoppedSigner,
@@ -28,7 +30,7 @@ export async function chooseChains(
   const next = [...keys.keys()].find(isNextKeyId);
   if (next !== undefined) {
     const problem = `${chainOfKeyId(next)} has two keys, and tmkms takes one. Start this cosigner, and remove the key that is not in use: quorumsign keys remove. Nothing was changed`;
-    throw new CliError({ code: 'REFUSED', problem });
+    throw new HomeError({ code: 'REFUSED', problem });
   }
   const listed = (chainId: string) => config.chains.find((each) => each.chainId === chainId);
   const ids = new Set([...keys.keys(), ...[...config.chains, ...restored.marks].map(({ chainId }) => chainId)]);
@@ -73,7 +75,7 @@ function errorOf(refusal: ExportRefusal): Error {
           ? 'Leave --chain-id out, and every id is written'
           : `Start this cosigner once, so that ${shareless.join(', ')} gets its key share, or take that chain out of quorumsign.yaml`;
       const problem = `${reasons.join('. ')}. Without its state, tmkms could sign twice there. ${remedy}. Nothing was changed`;
-      return new CliError({ code: 'REFUSED', problem });
+      return new HomeError({ code: 'REFUSED', problem });
     }
   }
 }

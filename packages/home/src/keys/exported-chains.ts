@@ -5,8 +5,6 @@
 
 import { join } from 'node:path';
 import { clampedFromSecret, type Frost } from '@quorumsign/frost';
-import type { CurrentEpoch, StoppedSigner } from '@quorumsign/home';
-import { dealKey, homePaths, identifierIn } from '@quorumsign/home';
 import {
   addressOf,
   chainFileName,
@@ -18,8 +16,13 @@ import {
   renderTmkmsKey,
   writePrivateFile,
 } from '@quorumsign/keystore';
-import type { CommandContext } from '../../context.js';
-import { CliError } from '../../errors.js';
+import type { HomeContext } from '../context.js';
+import { dealKey } from '../create/deal-key.js';
+import { HomeError } from '../errors.js';
+import { homePaths } from '../home-paths.js';
+import type { CurrentEpoch } from '../shares/current-epoch.js';
+import { identifierIn } from '../shares/load-shares.js';
+import type { StoppedSigner } from '../store/last-signer.js';
 
 const PREFIX_BYTES = 32;
 
@@ -41,7 +44,7 @@ export function exportedFiles(folder: string, chainId: string): { readonly key: 
  * Opens the keys, and makes the content of the files.
  *
  * @param passphrase - undefined if the shares are in the clear
- * @throws KeystoreError; CliError `REFUSED` for a key that tmkms would load as another one
+ * @throws KeystoreError; HomeError `REFUSED` for a key that tmkms would load as another one
  */
 export async function openChains(
   { home, config, markOf }: StoppedSigner,
@@ -49,7 +52,7 @@ export async function openChains(
   chainIds: readonly string[],
   passphrase: string | undefined,
   frost: Frost,
-  context: CommandContext,
+  context: HomeContext,
 ): Promise<ExportedChain[]> {
   const { directory } = current;
   const lock = passphrase === undefined ? undefined : { directory: homePaths(home).shares, passphrase };
@@ -90,7 +93,7 @@ export async function areExported(
   folder: string,
   chains: readonly Pick<ExportedChain, 'chainId' | 'address'>[],
   frost: Frost,
-  context: CommandContext,
+  context: HomeContext,
 ): Promise<boolean> {
   for (const { chainId, address } of chains) {
     const keyFile = exportedFiles(folder, chainId).key;
@@ -106,8 +109,8 @@ export async function areExported(
   return chains.length > 0;
 }
 
-function notForTmkms(chainId: string): CliError {
-  return new CliError({
+function notForTmkms(chainId: string): HomeError {
+  return new HomeError({
     code: 'REFUSED',
     problem:
       `tmkms cannot use the key of ${chainId}, and would load it as another key: tmkms sets four bits of every key, and here they are different. ` +

@@ -4,12 +4,23 @@
  */
 
 import { resolve } from 'node:path';
-import type { Frost, GroupPublic, ResharingDeal, ResharingPlan, SigningShare } from '@quorumsign/frost';
-import type { DealtKey, KeyPlan } from '@quorumsign/home';
-import { findPassphrase, homePaths, type PassphraseCommand } from '@quorumsign/home';
+import {
+  type Frost,
+  type GroupPublic,
+  loadFrost,
+  type ResharingDeal,
+  type ResharingPlan,
+  type SigningShare,
+} from '@quorumsign/frost';
 import { addressOf, type DiskShare, listDiskShares, readGroup, readHomeKey, readShare } from '@quorumsign/keystore';
-import type { CommandContext } from '../../context.js';
-import { CliError, usageError } from '../../errors.js';
+import { loadUsableConfig } from '../config/load-config.js';
+import type { HomeContext } from '../context.js';
+import type { DealtKey } from '../create/deal-key.js';
+import { HomeError, usageError } from '../errors.js';
+import { homePaths } from '../home-paths.js';
+import { findPassphrase, passphraseCommandOf } from '../passphrase.js';
+import type { PassphraseCommand } from '../passphrase-command.js';
+import { holdersOf, type SplitTarget } from './split-keys.js';
 
 const CONTEXT_BYTES = 32;
 
@@ -30,7 +41,7 @@ export interface OldShares {
  * Opens no share.
  *
  * @param passphraseFiles - none, one for all directories, or one for each
- * @throws CliError `USAGE`, `REFUSED`; KeystoreError
+ * @throws HomeError `USAGE`, `REFUSED`; KeystoreError
  */
 export async function findOldShares(
   chainId: string,
@@ -71,25 +82,34 @@ export async function findOldShares(
   );
 }
 
+export interface DealAgainRequest {
+  /** Its `keys.passphraseCommand` opens only its own shares. */
+  readonly home: string;
+  readonly old: OldShares;
+  readonly target: SplitTarget;
+  /** Comes before the passphrase of the share in this folder is looked for. */
+  onOpening(folder: string): void;
+}
+
 /**
- * The caller destroys the new shares.
+ * The new shares are for `writeSplit`, which destroys them.
  *
- * @param command - of this home. It opens only this home's own shares
- * @throws CliError `USAGE`, `REFUSED`; KeystoreError, FrostError
+ * @throws HomeError `USAGE`, `REFUSED`; KeystoreError, FrostError
  */
 export async function dealAgain(
-  { address, group, shares: files }: OldShares,
-  { threshold, identifiers, epoch }: KeyPlan,
-  frost: Frost,
-  context: CommandContext,
-  command?: PassphraseCommand,
+  context: HomeContext,
+  { home, old: { address, group, shares: files }, target, onOpening }: DealAgainRequest,
 ): Promise<DealtKey> {
+  const { threshold, identifiers, epoch } = holdersOf(target.current);
+  const command = passphraseCommandOf(home, (await loadUsableConfig(home)).config);
+  const frost = await loadFrost();
   frost.checkGroup(group);
   const opened: SigningShare[] = [];
   const deals = new Map<number, ReadonlyMap<number, ResharingDeal>>();
   try {
     for (const file of files) {
       const isOwn = command !== undefined && resolve(file.directory) === resolve(homePaths(command.home).shares);
+      if (file.encrypted) onOpening(file.folder);
       opened.push(await openShare(file, group, frost, context, isOwn ? command : undefined));
     }
     const byHolder = new Map(opened.map((share) => [share.identifier, share]));
@@ -120,12 +140,11 @@ async function openShare(
   { directory, folder, chainId, encrypted, passphraseFile }: OldShare,
   group: GroupPublic,
   frost: Frost,
-  context: CommandContext,
+  context: HomeContext,
   command: PassphraseCommand | undefined,
 ): Promise<SigningShare> {
   const share = { directory: folder, chainId, identifier: undefined, group };
   if (!encrypted) return await readShare(share, frost);
-  context.stderr.write(`opening the share in ${folder}\n`);
   const passphrase = await findPassphrase(context, { passphraseFile, command, isNew: false });
   if (passphrase === undefined)
     throw usageError(
@@ -143,6 +162,6 @@ function inEpoch(share: SigningShare, epoch: number, frost: Frost): SigningShare
   return renamed;
 }
 
-function refused(problem: string): CliError {
-  return new CliError({ code: 'REFUSED', problem: `${problem}. Nothing was written` });
+function refused(problem: string): HomeError {
+  return new HomeError({ code: 'REFUSED', problem: `${problem}. Nothing was written` });
 }

@@ -1,17 +1,20 @@
 /** Checks that a cluster can take more chains, before any share of theirs is made. */
 
-import {
-  CHAINS_MAX,
-  type Config,
-  chainCountNotes,
-  chainIdText,
-  NODES_MAX,
-  nodeAddressProblem,
-  typedNameProblem,
-} from '@quorumsign/home';
+import { addressIn } from '@quorumsign/keystore';
 import { chainOfKeyId } from '@quorumsign/sign-state';
-import type { ListedChain } from '../../create/create-options.js';
-import { usageError } from '../../errors.js';
+import { nodeAddressProblem } from '../config/node-entry.js';
+import { CHAINS_MAX, type Config, chainIdText, NODES_MAX, typedNameProblem } from '../config/schema.js';
+import type { ConfiguredHome } from '../context.js';
+import { usageError } from '../errors.js';
+import { chainCountNotes } from '../going-back.js';
+import { readCurrentEpoch } from '../shares/current-epoch.js';
+import { assertNotLeftBehind } from '../shares/keys-aside.js';
+
+export interface WantedChain {
+  readonly chainId: string;
+  /** The addresses of its nodes. */
+  readonly node: readonly string[];
+}
 
 export interface ExistingChains {
   readonly home: string;
@@ -22,9 +25,9 @@ export interface ExistingChains {
   readonly onDisk: readonly string[];
 }
 
-/** @param isRescued - its entry may be there already. @throws CliError `USAGE` */
+/** @param isRescued - its entry may be there already. @throws HomeError `USAGE` */
 export function assertNewChain(
-  { chainId, node: nodes }: ListedChain,
+  { chainId, node: nodes }: WantedChain,
   { home, config, directory, onDisk }: ExistingChains,
   isRescued: boolean,
 ): void {
@@ -47,9 +50,9 @@ export function assertNewChain(
  * A chain without an entry counts while it has shares, because every refresh passes them on.
  *
  * @returns warnings
- * @throws CliError `USAGE`
+ * @throws HomeError `USAGE`
  */
-export function assertRoom(wanted: readonly ListedChain[], { config, onDisk }: ExistingChains): string[] {
+export function assertRoom(wanted: readonly WantedChain[], { config, onDisk }: ExistingChains): string[] {
   const idsOf = (chains: readonly { readonly chainId: string }[]) => chains.map(({ chainId }) => chainId);
   const listed = new Set([...idsOf(config.chains), ...idsOf(wanted)]);
   const all = new Set([...listed, ...onDisk.map(chainOfKeyId)]);
@@ -58,4 +61,12 @@ export function assertRoom(wanted: readonly ListedChain[], { config, onDisk }: E
       `this cluster would have the keys of ${all.size} chains, and can have ${CHAINS_MAX}. Remove a chain for good (docs/operation/many-chains.md), or make another cluster`,
     );
   return chainCountNotes(listed.size, config.chains.length);
+}
+
+/** @throws HomeError `HOME` if the chain has a key that was left behind */
+export async function assertNoOldKey({ home, config }: ConfiguredHome, chainId: string): Promise<void> {
+  // The chain only seems to have no key. A second one would be another validator.
+  const current = await readCurrentEpoch(home, config);
+  if (current !== undefined && (await addressIn(current.directory, chainId)) === undefined)
+    await assertNotLeftBehind(current.directory, chainId);
 }

@@ -8,37 +8,37 @@
  */
 
 import { join } from 'node:path';
-import type { HorcruxHome } from '@quorumsign/home';
-import { HomeError, readTextFile } from '@quorumsign/home';
 import { KeystoreError, readHorcruxHeight } from '@quorumsign/keystore';
-import { parseHeight } from '../../create/floor.js';
-import { CliError, usageError } from '../../errors.js';
+import { HomeError, usageError } from '../errors.js';
+import { readTextFile } from '../text-file.js';
+import type { HorcruxHome } from './horcrux-home.js';
 
 const PID_FILE = 'horcrux.pid';
 const PID_BYTES_MAX = 64;
 
-export interface FloorFlags {
-  readonly floor: string | undefined;
+/** What the operator says that the key has signed. */
+export interface StatedFloor {
+  readonly floor: bigint | undefined;
   readonly neverSigned: boolean;
 }
 
 /**
  * @returns undefined if the key has never signed
- * @throws CliError `USAGE`, `REFUSED` while Horcrux runs, `FILE`; KeystoreError
+ * @throws HomeError `USAGE`, `REFUSED` while Horcrux runs, `FILE`; KeystoreError
  */
 export async function horcruxFloor(
   { folder }: HorcruxHome,
   chainId: string,
-  flags: FloorFlags,
+  stated: StatedFloor,
 ): Promise<bigint | undefined> {
   const hasEnded = await hasHorcruxEnded(folder);
-  if (flags.floor !== undefined && flags.neverSigned) throw usageError('give --floor or --never-signed, not both');
-  const given = flags.floor === undefined ? 0n : parseHeight(flags.floor);
+  if (stated.floor !== undefined && stated.neverSigned) throw usageError('give --floor or --never-signed, not both');
+  const given = stated.floor ?? 0n;
   if (!hasEnded && given === 0n) {
     const path = join(folder, PID_FILE);
     const problem =
       'Horcrux left its PID file. It did not shut down cleanly, or this directory is an old copy, so its sign state may be behind. Give --floor HEIGHT, a height above the latest height of every node';
-    throw new CliError({ code: 'FILE', path, problem });
+    throw new HomeError({ code: 'FILE', path, problem });
   }
   const files = ['share_sign_state', 'priv_validator_state'].map((name) =>
     join(folder, 'state', `${chainId}_${name}.json`),
@@ -54,12 +54,12 @@ export async function horcruxFloor(
       },
     );
   const highest = heights.reduce((a, b) => (a > b ? a : b), 0n);
-  if (highest > 0n && flags.neverSigned)
+  if (highest > 0n && stated.neverSigned)
     throw usageError(`--never-signed is not true: ${folder}/state has height ${highest}`);
-  if (highest === 0n && given === 0n && !flags.neverSigned) {
+  if (highest === 0n && given === 0n && !stated.neverSigned) {
     const found = heights.length === 0 ? 'no sign state' : 'height 0, which it also writes when it has lost its state';
     const problem = `Horcrux has left ${found}; give --floor HEIGHT, a height above the latest height of every node, or --never-signed if this key has never signed anything`;
-    throw new CliError({ code: 'FILE', path: files[0] ?? folder, problem });
+    throw new HomeError({ code: 'FILE', path: files[0] ?? folder, problem });
   }
   const own = highest === 0n ? 0n : highest + 1n;
   const floor = given > own ? given : own;
@@ -70,7 +70,7 @@ export async function horcruxFloor(
  * Horcrux has the number of its process in `horcrux.pid` while it runs, and removes the file when
  * it ends.
  *
- * @returns whether it has ended in order. @throws CliError `REFUSED` while it runs
+ * @returns whether it has ended in order. @throws HomeError `REFUSED` while it runs
  */
 async function hasHorcruxEnded(folder: string): Promise<boolean> {
   const file = join(folder, PID_FILE);
@@ -85,7 +85,7 @@ async function hasHorcruxEnded(folder: string): Promise<boolean> {
   const pid = /^[1-9][0-9]{0,9}$/.test(text.trim()) ? Number(text) : undefined;
   if (pid === undefined || !isRunning(pid)) return false;
   const problem = `Horcrux still runs, as process ${pid}; stop it for good, here and on every other machine, then run this again. If process ${pid} is something else, remove ${file}`;
-  throw new CliError({ code: 'REFUSED', problem });
+  throw new HomeError({ code: 'REFUSED', problem });
 }
 
 function isRunning(pid: number): boolean {

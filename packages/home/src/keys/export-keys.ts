@@ -1,0 +1,171 @@
+/**
+ * Hands the whole key of the last cosigner to tmkms. The home is retired by it.
+ *
+ * First the home is retired, then the files are written and synced, and then the shares are
+ * destroyed. So a crash never leaves two signers, and never loses the key: the same command goes
+ * on. Only the shares of exported keys are destroyed.
+ */
+
+import { realpath, rm } from 'node:fs/promises';
+import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
+import { type Frost, loadFrost } from '@quorumsign/frost';
+import {
+  type DiskShare,
+  listAllShares,
+  listDiskShares,
+  listShares,
+  removeSpentShares,
+  restoreKeys,
+  syncFolder,
+} from '@quorumsign/keystore';
+import type { HomeContext, Warn } from '../context.js';
+import { assertNothingThere, unfinishedFolders, writeFreshFolder } from '../create/fresh-folder.js';
+import { HomeError, usageError } from '../errors.js';
+import { homePaths } from '../home-paths.js';
+import { findPassphrase, passphraseCommandOf } from '../passphrase.js';
+import type { PassphraseCommand } from '../passphrase-command.js';
+import { assertNotRetired, type Retirement, readRetirement, writeRetirement } from '../retired.js';
+import type { CurrentEpoch } from '../shares/current-epoch.js';
+import { findLeftBehind, keptText, keyName, leftBehindText } from '../shares/keys-aside.js';
+import { restoredText } from '../shares/stale-files.js';
+import { assertLast, type StoppedSigner, withStoppedSigner } from '../store/last-signer.js';
+import { chooseChains } from './export-choice.js';
+import { areExported, exportedFiles, openChains, writeChains } from './exported-chains.js';
+
+export interface ExportRequest {
+  readonly home: string;
+  readonly out: string;
+  /** Undefined: all chains of this home. */
+  readonly chainId: string | undefined;
+  readonly passphraseFile: string | undefined;
+  readonly warn: Warn;
+  /** Asked for each key before the home is retired. Rejects if the operator does not agree. */
+  approve(key: { readonly chainId: string; readonly address: string; readonly out: string }): Promise<void>;
+}
+
+export interface ExportedKeys {
+  readonly out: string;
+  /** `key` and `state` are paths. */
+  readonly chains: readonly {
+    readonly chainId: string;
+    readonly address: string;
+    readonly key: string;
+    readonly state: string;
+  }[];
+}
+
+/**
+ * @throws HomeError `USAGE`, `REFUSED`, `RETIRED`, `WOULD_OVERWRITE`, `FILE`; KeystoreError,
+ *   StoreError
+ */
+export async function exportKeys(context: HomeContext, request: ExportRequest): Promise<ExportedKeys> {
+  // No cosigner can start here before the shares are gone.
+  return await withStoppedSigner(request.home, context.now(), (signer) => exportFrom(signer, request, context));
+}
+
+async function exportFrom(signer: StoppedSigner, request: ExportRequest, context: HomeContext): Promise<ExportedKeys> {
+  const { warn } = request;
+  const { home } = signer;
+  const { shares } = homePaths(home);
+  const frost = await loadFrost();
+  const before = await readRetirement(home);
+  if (before !== undefined && (await isDone(before, shares, frost, context))) {
+    await destroyExported(shares, before.chains, warn);
+    await assertNotRetired(home);
+  }
+  const current = await assertLast(signer);
+  for (const stale of await restoreKeys(shares)) warn(restoredText(stale));
+  await assertNoneLeftBehind(shares, current);
+  const { chainIds, warnings } = await chooseChains(signer, current, request.chainId);
+  const out = resolve(request.out);
+  await assertNothingThere(out);
+  await assertOutside(home, out);
+  const passphrase = await passphraseFor(current, request, passphraseCommandOf(home, signer.config), context);
+  const chains = await openChains(signer, current, chainIds, passphrase, frost, context);
+  for (const warning of warnings) warn(warning);
+  for (const { chainId, address } of chains) await request.approve({ chainId, address, out });
+  // A killed run may have left the whole key. The shares were just opened, so that is not its last
+  // copy.
+  for (const left of await unfinishedFolders(before?.to ?? out)) await rm(left, { recursive: true });
+  const exported = chains.map(({ chainId, address }) => ({ chainId, address }));
+  await writeRetirement(home, { at: context.now().toISOString(), to: out, chains: exported });
+  try {
+    await writeFreshFolder(out, context, (building) => writeChains(building, chains));
+  } catch (error) {
+    // Nothing is there. If an earlier export was complete, its files may be in use.
+    await writeRetirement(home, before);
+    throw error;
+  }
+  await syncFolder(dirname(out));
+  if (!(await areExported(out, chains, frost, context)))
+    throw new HomeError({
+      code: 'FILE',
+      path: out,
+      problem: "the key that was read back is not the validator's key; the shares are kept",
+    });
+  await destroyExported(shares, exported, warn);
+  const files = exported.map((each) => ({ ...each, ...exportedFiles(out, each.chainId) }));
+  return { out, chains: files };
+}
+
+/** Names each share that stays. */
+async function destroyExported(shares: string, exported: Retirement['chains'], warn: Warn): Promise<void> {
+  const kept = await removeSpentShares(
+    shares,
+    exported.map(({ address }) => address),
+  );
+  for (const share of kept) warn(keptText(share));
+}
+
+/** A retired home can rescue no key, and its operator is about to destroy it. @throws HomeError `REFUSED` */
+async function assertNoneLeftBehind(shares: string, current: CurrentEpoch): Promise<void> {
+  const left = await findLeftBehind(shares, current.epoch);
+  if (left.length === 0) return;
+  const whole = (await listDiskShares(shares)).filter(({ folder }) => folder === current.directory);
+  const problem =
+    `This home can export ${whole.map(keyName).join(', ')}, but that is not all it has. ${left.map(leftBehindText).join('. ')}. ` +
+    `To export without such a key, first move its files to a safe place outside ${shares}, with a copy of home.key if there is one. Nothing was changed`;
+  throw new HomeError({ code: 'REFUSED', problem });
+}
+
+/**
+ * Whether an earlier export has written its files. The shares may not be destroyed yet, or only
+ * some of them.
+ */
+async function isDone(
+  { to, chains }: Retirement,
+  shares: string,
+  frost: Frost,
+  context: HomeContext,
+): Promise<boolean> {
+  // The files may have been moved to where they are used.
+  const ofEpochs = (await listAllShares(shares)).map(({ file }) => file);
+  const isLeft = ({ file, address }: DiskShare) =>
+    ofEpochs.includes(file) && (address === undefined || chains.some((each) => each.address === address));
+  if (!(await listDiskShares(shares)).some(isLeft)) return true;
+  if (!(await areExported(to, chains, frost, context))) return false;
+  await syncFolder(dirname(to));
+  return true;
+}
+
+/** The home is not the place for the key: its shares are destroyed. @throws HomeError `USAGE` */
+async function assertOutside(home: string, out: string): Promise<void> {
+  // The name of a new folder is durable only if the folder around it is.
+  const around = await realpath(dirname(out)).catch(() => undefined);
+  if (around === undefined) throw usageError(`--out: the directory ${dirname(out)} does not exist; create it first`);
+  const inside = relative(await realpath(home), around);
+  if (inside.split(sep)[0] === '..' || isAbsolute(inside)) return;
+  throw usageError(`--out: ${out} is inside ${home}, which this command retires; give a directory outside it`);
+}
+
+async function passphraseFor(
+  { directory }: CurrentEpoch,
+  { passphraseFile }: ExportRequest,
+  command: PassphraseCommand | undefined,
+  context: HomeContext,
+): Promise<string | undefined> {
+  if ((await listShares(directory)).every(({ encrypted }) => !encrypted)) return undefined;
+  const passphrase = await findPassphrase(context, { passphraseFile, command, isNew: false });
+  if (passphrase !== undefined) return passphrase;
+  throw usageError('the shares are encrypted: there is no terminal to ask at; give --passphrase-file FILE');
+}

@@ -1,0 +1,84 @@
+/** The key to which the shares of one home are encrypted, and its passphrase. */
+
+import { resolve } from 'node:path';
+import {
+  hasHomeKey,
+  prepareHomeKey,
+  readBackupKey,
+  readHomeKey,
+  replaceHomeKey,
+  rotatePassphrase,
+} from '@quorumsign/keystore';
+import { assertNotRootIn } from '../checks/assert-not-root.js';
+import type { ConfiguredHome, HomeContext } from '../context.js';
+import { assertNothingThere } from '../create/fresh-folder.js';
+import { usageError } from '../errors.js';
+import { homePaths } from '../home-paths.js';
+import { findPassphrase, passphraseCommandOf } from '../passphrase.js';
+import { assertStopped } from '../store/assert-stopped.js';
+
+const NO_TERMINAL = 'There is no terminal to ask for the passphrase. Give --passphrase-file FILE';
+
+export interface InitHomeKeyRequest {
+  readonly out: string;
+  readonly passphraseFile?: string | undefined;
+}
+
+/**
+ * Writes the key of a home that is not made yet.
+ *
+ * @returns the file, and the public key
+ * @throws HomeError `USAGE`, `FILE`, `WOULD_OVERWRITE`; KeystoreError
+ */
+export async function initHomeKey(
+  context: HomeContext,
+  request: InitHomeKeyRequest,
+): Promise<{ out: string; homeKey: string }> {
+  const out = resolve(request.out);
+  await assertNothingThere(out);
+  const passphrase = await findPassphrase(context, { passphraseFile: request.passphraseFile, isNew: true });
+  if (passphrase === undefined) throw usageError(NO_TERMINAL);
+  const homeKey = await prepareHomeKey(out, { passphrase, workFactor: context.shareWorkFactor });
+  return { out, homeKey };
+}
+
+/** @returns the public key; undefined if the home has none. @throws HomeError `USAGE`; KeystoreError `KEY_FILE_LOCKED` */
+export async function readHomeRecipient(
+  context: HomeContext,
+  { home, config, passphraseFile }: ConfiguredHome & { readonly passphraseFile: string | undefined },
+): Promise<string | undefined> {
+  const directory = homePaths(home).shares;
+  if (!(await hasHomeKey(directory))) return undefined;
+  const command = passphraseCommandOf(home, config);
+  const passphrase = await findPassphrase(context, { passphraseFile, command, isNew: false });
+  if (passphrase === undefined) throw usageError(`${NO_TERMINAL}, or start the cosigner`);
+  return (await readHomeKey({ directory, passphrase }))?.recipient;
+}
+
+export interface PassphraseChange extends ConfiguredHome {
+  /** The file with the private part of a backup key. It stands in for the old passphrase. */
+  readonly identity: string | undefined;
+  oldPassphrase(): Promise<string>;
+  newPassphrase(): Promise<string>;
+}
+
+/** @throws KeystoreError `KEY_FILE_LOCKED`; StoreError `STORE_LOCKED` with `identity`, while the cosigner runs */
+export async function changePassphrase(
+  context: Pick<HomeContext, 'shareWorkFactor'>,
+  { home, config, identity, oldPassphrase, newPassphrase }: PassphraseChange,
+): Promise<void> {
+  await assertNotRootIn(home);
+  const files = {
+    directory: homePaths(home).shares,
+    backup: config.keys.backup,
+    workFactor: context.shareWorkFactor,
+  };
+  if (identity === undefined) {
+    const passphrase = await oldPassphrase();
+    await rotatePassphrase({ ...files, passphrase }, await newPassphrase());
+  } else {
+    await assertStopped(home);
+    const backupKey = await readBackupKey(identity);
+    await replaceHomeKey({ ...files, backupKey, passphrase: await newPassphrase() });
+  }
+}

@@ -1,0 +1,110 @@
+/** The public facts of the keys in a home. No share is opened. */
+
+import { createHash } from 'node:crypto';
+import { listDiskShares, readGroup, surveyKeys } from '@quorumsign/keystore';
+import { chainOfKeyId } from '@quorumsign/sign-state';
+import { checkChainName } from '../checks/check-chain-name.js';
+import type { UsableConfig } from '../config/parse-config.js';
+import { HomeError } from '../errors.js';
+import { homePaths } from '../home-paths.js';
+import { splitByKey } from '../shares/awaits-key.js';
+import { readCurrentEpoch } from '../shares/current-epoch.js';
+import { findFurtherChains } from '../shares/further-chains.js';
+import { findLeftBehind, keyName, leftBehindText } from '../shares/keys-aside.js';
+import { identifierIn } from '../shares/load-shares.js';
+import { readNextKey, readSwitchRecords, type SwitchRecord, switchHeightOf } from '../shares/next-keys.js';
+import { staleFileWarnings } from '../shares/stale-files.js';
+import { type PublicKeyForms, publicKeyForms } from './public-key.js';
+
+export interface ListKeysRequest extends UsableConfig {
+  readonly home: string;
+  /** Told of each chain whose key the cosigners have not made yet. */
+  onKeyless(chainId: string): void;
+}
+
+export interface ListedKey {
+  readonly chainId: string;
+  readonly groupKey: Uint8Array;
+  readonly epoch: number;
+  readonly threshold: number;
+  readonly identifier: number;
+  /** Of this cosigner's verification share. */
+  readonly shareFingerprint: string;
+  /** `fromHeight` is null while it is not known. */
+  readonly next?: PublicKeyForms & { readonly fromHeight: string | null };
+}
+
+/**
+ * @returns `notes` name the shares that are on disk, but not in use
+ * @throws HomeError `HOME` for a newcomer; KeystoreError
+ */
+export async function listKeys({
+  home,
+  config,
+  bad,
+  onKeyless,
+}: ListKeysRequest): Promise<{ keys: ListedKey[]; notes: string[] }> {
+  const current = await readCurrentEpoch(home, config);
+  if (current === undefined)
+    throw new HomeError({
+      code: 'HOME',
+      problem: `${config.cosigner} has no share yet: it gets one by the change of epoch that admits it`,
+    });
+  const { directory } = current;
+  const identifier = identifierIn(current, config);
+  const further = await findFurtherChains(directory, config);
+  const switches = await readSwitchRecords(home);
+  const survey = (await surveyKeys(homePaths(home).shares)).filter(
+    ({ folder, stale }) => folder === directory && stale.length > 0,
+  );
+  const keys: ListedKey[] = [];
+  const { keyed, keyless } = await splitByKey(directory, config);
+  for (const { chainId } of keyless) onKeyless(chainId);
+  for (const { chainId } of keyed) {
+    // Until its share is made, the public key is that of the other chain.
+    const held = further.find((each) => each.chainId === chainId)?.keyOf ?? chainId;
+    await checkChainName(directory, held);
+    const restored = survey.find((each) => each.chainId === chainId);
+    const { folder, keyId } = restored?.key ?? { folder: directory, keyId: held };
+    const { groupKey, verificationShares, epoch, threshold } = await readGroup(folder, keyId);
+    const next =
+      restored === undefined
+        ? await readNextKey(directory, chainId)
+        : restored.next && (await readGroup(restored.next.folder, restored.next.keyId)).groupKey;
+    const share = verificationShares.get(identifier) ?? new Uint8Array();
+    keys.push({
+      chainId,
+      groupKey,
+      epoch,
+      threshold,
+      identifier,
+      shareFingerprint: createHash('sha256').update(share).digest('hex').slice(0, 16),
+      ...nextKeyOf(next, chainId, switches),
+    });
+  }
+  const { shares } = homePaths(home);
+  const unlisted = (await listDiskShares(shares)).filter(
+    ({ folder, chainId }) =>
+      folder === directory &&
+      !bad.has(chainId) &&
+      config.chains.every((each) => each.chainId !== chainOfKeyId(chainId)),
+  );
+  const notes = [
+    ...(await staleFileWarnings(shares)),
+    ...unlisted.map((share) => `This home also has a key share of ${keyName(share)}, which is not in quorumsign.yaml`),
+    ...(await findLeftBehind(shares, current.epoch)).map(leftBehindText),
+  ];
+  return { keys, notes };
+}
+
+function nextKeyOf(
+  key: Uint8Array | undefined,
+  chainId: string,
+  switches: readonly SwitchRecord[],
+): Pick<ListedKey, 'next'> {
+  if (key === undefined) return {};
+  const forms = publicKeyForms(key);
+  const record = switches.find((each) => each.chainId === chainId && each.key === forms.publicKey);
+  const fromHeight = (record && switchHeightOf(record))?.toString() ?? null;
+  return { next: { ...forms, fromHeight } };
+}
