@@ -9,7 +9,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import type { BlockReport } from '../../daemon/src/chain/block-question.js';
 import { decodeMessage } from '../../daemon/src/cluster/question-format.js';
 import { answerQuestion, askForHeight } from '../../daemon/src/history/questions.js';
-import { explanationOf } from '../src/commands/history.js';
+import { explanationOf } from '../../daemon/src/explain/explanation.js';
 
 type Timed = readonly [seconds: number, event: HistoryEvent];
 
@@ -62,7 +62,7 @@ it('explain names an outage that goes on', async () => {
       expect(text.split('\n')[1]).toContain(words);
       expect(text.split(words)).toHaveLength(2);
     }
-  expect((await explained(48, OUTAGE, missed(4))).json).toMatchObject({ onChain: { fault: 'cluster' } });
+  expect((await explained(48, OUTAGE, missed(4))).facts).toMatchObject({ onChain: { fault: 'cluster' } });
 });
 
 it('explain blames an outage that is over only for the blocks of its time', async () => {

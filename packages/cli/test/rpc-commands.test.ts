@@ -6,7 +6,7 @@ import { type ChangeFile, loadConfig, parseConfig } from '@quorumsign/home';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { parse } from 'yaml';
 import { MockChain, MockEndpoint } from '../../../test/support/mock-rpc.mjs';
-import { renderNewcomerConfig } from '../src/commands/members/newcomer-config.js';
+import { renderNewcomerConfig } from '../../home/src/members/newcomer-config.js';
 import { freePort } from './ports.js';
 import { PATIENCE, RunningCluster } from './running-cluster.js';
 

@@ -8,7 +8,7 @@ import { encodeVoteSignBytes } from '@quorumsign/sign-state';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { encodeMessage } from '../../daemon/src/cluster/question-format.js';
 import { askForHeight, type HeightReport } from '../../daemon/src/history/questions.js';
-import { storyOf } from '../src/commands/story.js';
+import { storyOf } from '../../daemon/src/explain/story.js';
 
 const NOON = Date.parse('2026-01-01T12:00:00Z');
 let n = 0;

@@ -7,6 +7,8 @@ export { assertNewKeyClaim } from './chain/new-key-claim.js';
 export { type Cluster, clusterSchema, type Reported, reportedSchema } from './cluster/reported.js';
 export type { DaemonContext } from './context.js';
 export { DaemonError, type DaemonErrorDetail } from './errors.js';
+export { explanationOf, type HeightReports, reportsOfStopped } from './explain/explanation.js';
+export { wordsOf } from './explain/story.js';
 export { measureConnect, measureSync } from './health/measurements.js';
 export { certificateWarnings, clockWarnings, diskWarnings, type Warning } from './health/warnings.js';
 export { historyWarnings } from './history/history-limits.js';

@@ -1,4 +1,5 @@
 export { backupDirectoryWarnings, certificateProblem, NO_BACKUP_KEY, ONLY_PASSPHRASE } from './backup/advice.js';
+export { backUpHome } from './backup/back-up-home.js';
 export { isOfEpoch } from './backup/contents.js';
 export { isOpenedBy, sendBackup, writeBackup } from './backup/create.js';
 export { listBackups, readIfWhole } from './backup/directory.js';
@@ -8,7 +9,11 @@ export { hasBackupOf, isBackupRequired, lastBackupNeedsPassphrase, stampOfBackup
 export { assertRestorable, type Relock, restoreBackup } from './backup/restore.js';
 export { type Snapshot, takeSnapshot } from './backup/snapshot.js';
 export { readStandings } from './backup/standings.js';
+export { type UnlockedBackup, unlockBackup } from './backup/unlock.js';
 export { type BadChain, BadChains, forChain } from './bad-chains.js';
+export { createNodeCa, issueForNodes } from './certs/node-certificates.js';
+export { readChain, readPemText } from './certs/pem-files.js';
+export { type InstalledCertificate, installRenewed, renewInHome, renewInto } from './certs/renew-certificate.js';
 export {
   type ChangeFile,
   checksumOf,
@@ -19,6 +24,7 @@ export {
   renderChangeFile,
 } from './change-file.js';
 export { assertNotRootIn } from './checks/assert-not-root.js';
+export { chainProblems, checkChain } from './checks/check-chain.js';
 export { checkChainFiles } from './checks/check-chain-files.js';
 export { checkChainName } from './checks/check-chain-name.js';
 export { fileSystemWarnings } from './checks/check-file-system.js';
@@ -26,7 +32,9 @@ export { groupProblem } from './checks/check-group.js';
 export { checkImported } from './checks/check-imported.js';
 export { checkNodeTls } from './checks/check-node-tls.js';
 export { openFilesWarnings } from './checks/check-open-files.js';
+export { platformProblem } from './checks/check-platform.js';
 export { checkRoom } from './checks/check-room.js';
+export { checkListedHomeKey, countSharesWithoutBackup } from './checks/check-share-locks.js';
 export { checkSocketPath } from './checks/check-socket-path.js';
 export { writableWarnings } from './checks/check-writable.js';
 export { messagesOf } from './checks/merge-permissions.js';
@@ -44,6 +52,7 @@ export {
   TLS_MODES,
 } from './config/node-entry.js';
 export { parseConfig, parseUsableConfig, type UsableConfig } from './config/parse-config.js';
+export { peerListenOf } from './config/peer-listen.js';
 export type { RedisConfig } from './config/redis-entry.js';
 export { ENDPOINTS_MAX, isPlainEndpoint, type RpcConfig, rpcUrlProblem } from './config/rpc-entry.js';
 export { isSameSocket } from './config/same-socket.js';
@@ -62,7 +71,7 @@ export {
 } from './config/schema.js';
 export { dialProblem, isWildcardHost } from './config/wildcard-host.js';
 export { withoutPassphraseCommand } from './config/without-command.js';
-export type { HomeContext } from './context.js';
+export type { ConfiguredHome, HomeContext } from './context.js';
 export {
   type ClusterPlan,
   type Dealt,
@@ -104,6 +113,8 @@ export {
 } from './keys/share-locks.js';
 export { dealToMembers, planSplit, type SplitTarget, writeSplit } from './keys/split-keys.js';
 export { loadHome } from './load-home.js';
+export { admitNewcomers, isNewName, planAdmission } from './members/admit.js';
+export { planProposalFile, writeProposalFile } from './members/proposal-file.js';
 export {
   copyAddedShares,
   copyFirstShares,
@@ -146,11 +157,13 @@ export {
 export { restoredText, staleFileWarnings } from './shares/stale-files.js';
 export { exportState, handOverStates } from './state/export-state.js';
 export { chooseFloor, type FloorRequest, type GivenFloor, STANDBY } from './state/first-floor.js';
+export { readState } from './state/read-state.js';
 export { findResetTarget, type ResetRequest, resetState } from './state/reset-state.js';
 export { type Floor, readStateFloor } from './state/state-file.js';
 export { assertStopped } from './store/assert-stopped.js';
 export { checkStore } from './store/check-store.js';
 export { assertFirstEpoch, firstMarks, firstRecords } from './store/first-store.js';
+export { initStore } from './store/init-store.js';
 export { assertLast, type StoppedSigner, withStoppedSigner } from './store/last-signer.js';
 export { createHomeStore, editHomeStore, replaceHomeStore } from './store/offline-store.js';
 export { fileProblem, readFileAsIs, readTextFile } from './text-file.js';

@@ -6,8 +6,7 @@
 import { tmpdir } from 'node:os';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { fileProblem, parseDurationMs } from '@quorumsign/home';
-import { checkLockLoads } from '@quorumsign/store';
+import { fileProblem, parseDurationMs, platformProblem } from '@quorumsign/home';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
 import { Checker } from '../demo/checker.js';
 import { LocalCluster } from '../demo/local-cluster.js';
@@ -39,7 +38,8 @@ export async function demo(flags: DemoFlags, options: GlobalOptions, context: Co
     throw usageError(
       `--block-time needs a duration of at most 1m, such as 200ms, not ${JSON.stringify(flags.blockTime)}`,
     );
-  await checkLockLoads();
+  const unsupported = await platformProblem();
+  if (unsupported !== undefined) throw unsupported;
   const sink = options.output === 'json' ? context.stderr : context.stdout;
   const view = createView(sink, sink.isTerminal && !flags.plain);
   const checker = new Checker();

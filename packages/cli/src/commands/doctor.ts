@@ -16,10 +16,11 @@ import {
   type Warning,
 } from '@quorumsign/daemon';
 import { historyBegin } from '@quorumsign/history';
-import type { Config } from '@quorumsign/home';
 import {
   assertNotRetired,
+  type Config,
   type CurrentEpoch,
+  chainProblems,
   fileProblem,
   fileSystemWarnings,
   findLeftBehind,
@@ -27,16 +28,15 @@ import {
   homePaths,
   leftBehindText,
   loadUsableConfig,
+  platformProblem,
   readCurrentEpoch,
   staleFileWarnings,
 } from '@quorumsign/home';
 import { type NodeAddress, parseNodeAddress } from '@quorumsign/privval/signer';
-import { checkLockLoads } from '@quorumsign/store';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
 import { CliError } from '../errors.js';
 import { readCluster } from './admin.js';
 import { backupFindings } from './backup/doctor.js';
-import { chainProblems } from './check-chain.js';
 import { rpcFindings } from './doctor-rpc.js';
 
 /** Each signature waits for a sync, mostly on two machines one after the other. */
@@ -95,10 +95,8 @@ async function gradeSync(home: string): Promise<Finding> {
 
 /** Finds nothing on a supported platform with a local disk. */
 async function gradeMachine(home: string): Promise<Finding[]> {
-  const platform = await checkLockLoads().then(
-    (): Finding[] => [],
-    (error: Error): Finding[] => [{ grade: 'bad', what: 'platform', text: error.message }],
-  );
+  const unsupported = await platformProblem();
+  const platform: Finding[] = unsupported ? [{ grade: 'bad', what: 'platform', text: unsupported.message }] : [];
   const remote = await fileSystemWarnings(home);
   return [...platform, ...remote.map((text): Finding => ({ grade: 'slow', what: 'file system', text }))];
 }

@@ -2,39 +2,28 @@
 
 import { ConsoleError } from '@quorumsign/console';
 import {
-  type BlockReport,
   blockReportSchema,
-  findOwn,
+  explanationOf,
   type Height,
-  type HeightReport,
+  type HeightReports,
   heightReportSchema,
   heightSchema,
-  spanOf,
+  reportsOfStopped,
+  wordsOf,
 } from '@quorumsign/daemon';
-import { readHistory, type Span, verifyHistory } from '@quorumsign/history';
+import { readHistory, verifyHistory } from '@quorumsign/history';
 import { homePaths, parseDurationMs } from '@quorumsign/home';
 import { z } from 'zod';
 import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../context.js';
 import { CliError, usageError } from '../errors.js';
 import { ask } from './admin.js';
-import { type Conclusion, concludeHeight } from './conclusion.js';
 import { repeatUntilStopped } from './repeat.js';
-import { storyOf, wordsOf } from './story.js';
 import { loadCommandConfig } from './usable-config.js';
 
 const FOLLOW_MS = 1000;
 /** The endpoints, and then the other cosigners, have some seconds to answer. */
 const EXPLAIN_MS_MAX = 15_000;
 const answerSchema = z.object({ told: z.array(heightReportSchema), block: blockReportSchema.optional() });
-
-interface Explanation {
-  readonly json: Height & {
-    readonly verdicts: readonly string[];
-    readonly told: readonly HeightReport[];
-    readonly onChain?: Conclusion & Pick<BlockReport, 'inclusion'> & { readonly round: number | null };
-  };
-  readonly text: string;
-}
 
 /**
  * `history`: prints the events of this cosigner. With `follow`, also new ones until the process is
@@ -91,28 +80,8 @@ export async function explain(
   if (question === undefined) throw usageError(`expected a height, found ${JSON.stringify(height)}`);
   const hasRpc = chains.some(({ chainId, rpc = [] }) => chainId === chain && rpc.length > 0);
   const answer = await askAll(question, { cosigner, hasRpc }, options);
-  printAnswer(context, options, explanationOf(question, answer, context.now()));
-}
-
-/** The text begins with the chain's verdict if there is one, and ends with the events. */
-export function explanationOf(
-  { chain, height }: Height,
-  { told, block }: { readonly told: readonly HeightReport[]; readonly block?: BlockReport | undefined },
-  now: Date,
-): Explanation {
-  const { verdicts, lines } = storyOf(BigInt(height), told, { block, now });
-  const onChain = block && {
-    inclusion: block.inclusion,
-    round: block.round ?? null,
-    ...concludeHeight(BigInt(height), told, block, now),
-  };
-  const ofChain = onChain === undefined ? [] : [`On the chain: ${onChain.text}`];
-  const details = verdicts.filter((each) => !onChain?.text.includes(each)).map((each) => `- ${each}`);
-  const summary = onChain?.inclusion ? [...ofChain, ...details] : [...details, ...ofChain];
-  return {
-    json: { chain, height, verdicts, told, ...(onChain === undefined ? {} : { onChain }) },
-    text: [`${chain}, height ${height}`, ...summary, '', ...lines].join('\n').trimEnd(),
-  };
+  const { facts, text } = explanationOf(question, answer, context.now());
+  printAnswer(context, options, { json: facts, text });
 }
 
 /** `audit verify`. @throws CliError `CHECK_FAILED` */
@@ -133,19 +102,12 @@ async function askAll(
   question: Height,
   { cosigner, hasRpc }: { readonly cosigner: string; readonly hasRpc: boolean },
   options: GlobalOptions,
-): Promise<z.output<typeof answerSchema>> {
+): Promise<HeightReports> {
   try {
     const body = await ask(options, { method: 'POST', path: '/history', body: question, timeoutMs: EXPLAIN_MS_MAX });
     return answerSchema.parse(body);
   } catch (error) {
     if (!(error instanceof ConsoleError) || error.detail.code !== 'ADMIN_UNREACHABLE') throw error;
-    const find = (span: Span | undefined) => findOwn(homePaths(options.home).history, question, span, true);
-    const told = [
-      { cosigner, ...(await find(spanOf((await find(undefined)).entries, question.height))) },
-      { cosigner: 'the others', entries: [], problem: `${cosigner} does not run, so nobody could ask them` },
-    ];
-    return hasRpc
-      ? { told, block: { inclusion: null, problem: `${cosigner} does not run, so none was asked` } }
-      : { told };
+    return await reportsOfStopped({ home: options.home, cosigner, hasRpc, question });
   }
 }

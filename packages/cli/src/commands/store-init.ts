@@ -4,32 +4,21 @@
  */
 
 import { resolve } from 'node:path';
-import {
-  assertFirstEpoch,
-  assertNotRootIn,
-  createHomeStore,
-  firstMarks,
-  firstRecords,
-  loadConfig,
-} from '@quorumsign/home';
+import { initStore } from '@quorumsign/home';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
 
-/** @throws CliError `USAGE`, `FLOOR_MISSING`; StoreError `STORE_EXISTS`, … */
+/** @throws HomeError `USAGE`, `CHAIN_FLOOR_MISSING`; StoreError `STORE_EXISTS`, … */
 export async function storeInit(
   flags: { readonly neverSigned: boolean },
   options: GlobalOptions,
   context: CommandContext,
 ): Promise<void> {
-  const config = await loadConfig(options.home);
-  await assertNotRootIn(options.home);
-  await assertFirstEpoch(options.home);
-  const marks = firstMarks(config, context.now(), flags.neverSigned);
-  await createHomeStore(options.home, config, firstRecords(config, context.now(), flags.neverSigned));
+  const { cosigner, marks } = await initStore(context, { home: options.home, neverSigned: flags.neverSigned });
   printAnswer(context, options, {
     json: {
-      cosigner: config.cosigner,
+      cosigner,
       floors: marks.map(({ chainId, height }) => ({ chainId, height: height.toString() })),
     },
-    text: `${config.cosigner} has its first store. It takes part when it has heard from all other cosigners, and none of them remembers an earlier one: quorumsign start --home ${resolve(options.home)}`,
+    text: `${cosigner} has its first store. It takes part when it has heard from all other cosigners, and none of them remembers an earlier one: quorumsign start --home ${resolve(options.home)}`,
   });
 }

@@ -2,8 +2,8 @@
 
 import { formatListenAddress, parseListenAddress } from '@quorumsign/console';
 import { MEMBERS_MAX } from '@quorumsign/cosigner';
-import type { ClusterPlan, PlannedCosigner } from '@quorumsign/home';
 import {
+  type ClusterPlan,
   chainIdText,
   cosignerName,
   hostPort,
@@ -11,11 +11,12 @@ import {
   type NodeConfig,
   nodeAddressProblem,
   nodeLabel,
+  type PlannedCosigner,
   peerAddress,
+  peerListenOf,
   thresholdProblem,
   typedNameProblem,
 } from '@quorumsign/home';
-import { isLoopback } from '@quorumsign/privval/signer';
 import { usageError } from '../errors.js';
 import type { CreateFlags } from './create-options.js';
 import { planListen, refuseClashes } from './plan-listen.js';
@@ -143,16 +144,6 @@ export function parseHttp(text: string, names: readonly string[]): { name: strin
   if (!hostPort.safeParse(value).success)
     throw usageError(`--http: expected HOST:PORT, found ${JSON.stringify(value)}`);
   return { name, address: value };
-}
-
-/**
- * Listens on all interfaces, because the address that others see may belong to a NAT. A loopback
- * address stays as it is.
- */
-export function peerListenOf(address: string): string {
-  const { host, port } = parseListenAddress(address);
-  if (isLoopback(host)) return address;
-  return formatListenAddress({ host: host.includes(':') ? '::' : '0.0.0.0', port });
 }
 
 /**

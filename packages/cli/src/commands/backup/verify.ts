@@ -1,18 +1,17 @@
 /** `backup verify`, and what `backup restore` does first: opens a backup, and says what is in it. */
 
-import { loadFrost } from '@quorumsign/frost';
 import {
-  findPassphrase,
   HomeError,
   isOfEpoch,
   loadUsableConfig,
   ONLY_PASSPHRASE,
   type OpenedBackup,
-  openBackup,
   type PassphraseCommand,
   passphraseCommandOf,
+  type UnlockedBackup,
+  unlockBackup,
 } from '@quorumsign/home';
-import { type CheckedShare, type HomeKey, readBackupKey } from '@quorumsign/keystore';
+import type { CheckedShare } from '@quorumsign/keystore';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { CliError, usageError } from '../../errors.js';
 
@@ -43,24 +42,16 @@ export async function openWith(
   { identity, passphraseFile }: OpenFlags,
   options: GlobalOptions,
   context: CommandContext,
-): Promise<{ backup: OpenedBackup; backupKey: HomeKey | undefined; needsPassphrase: boolean }> {
+): Promise<UnlockedBackup> {
   const file = given === '-' ? STANDARD_INPUT : given;
   if ([file, identity, passphraseFile].filter((each) => each === STANDARD_INPUT).length > 1)
     throw usageError('Only one of the backup, its key and its passphrase can come from standard input');
-  const backupKey = identity === undefined ? undefined : await readBackupKey(identity);
-  // A person who gives a backup key may have lost the passphrase, and is not asked for it.
-  const asking = backupKey === undefined ? context : { ...context, promptSecret: undefined };
-  let asked: Promise<string | undefined> | undefined;
-  const find = async () => {
-    const command = (identity ?? passphraseFile) === undefined ? await commandOfHome(options, context) : undefined;
-    return await findPassphrase(asking, { passphraseFile, command, isNew: false });
-  };
-  const passphrase = () => {
-    asked ??= find();
-    return asked;
-  };
-  const backup = await openBackup(file, { identity: backupKey?.identity, passphrase }, await loadFrost());
-  return { backup, backupKey, needsPassphrase: (await asked) !== undefined };
+  return await unlockBackup(context, {
+    file,
+    identity,
+    passphraseFile,
+    findCommand: () => commandOfHome(options, context),
+  });
 }
 
 /** Never the command in the backup. These commands also run where there is no home, or a broken one. */

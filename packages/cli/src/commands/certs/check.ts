@@ -7,7 +7,7 @@
 
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { resolve } from 'node:path';
-import type { NodeConfig } from '@quorumsign/home';
+import { type NodeConfig, readChain, readPemText } from '@quorumsign/home';
 import {
   checkNodeCertificate,
   checkNodeHandshake,
@@ -21,7 +21,7 @@ import {
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { CliError, usageError } from '../../errors.js';
 import { loadCommandConfig } from '../usable-config.js';
-import { openKey, readChain, readPemText } from './node-files.js';
+import { openKey } from './node-files.js';
 
 export interface CheckFlags {
   /** Check only this entry: `grpc://HOST:PORT` as in quorumsign.yaml. */

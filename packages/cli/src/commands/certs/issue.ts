@@ -3,21 +3,11 @@
  * a node and this signer.
  */
 
-import { X509Certificate } from 'node:crypto';
-import { join, resolve } from 'node:path';
-import { dialProblem, isWildcardHost, readTextFile } from '@quorumsign/home';
-import { readSavedFile, writePrivateFile } from '@quorumsign/keystore';
-import {
-  type CertificateWithKey,
-  issueNodeCertificate,
-  NODE_PEM_BYTES_MAX,
-  type NodeCertificateRole,
-} from '@quorumsign/pki';
+import { dialProblem, issueForNodes, isWildcardHost } from '@quorumsign/home';
+import type { NodeCertificateRole } from '@quorumsign/pki';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { usageError } from '../../errors.js';
 import { wholeNumber } from '../whole-number.js';
-import { assertFree } from './assert-free.js';
-import { AUTHORITY_FILES } from './node-ca.js';
 
 export interface IssueFlags {
   /** signer or node */
@@ -29,9 +19,7 @@ export interface IssueFlags {
   readonly days: string | undefined;
 }
 
-const FILE_NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
-
-/** @throws CliError `USAGE`, `WOULD_OVERWRITE`, `FILE`; KeystoreError, PkiError */
+/** @throws CliError `USAGE`; HomeError `WOULD_OVERWRITE`, `FILE`; KeystoreError, PkiError */
 export async function certsIssue(flags: IssueFlags, options: GlobalOptions, context: CommandContext): Promise<void> {
   const role = roleOf(flags.for);
   const ca = need(flags.ca, '--ca DIR, made with quorumsign certs node-ca');
@@ -43,38 +31,18 @@ export async function certsIssue(flags: IssueFlags, options: GlobalOptions, cont
   const wildcard = flags.san.map((san) => san.replace(/^(?:DNS|IP):/i, '')).find(isWildcardHost);
   if (wildcard !== undefined) throw usageError(`--san: ${dialProblem(wildcard, `the ${role}'s`)}`);
   const days = wholeNumber('--days', flags.days);
-  const base = flags.name ?? role;
-  if (!FILE_NAME.test(base))
-    throw usageError(
-      `--name: expected a file name of letters, digits, dots, dashes and underscores, found ${JSON.stringify(base)}`,
-    );
-  const certificate = join(resolve(out), `${base}.pem`);
-  const key = join(resolve(out), `${base}-key.pem`);
-  await assertFree([certificate, key]);
-  const made = await issueNodeCertificate({
-    authority: await readAuthority(ca),
+  const { certificate, key, authority, fingerprint, notAfter } = await issueForNodes(context, {
     role,
-    subjectAltNames: flags.san,
-    now: context.now(),
-    ...(flags.name === undefined ? {} : { name: flags.name }),
-    ...(days === undefined ? {} : { days }),
+    ca,
+    out,
+    san: flags.san,
+    name: flags.name,
+    days,
   });
-  await writePrivateFile(key, made.keyPem);
-  await writePrivateFile(certificate, made.certificatePem);
-  const found = new X509Certificate(made.certificatePem);
-  const notAfter = new Date(found.validTo).toISOString();
-  const authority = join(resolve(ca), AUTHORITY_FILES.certificate);
   printAnswer(context, options, {
-    json: { for: role, certificate, key, authority, fingerprint: found.fingerprint256, notAfter },
+    json: { for: role, certificate, key, authority, fingerprint, notAfter },
     text: `${certificate}  until ${notAfter}\n${key}\n\n${nextStep(role, { certificate, key, authority })}`,
   });
-}
-
-async function readAuthority(folder: string): Promise<CertificateWithKey> {
-  const remedy = 'check --ca; `quorumsign certs node-ca` makes a CA';
-  const keyPem = (await readSavedFile(join(folder, AUTHORITY_FILES.key), true, remedy)).toString('latin1');
-  const certificatePem = await readTextFile(join(folder, AUTHORITY_FILES.certificate), NODE_PEM_BYTES_MAX);
-  return { certificatePem, keyPem };
 }
 
 interface IssuedPaths {

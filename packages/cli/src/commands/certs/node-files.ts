@@ -3,24 +3,14 @@
  * needs a passphrase, this also gets the passphrase.
  */
 
-import type { KeyObject, X509Certificate } from 'node:crypto';
+import type { KeyObject } from 'node:crypto';
 import { readFileAsIs } from '@quorumsign/home';
-import { isNodeKeyEncrypted, NODE_PEM_BYTES_MAX, PkiError, readNodeCertificates, readNodeKey } from '@quorumsign/pki';
+import { isNodeKeyEncrypted, PkiError, readNodeKey } from '@quorumsign/pki';
 import type { CommandContext } from '../../context.js';
 
 const PASSPHRASE_BYTES_MAX = 4096;
 /** How many times the operator may try the passphrase at a prompt. */
 const PROMPTS_MAX = 3;
-
-/** As it is, because a node may read the same file. @throws CliError `FILE` */
-export async function readPemText(file: string): Promise<string> {
-  return String(await readFileAsIs(file, NODE_PEM_BYTES_MAX));
-}
-
-/** @throws CliError `FILE`; PkiError `NODE_CERTIFICATE_MALFORMED` */
-export async function readChain(file: string): Promise<X509Certificate[]> {
-  return readNodeCertificates(file, await readPemText(file));
-}
 
 export interface KeyPassphrase {
   readonly passphraseFile: string | undefined;

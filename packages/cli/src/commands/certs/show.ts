@@ -7,7 +7,7 @@
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fileProblem, homePaths } from '@quorumsign/home';
+import { fileProblem, homePaths, readPemText } from '@quorumsign/home';
 import {
   type CertificateDescription,
   type CertificateDetails,
@@ -25,7 +25,7 @@ import {
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { CliError, usageError } from '../../errors.js';
 import { chainOf } from './chain-of.js';
-import { type KeyPassphrase, openKey, readPemText } from './node-files.js';
+import { type KeyPassphrase, openKey } from './node-files.js';
 import { certificateText, keyText, type ShownCertificate, type ShownKeyFile } from './show-text.js';
 
 interface Found {

@@ -3,33 +3,23 @@
  * cosigner.
  */
 
-import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { ConsoleError } from '@quorumsign/console';
 import { type MembersJson, membersSchema, proposalSchema } from '@quorumsign/daemon';
 import {
-  checksumOf,
   decodeChange,
   encodeChange,
-  homePaths,
-  loadConfig,
   loadUsableConfig,
   peerAddress,
+  planProposalFile,
   readChangeFile,
-  renderChangeFile,
-  withoutPassphraseCommand,
+  writeProposalFile,
 } from '@quorumsign/home';
-import { writePrivateFile } from '@quorumsign/keystore';
-import { asUtf8 } from '@quorumsign/runtime';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { CliError, usageError } from '../../errors.js';
 import { ask } from '../admin.js';
-import { readPemText } from '../certs/node-files.js';
 import { repeatUntilStopped } from '../repeat.js';
 import { describeChange, ID_SHOWN } from './describe-change.js';
 import { endText, membersText, OUT, partiesText } from './members-text.js';
-import { withPlainEndpoints } from './shared-endpoints.js';
 
 const LOOK_MS = 200;
 const ID_PATTERN = /^[0-9a-f]{1,64}$/;
@@ -78,17 +68,6 @@ export async function keysRefresh(options: GlobalOptions, context: CommandContex
   await propose({}, undefined, [], options, context);
 }
 
-/** Every entry must be valid: a newcomer needs its floor, and must not get the secrets in its `rpc`. */
-async function readNewcomerSettings(home: string): Promise<{ configuration: string; authorities: string }> {
-  await loadConfig(home);
-  const paths = homePaths(home);
-  const shared = withPlainEndpoints(String(asUtf8(await readFile(paths.config))), paths.config);
-  return {
-    configuration: withoutPassphraseCommand(shared, paths.config),
-    authorities: await readPemText(join(paths.tls, 'ca.pem')),
-  };
-}
-
 async function propose(
   wanted: object,
   out: string | undefined,
@@ -97,20 +76,16 @@ async function propose(
   context: CommandContext,
 ): Promise<void> {
   const isPrinted = out === '-';
-  if (out !== undefined && !isPrinted && existsSync(out)) throw new CliError({ code: 'WOULD_OVERWRITE', path: out });
   // First, so that a failure leaves no proposal without its file.
-  const settings = out === undefined ? undefined : await readNewcomerSettings(options.home);
+  const plan =
+    out === undefined ? undefined : await planProposalFile({ home: options.home, out: isPrinted ? undefined : out });
   const body = await ask(options, { method: 'POST', path: '/members/change', body: wanted, timeoutMs: COMMAND_MS_MAX });
   const { id, change: encoded } = proposalSchema.parse(body);
   const change = decodeChange(encoded);
   const summary = describeChange(id, change);
-  let checksum: string | undefined;
-  if (out !== undefined && settings !== undefined) {
-    const file = renderChangeFile({ id, change, ...settings }, summary);
-    checksum = checksumOf(file);
-    if (isPrinted) context.stdout.write(file);
-    else await writePrivateFile(out, file);
-  }
+  const file = plan && (await writeProposalFile(plan, { id, change, summary }));
+  const checksum = file?.checksum;
+  if (file !== undefined && isPrinted) context.stdout.write(file.text);
   const applying = [...new Set([...change.dealers, ...change.members.map(({ name }) => name)])].filter(
     (name) => !newcomers.includes(name),
   );

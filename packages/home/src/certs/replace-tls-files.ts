@@ -12,10 +12,10 @@
 
 import { link, open, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fileProblem } from '@quorumsign/home';
 import { writePrivateFile } from '@quorumsign/keystore';
 import type { CertificateWithKey } from '@quorumsign/pki';
-import { CliError } from '../../errors.js';
+import { HomeError } from '../errors.js';
+import { fileProblem } from '../text-file.js';
 
 export interface ReplacedTlsFiles {
   readonly certificate: string;
@@ -24,7 +24,7 @@ export interface ReplacedTlsFiles {
   readonly backups: readonly string[];
 }
 
-/** @throws CliError `FILE`; KeystoreError */
+/** @throws HomeError `FILE`; KeystoreError */
 export async function replaceTlsFiles(folder: string, made: CertificateWithKey): Promise<ReplacedTlsFiles> {
   const certificate = join(folder, 'cert.pem');
   const key = join(folder, 'key.pem');
@@ -38,7 +38,7 @@ export async function replaceTlsFiles(folder: string, made: CertificateWithKey):
     return { certificate, key, backups };
   } catch (error) {
     if (!(error instanceof Error && 'code' in error)) throw error;
-    throw new CliError({ code: 'FILE', path: folder, problem: fileProblem(error) }, { cause: error });
+    throw new HomeError({ code: 'FILE', path: folder, problem: fileProblem(error) }, { cause: error });
   }
 }
 

@@ -1,21 +1,18 @@
 /** Checks the key shares of a home without its passphrase, for `config check` and `doctor`. */
 
-import { type Frost, loadFrost } from '@quorumsign/frost';
-import {
-  type Config,
-  type CurrentEpoch,
-  checkChainName,
-  checkImported,
-  checkNodeTls,
-  groupProblem,
-  identifierIn,
-  readCurrentEpoch,
-  readNextKey,
-  splitByKey,
-} from '@quorumsign/home';
+import { loadFrost } from '@quorumsign/frost';
 import { checkShare, listShares, readGroup } from '@quorumsign/keystore';
 import { nextKeyId } from '@quorumsign/sign-state';
-import { CliError } from '../errors.js';
+import type { Config } from '../config/schema.js';
+import { HomeError } from '../errors.js';
+import { splitByKey } from '../shares/awaits-key.js';
+import { type CurrentEpoch, readCurrentEpoch } from '../shares/current-epoch.js';
+import { identifierIn } from '../shares/load-shares.js';
+import { readNextKey } from '../shares/next-keys.js';
+import { checkChainName } from './check-chain-name.js';
+import { groupProblem } from './check-group.js';
+import { checkImported } from './check-imported.js';
+import { checkNodeTls } from './check-node-tls.js';
 
 /** The first problem of each chain whose share or TLS files a start could not use. */
 export async function chainProblems(
@@ -23,7 +20,6 @@ export async function chainProblems(
   config: Config,
   now: Date,
 ): Promise<{ readonly chainId: string; readonly problem: string }[]> {
-  const frost = await loadFrost();
   // A home in which this fails has other findings.
   const current = await readCurrentEpoch(home, config).catch(() => undefined);
   const check = async (chain: Config['chains'][number]): Promise<void> => {
@@ -31,7 +27,7 @@ export async function chainProblems(
     if (current === undefined || (await splitByKey(current.directory, { chains: [chain] })).keyed.length === 0) return;
     const { chainId, keyOf } = chain;
     if (keyOf === undefined || (await listShares(current.directory)).some((share) => share.chainId === chainId))
-      await checkChain(current, config, chainId, { frost, home });
+      await checkChain(current, config, chainId, home);
   };
   const found: { chainId: string; problem: string }[] = [];
   for (const chain of config.chains)
@@ -39,20 +35,16 @@ export async function chainProblems(
   return found;
 }
 
-/** @throws CliError `HOME`; HomeError, KeystoreError, FrostError */
-export async function checkChain(
-  current: CurrentEpoch,
-  config: Config,
-  chainId: string,
-  { frost, home }: { readonly frost: Frost; readonly home: string },
-): Promise<void> {
+/** @throws HomeError `HOME`; KeystoreError, FrostError */
+export async function checkChain(current: CurrentEpoch, config: Config, chainId: string, home: string): Promise<void> {
   const { directory } = current;
   await checkChainName(directory, chainId);
   if (current.epoch.name === '') await checkImported(home, chainId);
   const group = await readGroup(directory, chainId);
+  const frost = await loadFrost();
   frost.checkGroup(group);
   const problem = groupProblem(current, chainId, group);
-  if (problem !== undefined) throw new CliError({ code: 'HOME', problem });
+  if (problem !== undefined) throw new HomeError({ code: 'HOME', problem });
   await checkShare({ directory, chainId, identifier: identifierIn(current, config), group }, frost);
-  if (await readNextKey(directory, chainId)) await checkChain(current, config, nextKeyId(chainId), { frost, home });
+  if (await readNextKey(directory, chainId)) await checkChain(current, config, nextKeyId(chainId), home);
 }

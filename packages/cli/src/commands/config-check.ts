@@ -1,20 +1,18 @@
-/** `state show` and `config check`: read a home without starting or changing anything. */
+/** `config check`: reads a home without starting or changing anything. */
 
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { noKeyYet } from '@quorumsign/console';
-import { foldRecords, publicStoreName } from '@quorumsign/cosigner';
-import { loadFrost } from '@quorumsign/frost';
 import {
-  assertHome,
   assertNotRetired,
   backupDirectoryWarnings,
   type CurrentEpoch,
-  checkBackupKeys,
-  checkHomeKey,
+  checkChain,
+  checkListedHomeKey,
   checkNodeTls,
   checkRoom,
   checkSocketPath,
   checkStore,
+  countSharesWithoutBackup,
   fileSystemWarnings,
   findFurtherChains,
   findLeftBehind,
@@ -25,6 +23,7 @@ import {
   messagesOf,
   newSettingNotes,
   openFilesWarnings,
+  platformProblem,
   readAdmission,
   readCurrentEpoch,
   readEndpoints,
@@ -34,43 +33,10 @@ import {
   staleFileWarnings,
   writableWarnings,
 } from '@quorumsign/home';
-import { chainFileName, type FurtherChain, sharesWithoutBackup } from '@quorumsign/keystore';
+import type { FurtherChain } from '@quorumsign/keystore';
 import { loadTlsIdentity } from '@quorumsign/pki';
-import { formatHrs } from '@quorumsign/sign-state';
-import { checkLockLoads, readStore } from '@quorumsign/store';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
 import { CliError } from '../errors.js';
-import { checkChain } from './check-chain.js';
-
-/**
- * The highest height, round and step for each chain, read from the store. The store may be in use.
- *
- * @throws CliError `FILE`; StoreError
- */
-export async function stateShow(options: GlobalOptions, context: CommandContext): Promise<void> {
-  // If the folder is no home, the operator needs the right folder, not a new store.
-  await assertHome(options.home);
-  const store = await readStore(homePaths(options.home).store);
-  const restored = foldRecords(store.records);
-  const holds = [...(restored.pauses ?? [])].flatMap(([chainId, { hold, entry }]) =>
-    hold === undefined || entry === 'gone' ? [] : { chainId, cause: hold },
-  );
-  const marks = restored.marks.map(({ chainId, height, round, step }) => ({
-    chainId,
-    height: height.toString(),
-    round,
-    step,
-  }));
-  const position = { store: publicStoreName(store.position.storeId), batches: store.position.batches.toString() };
-  const lines = marks.map((mark) => `${mark.chainId}  ${formatHrs(mark)}`);
-  printAnswer(context, options, {
-    json: { position, chains: marks, holds },
-    text: [
-      lines.join('\n') || 'nothing signed, no floor',
-      ...holds.map(({ chainId, cause }) => `${chainId}  held (${cause}), until quorumsign resume`),
-    ].join('\n'),
-  });
-}
 
 /**
  * Checks everything that needs neither the passphrase nor a start. If a start would fail because of
@@ -102,7 +68,6 @@ export async function configCheck(options: GlobalOptions, context: CommandContex
   };
   // Checks the absolute path, because a service uses that one.
   await attempt(async () => checkSocketPath(resolve(options.home)));
-  const frost = await loadFrost();
   let current: CurrentEpoch | undefined;
   await attempt(async () => {
     current = await readCurrentEpoch(options.home, config);
@@ -118,21 +83,15 @@ export async function configCheck(options: GlobalOptions, context: CommandContex
     warn(keyless.map(({ chainId }) => noKeyYet(chainId)));
     for (const { chainId } of keyed) {
       if (!further.some((each) => each.chainId === chainId))
-        await attempt(
-          () => checkChain(current as CurrentEpoch, config, chainId, { frost, home: options.home }),
-          chainId,
-        );
+        await attempt(() => checkChain(current as CurrentEpoch, config, chainId, options.home), chainId);
     }
   });
   await attempt(async () => {
-    const directory = current?.directory ?? paths.shares;
-    const listed = config.chains.map(({ chainId }) => join(directory, `${chainFileName(chainId)}.age`));
-    warn([await checkHomeKey(paths.shares, (file) => listed.includes(file))]);
+    warn([await checkListedHomeKey({ home: options.home, config }, current)]);
   });
   const backup = { keys: config.keys.backup.length, sharesWithout: 0 };
   await attempt(async () => {
-    await checkBackupKeys(paths.shares, config);
-    backup.sharesWithout = (await sharesWithoutBackup(paths.shares, config.keys.backup)).length;
+    backup.sharesWithout = await countSharesWithoutBackup({ home: options.home, config });
   });
   await attempt(async () => {
     const { cluster, cosigner } = config;
@@ -153,7 +112,8 @@ export async function configCheck(options: GlobalOptions, context: CommandContex
   });
   await attempt(async () => warn(await writableWarnings(options.home)));
   warn(await backupDirectoryWarnings(options.home, config));
-  await attempt(checkLockLoads);
+  const unsupported = await platformProblem();
+  if (unsupported !== undefined) errors.push(unsupported);
   warn(await fileSystemWarnings(options.home));
   warn(await openFilesWarnings(config));
   const { redis } = config.audit;

@@ -4,8 +4,10 @@
  * lying proposer could have any private file sent to its own endpoint, as a password.
  */
 
-import { type Config, isPlainEndpoint, parseConfig } from '@quorumsign/home';
 import { type Document, parseDocument } from 'yaml';
+import { parseConfig } from '../config/parse-config.js';
+import { isPlainEndpoint } from '../config/rpc-entry.js';
+import type { Config } from '../config/schema.js';
 
 /** Takes the other endpoints out of the document. @returns the chains that it then has */
 export function keepPlainEndpoints(document: Document, chains: Config['chains']): Config['chains'] {

@@ -1,8 +1,9 @@
 /** The verdict of `explain`: what the chain's commit says of a height, and whose fault a miss was. Pure. */
 
-import type { BlockReport, HeightReport } from '@quorumsign/daemon';
 import { type HistoryEntry, isRequest, type RequestEvent } from '@quorumsign/history';
 import { tryParseSignBytes } from '@quorumsign/sign-state';
+import type { BlockReport } from '../chain/block-question.js';
+import type { HeightReport } from '../history/questions.js';
 import { LATE_MS } from './story.js';
 import { outageBefore } from './unasked.js';
 

@@ -7,18 +7,22 @@
 import { isDeepStrictEqual } from 'node:util';
 import { parseListenAddress } from '@quorumsign/console';
 import type { EpochMember } from '@quorumsign/cosigner';
-import type { ChangeFile, Config, NodeConfig } from '@quorumsign/home';
-import { isPlainEndpoint, parseConfig, withoutPassphraseCommand } from '@quorumsign/home';
 import { isLoopback } from '@quorumsign/privval/signer';
 import { isMap, parseDocument } from 'yaml';
-import { peerListenOf } from '../../create/plan-cluster.js';
-import { CliError } from '../../errors.js';
+import type { ChangeFile } from '../change-file.js';
+import type { NodeConfig } from '../config/node-entry.js';
+import { parseConfig } from '../config/parse-config.js';
+import { peerListenOf } from '../config/peer-listen.js';
+import { isPlainEndpoint } from '../config/rpc-entry.js';
+import type { Config } from '../config/schema.js';
+import { withoutPassphraseCommand } from '../config/without-command.js';
+import { HomeError } from '../errors.js';
 import { keepPlainEndpoints } from './shared-endpoints.js';
 
 /**
  * The proposer's text, with its comments, and with what is different for a newcomer.
  *
- * @throws CliError `CONFIG`
+ * @throws HomeError `CONFIG`
  */
 export function renderNewcomerConfig(
   { change, configuration: given }: ChangeFile,
@@ -56,7 +60,7 @@ export function renderNewcomerConfig(
   // YAML has many ways to spell a key, and the lines above know only one. So the result decides.
   if (isDeepStrictEqual(parseConfig(text, file), wanted)) return text;
   const problem = `${file}: a YAML tag or merge hides a key in the settings of the change. The cosigner that proposed it may be compromised: look at its quorumsign.yaml. Nothing was written`;
-  throw new CliError({ code: 'CONFIG', problems: [problem] });
+  throw new HomeError({ code: 'CONFIG', problems: [problem] });
 }
 
 /** Lines for the operator. @param file - the name of the change's file, for messages */

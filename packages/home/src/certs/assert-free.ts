@@ -4,11 +4,11 @@
  */
 
 import { lstat } from 'node:fs/promises';
-import { fileProblem } from '@quorumsign/home';
-import { CliError } from '../../errors.js';
+import { HomeError } from '../errors.js';
+import { fileProblem } from '../text-file.js';
 
 /**
- * @throws CliError `WOULD_OVERWRITE` for the first path that exists, `FILE` if a folder cannot be
+ * @throws HomeError `WOULD_OVERWRITE` for the first path that exists, `FILE` if a folder cannot be
  *   read
  */
 export async function assertFree(paths: readonly string[]): Promise<void> {
@@ -17,9 +17,9 @@ export async function assertFree(paths: readonly string[]): Promise<void> {
       () => true,
       (error: unknown) => {
         if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return false;
-        throw new CliError({ code: 'FILE', path, problem: fileProblem(error) }, { cause: error });
+        throw new HomeError({ code: 'FILE', path, problem: fileProblem(error) }, { cause: error });
       },
     );
-    if (found) throw new CliError({ code: 'WOULD_OVERWRITE', path });
+    if (found) throw new HomeError({ code: 'WOULD_OVERWRITE', path });
   }
 }

@@ -1,8 +1,8 @@
 /** Explains the events at a height from the histories of the cosigners. The functions are pure. */
 
-import type { HeightReport } from '@quorumsign/daemon';
 import { type HistoryEntry, isRequest, type RequestEvent } from '@quorumsign/history';
 import { equalExceptTimestamp, tryParseSignBytes } from '@quorumsign/sign-state';
+import type { HeightReport } from '../history/questions.js';
 import { type Known, unaskedVerdict } from './unasked.js';
 
 /** A vote counts as late if signing it takes longer than this. */

@@ -1,8 +1,9 @@
 /** What the requests before a height say of why no node asked for it. Pure. */
 
-import type { BlockReport, HeightReport } from '@quorumsign/daemon';
 import { type HistoryEntry, isRequest, type RequestEvent } from '@quorumsign/history';
 import { shellWord } from '@quorumsign/home';
+import type { BlockReport } from '../chain/block-question.js';
+import type { HeightReport } from '../history/questions.js';
 
 /** A node that waits for its signer asks again within this time. */
 const RETRY_MS_MAX = 15_000;

@@ -7,13 +7,12 @@ import { lstat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { readSavedFile } from '@quorumsign/keystore';
 import type { CertificateWithKey } from '@quorumsign/pki';
-import { CliError } from '../../errors.js';
-import { AUTHORITY_FILES } from './node-ca.js';
-import { readPemText } from './node-files.js';
+import { HomeError } from '../errors.js';
+import { AUTHORITY_FILES, readPemText } from './pem-files.js';
 
 /**
  * @param elsewhere - what to do if the key is not here, in words
- * @throws CliError `AUTHORITY_KEY_MISSING`, `FILE`; KeystoreError if others can read the key
+ * @throws HomeError `AUTHORITY_KEY_MISSING`, `FILE`; KeystoreError if others can read the key
  */
 export async function readClusterAuthority(folder: string, elsewhere: string): Promise<CertificateWithKey> {
   const key = join(resolve(folder), AUTHORITY_FILES.key);
@@ -21,7 +20,7 @@ export async function readClusterAuthority(folder: string, elsewhere: string): P
     () => true,
     (error: unknown) => !(error instanceof Error && 'code' in error && error.code === 'ENOENT'),
   );
-  if (!isThere) throw new CliError({ code: 'AUTHORITY_KEY_MISSING', path: key, elsewhere });
+  if (!isThere) throw new HomeError({ code: 'AUTHORITY_KEY_MISSING', path: key, elsewhere });
   const keyPem = (await readSavedFile(key, true)).toString('latin1');
   return { certificatePem: await readPemText(join(resolve(folder), AUTHORITY_FILES.certificate)), keyPem };
 }

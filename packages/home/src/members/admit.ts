@@ -1,0 +1,166 @@
+/**
+ * Makes a home for each cosigner that a change of epoch takes in. It runs where
+ * the cluster's authority is. The homes have a certificate and an empty store, and no share: the
+ * newcomers get theirs from the others.
+ */
+
+import { mkdir, readFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { type EpochChange, type EpochMember, newcomerRecords } from '@quorumsign/cosigner';
+import { type PreparedHomeKey, writePrivateFile } from '@quorumsign/keystore';
+import { type CertificateWithKey, issueCosignerCertificate, readNodeCertificates } from '@quorumsign/pki';
+import { readClusterAuthority } from '../certs/cluster-authority.js';
+import { type ChangeFile, readChangeFile, renderChangeFile } from '../change-file.js';
+import type { HomeContext } from '../context.js';
+import { assertNothingThere, writeFreshFolder } from '../create/fresh-folder.js';
+import { checkObjectName, turnIntoSecrets } from '../create/helm-secrets.js';
+import { renderNewcomerValues } from '../create/helm-values.js';
+import { lockHome } from '../create/write-cluster.js';
+import { HomeError, usageError } from '../errors.js';
+import { homePaths } from '../home-paths.js';
+import type { ShareLocks } from '../keys/share-locks.js';
+import { writeNodeIdentity } from '../node-identity.js';
+import { createHomeStore } from '../store/offline-store.js';
+import { renderNewcomerConfig, settingsToCheck } from './newcomer-config.js';
+
+const NODE_IDENTITY_BYTES = 32;
+
+export interface AdmissionRequest {
+  /** The file of the change. */
+  readonly file: string;
+  /** Of the file, hexadecimal. Undefined: the operator compares it. */
+  readonly sha256: string | undefined;
+  readonly out: string;
+  /** Values and Secrets for the Helm chart are written instead of homes. */
+  readonly isHelm: boolean;
+}
+
+export interface AdmissionPlan extends Omit<AdmissionRequest, 'sha256'> {
+  readonly admitted: ChangeFile & { readonly checksum: string };
+  readonly newcomers: readonly EpochMember[];
+}
+
+export interface NewcomersRequest {
+  readonly plan: AdmissionPlan;
+  /** The folder of the cluster's authority. */
+  readonly ca: string;
+  /** Where the status is served. An entry without a name is for all other newcomers. */
+  readonly http: readonly { readonly name: string | undefined; readonly address: string }[];
+  /** The change in words, for its file in each home. */
+  readonly summary: string;
+  /** Asked when the authority is known to be the right one. */
+  locks(): Promise<ShareLocks<PreparedHomeKey>>;
+  onWritten(cosigner: string): void;
+}
+
+/** Writes nothing. @throws HomeError `USAGE`, `FILE`, `WOULD_OVERWRITE` */
+export async function planAdmission(request: AdmissionRequest): Promise<AdmissionPlan> {
+  const { file, isHelm } = request;
+  const admitted = await readChangeFile(file);
+  const { change, checksum } = admitted;
+  assertUnaltered(file, checksum, request.sha256);
+  const newcomers = newcomersOf(change);
+  if (newcomers.length === 0) throw usageError('this change takes nobody in, so no home is needed');
+  if (isHelm) for (const { name } of newcomers) checkObjectName(name);
+  const out = resolve(request.out);
+  await assertNothingThere(out);
+  return { file, out, isHelm, admitted, newcomers };
+}
+
+/**
+ * @returns the settings that the operator must check, because the proposer has chosen them
+ * @throws HomeError `USAGE`, `CONFIG`, `FILE`, `AUTHORITY_KEY_MISSING`; KeystoreError, PkiError, StoreError
+ */
+export async function admitNewcomers(
+  context: HomeContext,
+  { plan, ca, http, summary, locks, onWritten }: NewcomersRequest,
+): Promise<{ toCheck: string[] }> {
+  const { file, out, isHelm, admitted, newcomers } = plan;
+  const authority = await readClusterAuthority(ca, 'run this where ca/ of the cluster is kept, or give --ca DIR');
+  assertTrusted(authority, ca, admitted, file);
+  const toCheck = settingsToCheck(admitted, file);
+  const { passphrase, homeKeys } = await locks();
+  await writeFreshFolder(out, context, async (building) => {
+    for (const newcomer of newcomers) {
+      const { name } = newcomer;
+      const listen = http.find((each) => each.name === name) ?? http.find((each) => each.name === undefined);
+      const made = {
+        admitted,
+        newcomer,
+        authority,
+        summary,
+        lock: homeKeys?.get(name) ?? passphrase,
+        httpListen: listen?.address,
+      };
+      await writeHome(join(building, name), made, context);
+      onWritten(name);
+      if (!isHelm) continue;
+      const config = await readFile(homePaths(join(building, name)).config, 'utf8');
+      await turnIntoSecrets(building, name, context.now());
+      // A cosigner that comes back has its values already.
+      if (isNewName(newcomer, admitted.change))
+        await writePrivateFile(join(building, `${name}-values.yaml`), renderNewcomerValues(name, config));
+    }
+  });
+  return { toCheck };
+}
+
+/** The file has the settings of the newcomers. Altered ones can name the nodes of an attacker. */
+function assertUnaltered(path: string, found: string, expected: string | undefined): void {
+  if (expected === undefined || expected.toLowerCase() === found) return;
+  const problem = `its SHA-256 is ${found}, not ${expected}; the file was altered, or is of another change. Copy it again. Nothing was written`;
+  throw new HomeError({ code: 'FILE', path, problem });
+}
+
+/** The members would refuse a certificate of another authority, but only when its machine runs. */
+function assertTrusted(authority: CertificateWithKey, folder: string, admitted: ChangeFile, file: string): void {
+  if (admitted.authorities === undefined) return;
+  const [given] = readNodeCertificates(folder, authority.certificatePem);
+  const trusted = readNodeCertificates(file, admitted.authorities);
+  if (trusted.some(({ publicKey }) => given?.publicKey.equals(publicKey))) return;
+  throw usageError(
+    `--ca: the members of ${admitted.change.cluster} do not trust the CA in ${resolve(folder)}; ` +
+      'give the directory whose ca.pem is in tls/ca.pem of a member. Nothing was written',
+  );
+}
+
+export function isNewName({ name }: EpochMember, { fromMembers }: EpochChange): boolean {
+  return fromMembers.every((member) => member.name !== name);
+}
+
+/** New members, and those that come back with a new store. */
+function newcomersOf({ members, fromMembers }: EpochChange): EpochMember[] {
+  const stays = ({ name, identifier }: EpochMember) =>
+    fromMembers.some((member) => member.name === name && member.identifier === identifier);
+  return members.filter((member) => !stays(member));
+}
+
+interface NewHome {
+  readonly admitted: ChangeFile;
+  readonly newcomer: EpochMember;
+  readonly authority: CertificateWithKey;
+  readonly summary: string;
+  /** Its own key, or a passphrase for a new one. */
+  readonly lock: PreparedHomeKey | string | undefined;
+  readonly httpListen: string | undefined;
+}
+
+async function writeHome(
+  home: string,
+  { admitted, newcomer, authority, summary, lock, httpListen }: NewHome,
+  context: HomeContext,
+): Promise<void> {
+  const { cluster } = admitted.change;
+  const { name } = newcomer;
+  const paths = homePaths(home);
+  await mkdir(paths.shares, { recursive: true, mode: 0o700 });
+  const leaf = await issueCosignerCertificate({ authority, cluster, cosigner: name, now: context.now() });
+  await writePrivateFile(join(paths.tls, 'ca.pem'), authority.certificatePem);
+  await writePrivateFile(join(paths.tls, 'cert.pem'), leaf.certificatePem);
+  await writePrivateFile(join(paths.tls, 'key.pem'), leaf.keyPem);
+  await writeNodeIdentity(paths.nodeIdentity, context.randomBytes(NODE_IDENTITY_BYTES));
+  await lockHome(paths.shares, lock, context);
+  await createHomeStore(home, { cluster, cosigner: name }, newcomerRecords());
+  await writePrivateFile(paths.admission, renderChangeFile(admitted, summary));
+  await writePrivateFile(paths.config, renderNewcomerConfig(admitted, newcomer, httpListen));
+}

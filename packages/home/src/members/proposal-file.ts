@@ -1,0 +1,53 @@
+/** The file that takes a proposed change, and this home's settings, to where the newcomers are admitted. */
+
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { writePrivateFile } from '@quorumsign/keystore';
+import { asUtf8 } from '@quorumsign/runtime';
+import { readPemText } from '../certs/pem-files.js';
+import { type ChangeFile, checksumOf, renderChangeFile } from '../change-file.js';
+import { loadConfig } from '../config/load-config.js';
+import { withoutPassphraseCommand } from '../config/without-command.js';
+import { HomeError } from '../errors.js';
+import { homePaths } from '../home-paths.js';
+import { withPlainEndpoints } from './shared-endpoints.js';
+
+export interface ProposalFilePlan {
+  /** Undefined: the caller passes the text on, and no file is written. */
+  readonly out: string | undefined;
+  readonly settings: Pick<ChangeFile, 'configuration' | 'authorities'>;
+}
+
+/** Writes nothing. @throws HomeError `WOULD_OVERWRITE`, `CONFIG`, `FILE` */
+export async function planProposalFile({
+  home,
+  out,
+}: {
+  readonly home: string;
+  readonly out: string | undefined;
+}): Promise<ProposalFilePlan> {
+  if (out !== undefined && existsSync(out)) throw new HomeError({ code: 'WOULD_OVERWRITE', path: out });
+  return { out, settings: await readNewcomerSettings(home) };
+}
+
+/** `summary` is the change in words. @throws KeystoreError */
+export async function writeProposalFile(
+  { out, settings }: ProposalFilePlan,
+  { id, change, summary }: Pick<ChangeFile, 'id' | 'change'> & { readonly summary: string },
+): Promise<{ text: string; checksum: string }> {
+  const text = renderChangeFile({ id, change, ...settings }, summary);
+  if (out !== undefined) await writePrivateFile(out, text);
+  return { text, checksum: checksumOf(text) };
+}
+
+/** Every entry must be valid: a newcomer needs its floor, and must not get the secrets in its `rpc`. */
+async function readNewcomerSettings(home: string): Promise<{ configuration: string; authorities: string }> {
+  await loadConfig(home);
+  const paths = homePaths(home);
+  const shared = withPlainEndpoints(String(asUtf8(await readFile(paths.config))), paths.config);
+  return {
+    configuration: withoutPassphraseCommand(shared, paths.config),
+    authorities: await readPemText(join(paths.tls, 'ca.pem')),
+  };
+}
