@@ -1,8 +1,8 @@
 import { chmod, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { loadHome } from '@quorumsign/home';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { loadHome } from '../../home/src/load-home.js';
 import { parseConfig, run } from '../src/index.js';
 import { testContext } from './context.js';
 

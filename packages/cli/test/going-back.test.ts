@@ -1,10 +1,10 @@
 /** The operator is told of whatever keeps the previous release from starting on a home. */
 
-import { type Config, loadConfig } from '@quorumsign/home';
+import { type Config, chainCountNotes, loadConfig, newSettingNotes } from '@quorumsign/home';
 import { afterEach, expect, it, onTestFinished } from 'vitest';
 import { settingsOf } from '../../../test/support/advice.js';
 import { configJsonSchema } from '../../home/src/config/json-schema.js';
-import { chainCountNotes, NEW_SETTINGS, newSettingNotes } from '../../home/src/going-back.js';
+import { NEW_SETTINGS } from '../../home/src/going-back.js';
 import { settingsOfRelease } from './released-homes.js';
 import { RunningCluster } from './running-cluster.js';
 

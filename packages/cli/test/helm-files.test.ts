@@ -3,9 +3,9 @@
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { parseConfig } from '@quorumsign/home';
 import { afterAll, expect, it } from 'vitest';
 import { parseAllDocuments, parse as parseYaml, stringify } from 'yaml';
-import { parseConfig } from '../../home/src/config/parse-config.js';
 import { run } from '../src/index.js';
 import { testContext } from './context.js';
 

@@ -9,14 +9,20 @@ import { createAdminServer } from '@quorumsign/console';
 import { changeId, changeRecord, type EpochChange, newStoreRecords } from '@quorumsign/cosigner';
 import { epochRecord, NO_CHANGES } from '@quorumsign/cosigner/core';
 import { loadFrost } from '@quorumsign/frost';
+import {
+  encodeChange,
+  FIRST_EPOCH,
+  findLeftBehind,
+  loadConfig,
+  readChangeFile,
+  renderChangeFile,
+  shellWord,
+} from '@quorumsign/home';
 import { copyShareSet, readGroup, writeShareSet } from '@quorumsign/keystore';
 import { replaceStore } from '@quorumsign/store';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { memberCommands } from '../../daemon/src/admin/members.js';
-import { encodeChange, readChangeFile, renderChangeFile } from '../../home/src/change-file.js';
-import { loadConfig } from '../../home/src/config/load-config.js';
-import { findLeftBehind, shellWord } from '../../home/src/shares/keys-aside.js';
-import { FIRST_EPOCH, loadShares } from '../../home/src/shares/load-shares.js';
+import { loadShares } from '../../home/src/shares/load-shares.js';
 import { run } from '../src/program.js';
 import { fakeCosigner, type TestContext, testContext } from './context.js';
 

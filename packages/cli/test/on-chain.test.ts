@@ -1,45 +1,17 @@
-/** What a chain watch shows reaches the operator: in the status, on the page, in metrics and in a silence. */
+/** What a chain watch shows reaches the operator: in the status, on the page and in metrics. */
 
-import { type Inclusion, ManualChainWatch } from '@quorumsign/chain-watch';
-import { type ConsoleChain, type ConsoleStatus, createMetrics, renderStatus, viewCluster } from '@quorumsign/console';
+import { ManualChainWatch } from '@quorumsign/chain-watch';
+import { type ConsoleChain, createMetrics, renderStatus, viewCluster } from '@quorumsign/console';
+import { reportedSchema } from '@quorumsign/daemon';
 import { describe, expect, it } from 'vitest';
 import { renderStatusPage } from '../../console/src/status-page.js';
-import { PUBLIC_KEY, sampleStatus } from '../../console/test/sample-status.js';
 import { BlockTally } from '../../daemon/src/chain/block-tally.js';
 import { endpointWarnings } from '../../daemon/src/chain/endpoint-warnings.js';
-import { reportedSchema } from '../../daemon/src/cluster/reported.js';
+import { PLAIN, RPC, STANDBY, statusOf, watching } from '../../daemon/test/watched-chain.js';
+import { CHAIN } from '../../daemon/test/watched-cluster.js';
 import { clusterText } from '../src/commands/cluster-text.js';
-import { CHAIN, NAMES, WatchedCluster } from './watched-cluster.js';
 
-const RPC = 'http://rpc:26657';
-const VERDICTS: Record<string, Inclusion> = { s: 'signed', n: 'nil', m: 'missed', o: 'outside' };
 const SECOND_SIGNER = { cause: 'second-signer', text: 'stop it, then run quorumsign resume one' } as const;
-const STANDBY = { cause: 'standby', text: 'the cluster stands by' } as const;
-const PLAIN: ConsoleChain = {
-  chainId: CHAIN,
-  publicKey: PUBLIC_KEY,
-  mark: { height: 100n, round: 0, step: 'precommit' },
-  nonces: 9,
-  nodes: [{ address: 'tcp://node:1', connected: true }],
-};
-
-/** Blocks from height 101 on. A capital letter is an old block, and a space a height without a verdict. */
-function watching(letters: string) {
-  const watch: ManualChainWatch = new ManualChainWatch({ block: (...event) => tally.block(...event) });
-  const tally = new BlockTally(watch);
-  watch.showEndpoint(CHAIN, { name: RPC, state: 'live', height: BigInt(101 + letters.length) });
-  for (const [at, letter] of [...letters].entries()) {
-    const inclusion = VERDICTS[letter.toLowerCase()];
-    if (inclusion !== undefined) watch.showBlock(CHAIN, BigInt(101 + at), inclusion, letter !== letter.toLowerCase());
-  }
-  const chain = (more: Partial<ConsoleChain> = {}): ConsoleChain => ({ ...PLAIN, ...tally.addTo([PLAIN])[0], ...more });
-  return { watch, chain };
-}
-
-function statusOf(cosigner: string, chain: ConsoleChain): ConsoleStatus {
-  const peers = NAMES.filter((name) => name !== cosigner).map((name) => ({ name, connected: true, rttMs: 1 }));
-  return sampleStatus({ cosigner, peers, chains: [chain], warnings: endpointWarnings([chain]) });
-}
 
 /** What alpha shows. The status of the others comes the way that it does between processes. */
 function shown(own: ConsoleChain, beta = own, gamma = beta) {
@@ -174,61 +146,5 @@ describe('a pause', () => {
 
   it('for a standby names the cosigners that missed the resume', () => {
     expect(shown({ ...PLAIN, ...standing }, PLAIN).text).toContain('standby  only on alpha');
-  });
-});
-
-describe('a silence', () => {
-  it.each([
-    { letters: 's'.repeat(40), state: 'live', words: /The chain is at height 141, .* its nodes ask for no votes/ },
-    { letters: 'o'.repeat(40), state: 'live', words: /is not in the active set at height 140/ },
-    { letters: 's'.repeat(11), state: 'stale', words: /No RPC endpoint has a block above height 112/ },
-    { letters: 's', state: 'stale', words: /See whether it is stuck/ },
-    { letters: 'o', state: 'failing', words: /See whether it is stuck/ },
-  ] as const)('is explained by an endpoint, and never hidden: %#', async ({ letters, state, words }) => {
-    const cluster = new WatchedCluster();
-    await cluster.pass(12, () => cluster.vote());
-    const { watch, chain } = watching(letters);
-    watch.showEndpoint(CHAIN, { name: RPC, state });
-    const { onChain } = chain();
-    if (onChain !== undefined) cluster.onChain.set('beta', onChain);
-    await cluster.pass(36);
-    for (const name of NAMES)
-      expect(cluster.status(name).chains[0]?.silence).toMatchObject({
-        cause: 'not-asked',
-        text: expect.stringMatching(words),
-      });
-  });
-
-  function votedFor() {
-    const { watch, chain } = watching('sssmm');
-    watch.showEndpoint(CHAIN, { name: RPC, state: 'live' });
-    return chain().onChain ?? expect.fail('no view');
-  }
-
-  it('is not raised by a standby, nor by its refusals after the resume', async () => {
-    const cluster = new WatchedCluster();
-    for (const name of NAMES) cluster.onChain.set(name, votedFor());
-    for (const name of NAMES) cluster.pauses.set(name, STANDBY);
-    await cluster.pass(60, () => cluster.refuse(++cluster.height));
-    cluster.pauses.clear();
-    await cluster.pass(6);
-    expect([...cluster.alarms]).toEqual([]);
-    await cluster.pass(36, () => cluster.refuse(++cluster.height));
-    expect([...cluster.alarms]).toEqual(['refused']);
-  });
-
-  it('is not hidden by a standby while nobody is seen to vote, as with emptied stores', async () => {
-    const cluster = new WatchedCluster();
-    for (const name of NAMES) cluster.pauses.set(name, STANDBY);
-    await cluster.pass(36, () => cluster.refuse(++cluster.height));
-    expect([...cluster.alarms]).toEqual(['refused']);
-  });
-
-  it('is not hidden by another cosigner that claims a standby', async () => {
-    const cluster = new WatchedCluster();
-    cluster.pauses.set('beta', STANDBY);
-    cluster.onChain.set('beta', votedFor());
-    await cluster.pass(36, () => cluster.refuse(++cluster.height));
-    expect(cluster.causes()).toEqual(['refused', undefined, 'refused']);
   });
 });

@@ -3,7 +3,6 @@
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { describe, expect, it, vi } from 'vitest';
-import { runPassphraseCommand } from '../../home/src/passphrase-command.js';
 import { type Lab, makeLab } from './backup-lab.js';
 import { PATIENCE } from './running-cluster.js';
 
@@ -69,27 +68,6 @@ describe('a start', () => {
     expect(await ended).toBe(0);
     await untilEnded(pid);
   });
-});
-
-it('a command that hangs is given up', async () => {
-  const command = { home: '/', argv: ['/bin/sleep', '600'] };
-  await expect(runPassphraseCommand(command, { environment: {} }, 10)).rejects.toMatchObject({
-    detail: { code: 'PASSPHRASE_COMMAND', problem: expect.stringContaining('did not end within') },
-  });
-});
-
-it('a command may leave an agent behind that holds its output open', async () => {
-  const printed = await runPassphraseCommand(
-    { home: '/', argv: shell('/bin/sleep 600 & echo $!') },
-    { environment: {} },
-  );
-  expect(process.kill(Number(printed))).toBe(true);
-});
-
-it('no shell reads the arguments, and the command has the environment', async () => {
-  const context = { environment: { STORE: 'here' } };
-  expect(await runPassphraseCommand({ home: '/', argv: ['/bin/echo', '$STORE; *'] }, context)).toBe('$STORE; *\n');
-  expect(await runPassphraseCommand({ home: '/', argv: shell('echo $STORE') }, context)).toBe('here\n');
 });
 
 it('the other commands use it, unless they are given a file', async () => {

@@ -4,13 +4,12 @@ import { generateKeyPairSync } from 'node:crypto';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { foldRecords } from '@quorumsign/cosigner';
+import { foldRecords, markRecord } from '@quorumsign/cosigner';
 import { editHomeStore, loadConfig } from '@quorumsign/home';
 import { encodeVoteSignBytes, parseSignBytes } from '@quorumsign/sign-state';
 import { readStore } from '@quorumsign/store';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { MockChain, MockEndpoint, type MockInclusion } from '../../../test/support/mock-rpc.mjs';
-import { markRecord } from '../../cosigner/src/core/storage/records.js';
 import { RunningCluster } from './running-cluster.js';
 
 const chainId = 'main-1';

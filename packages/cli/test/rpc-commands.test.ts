@@ -2,11 +2,10 @@
 
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type ChangeFile, loadConfig, parseConfig } from '@quorumsign/home';
+import { loadConfig, parseConfig } from '@quorumsign/home';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { parse } from 'yaml';
 import { MockChain, MockEndpoint } from '../../../test/support/mock-rpc.mjs';
-import { renderNewcomerConfig } from '../../home/src/members/newcomer-config.js';
 import { freePort } from './ports.js';
 import { PATIENCE, RunningCluster } from './running-cluster.js';
 
@@ -82,13 +81,4 @@ it('config check and config reload read the files; no log line and no change fil
   const change = await readFile(file, 'utf8');
   expect(parseConfig(JSON.parse(change).configuration, file).chains[0]?.rpc).toEqual([{ url: downUrl }]);
   expect(change + cluster.log('alpha') + cluster.log('beta')).not.toContain('SECRET');
-});
-
-it('a newcomer takes no endpoint with a file from the proposer', async () => {
-  const own = await readFile(join(cluster.home('beta'), 'quorumsign.yaml'), 'utf8');
-  const configuration = own.replace(`"${secretUrl}"`, `{ url: "${mock.url}", headersFile: tls/key.pem }`);
-  const members = ['alpha', 'beta'].map((name, at) => ({ name, identifier: at + 1, address: `127.0.0.1:${at + 1}` }));
-  const change = { change: { threshold: 2, members }, configuration } as unknown as ChangeFile;
-  const text = renderNewcomerConfig(change, members[0] as Parameters<typeof renderNewcomerConfig>[1], undefined);
-  expect(parseConfig(text, 'new').chains[0]?.rpc).toEqual([{ url: downUrl }]);
 });

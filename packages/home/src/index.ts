@@ -1,7 +1,7 @@
 export { backupDirectoryWarnings, certificateProblem, NO_BACKUP_KEY, ONLY_PASSPHRASE } from './backup/advice.js';
 export { backUpHome } from './backup/back-up-home.js';
 export { isOfEpoch } from './backup/contents.js';
-export { isOpenedBy, sendBackup, writeBackup } from './backup/create.js';
+export { isOpenedBy, writeBackup } from './backup/create.js';
 export { listBackups, readIfWhole } from './backup/directory.js';
 export { BackupError, type BackupErrorDetail } from './backup/errors.js';
 export { type OpenedBackup, openBackup } from './backup/open.js';
@@ -16,7 +16,6 @@ export { readChain, readPemText } from './certs/pem-files.js';
 export { type InstalledCertificate, installRenewed, renewInHome, renewInto } from './certs/renew-certificate.js';
 export {
   type ChangeFile,
-  checksumOf,
   decodeChange,
   encodeChange,
   readAdmission,
@@ -28,8 +27,6 @@ export { chainProblems, checkChain } from './checks/check-chain.js';
 export { checkChainFiles } from './checks/check-chain-files.js';
 export { checkChainName } from './checks/check-chain-name.js';
 export { fileSystemWarnings } from './checks/check-file-system.js';
-export { groupProblem } from './checks/check-group.js';
-export { checkImported } from './checks/check-imported.js';
 export { checkNodeTls } from './checks/check-node-tls.js';
 export { openFilesWarnings } from './checks/check-open-files.js';
 export { platformProblem } from './checks/check-platform.js';
@@ -70,7 +67,6 @@ export {
   typedNameProblem,
 } from './config/schema.js';
 export { dialProblem, isWildcardHost } from './config/wildcard-host.js';
-export { withoutPassphraseCommand } from './config/without-command.js';
 export type { ConfiguredHome, HomeContext } from './context.js';
 export {
   type ClusterPlan,
@@ -80,20 +76,17 @@ export {
   type PlannedCosigner,
 } from './create/cluster-plan.js';
 export { createCluster, dealFirstKey } from './create/create-cluster.js';
-export { type DealtKey, dealKey, type KeyPlan } from './create/deal-key.js';
-export { assertNothingThere, unfinishedFolders, writeFreshFolder } from './create/fresh-folder.js';
-export { checkObjectName, turnIntoSecrets, turnSharesIntoSecret } from './create/helm-secrets.js';
-export { renderNewcomerValues } from './create/helm-values.js';
+export { type DealtKey, dealKey } from './create/deal-key.js';
+export { assertNothingThere, writeFreshFolder } from './create/fresh-folder.js';
+export { checkObjectName } from './create/helm-secrets.js';
 export { readNodeTlsFiles } from './create/node-tls-files.js';
-export { lockHome, writeCluster, writeHomeKey } from './create/write-cluster.js';
 export { describeHomeError, HomeError, type HomeErrorDetail } from './errors.js';
-export { chainCountNotes, firstReleaseNotes, newSettingNotes, resetNotes } from './going-back.js';
+export { chainCountNotes, firstReleaseNotes, newSettingNotes } from './going-back.js';
 export { homePaths } from './home-paths.js';
 export type { HorcruxHome } from './horcrux/horcrux-home.js';
-export { findShard, listShardChains, openHorcruxHome } from './horcrux/horcrux-home.js';
+export { openHorcruxHome } from './horcrux/horcrux-home.js';
 export { type ImportedShard, type ImportRequest, importShards } from './horcrux/import-shards.js';
 export { writePublicShard, writePublicShards } from './horcrux/public-shards.js';
-export { raiseFloor } from './horcrux/raise-floor.js';
 export { readShards, shardFilesByChain } from './horcrux/read-shards.js';
 export { dealNextKey } from './keys/deal-next-key.js';
 export { type ExportRequest, exportKeys } from './keys/export-keys.js';
@@ -123,29 +116,21 @@ export {
   sharesOnlyMounted,
   type UndoIfLocked,
 } from './mounted-home.js';
-export { readNodeIdentity, writeNodeIdentity } from './node-identity.js';
+export { readNodeIdentity } from './node-identity.js';
 export { openHome } from './open-home.js';
 export { findPassphrase, passphraseCommandOf } from './passphrase.js';
 export type { PassphraseCommand } from './passphrase-command.js';
 export { readYaml } from './read-yaml.js';
 export { type RecoveringHome, readKnowledge } from './recovery/read-knowledge.js';
 export { writePlan } from './recovery/write-plan.js';
-export { assertNotRetired, type Retirement, readRetirement, writeRetirement } from './retired.js';
+export { assertNotRetired, readRetirement, writeRetirement } from './retired.js';
 export { readEndpoints } from './rpc-endpoints.js';
 export { splitByKey } from './shares/awaits-key.js';
 export { type CurrentEpoch, readCurrentEpoch } from './shares/current-epoch.js';
 export { findFurtherChains, waitingText } from './shares/further-chains.js';
 export { checkBackupKeys, type HomeShares } from './shares/home-shares.js';
-export {
-  assertNotLeftBehind,
-  findLeftBehind,
-  keptText,
-  keyName,
-  leftBehindText,
-  shellWord,
-} from './shares/keys-aside.js';
+export { findLeftBehind, keyName, leftBehindText, shellWord } from './shares/keys-aside.js';
 export { FIRST_EPOCH, identifierIn, loadAddedChain, membersOf } from './shares/load-shares.js';
-export { checkHomeKey } from './shares/migrate-home.js';
 export {
   readNextKey,
   readSwitchRecords,
@@ -154,7 +139,7 @@ export {
   switchRecordsSchema,
   writeSwitchRecords,
 } from './shares/next-keys.js';
-export { restoredText, staleFileWarnings } from './shares/stale-files.js';
+export { staleFileWarnings } from './shares/stale-files.js';
 export { exportState, handOverStates } from './state/export-state.js';
 export { chooseFloor, type FloorRequest, type GivenFloor, STANDBY } from './state/first-floor.js';
 export { readState } from './state/read-state.js';
@@ -162,8 +147,6 @@ export { findResetTarget, type ResetRequest, resetState } from './state/reset-st
 export { type Floor, readStateFloor } from './state/state-file.js';
 export { assertStopped } from './store/assert-stopped.js';
 export { checkStore } from './store/check-store.js';
-export { assertFirstEpoch, firstMarks, firstRecords } from './store/first-store.js';
 export { initStore } from './store/init-store.js';
-export { assertLast, type StoppedSigner, withStoppedSigner } from './store/last-signer.js';
-export { createHomeStore, editHomeStore, replaceHomeStore } from './store/offline-store.js';
+export { editHomeStore, replaceHomeStore } from './store/offline-store.js';
 export { fileProblem, readFileAsIs, readTextFile } from './text-file.js';

@@ -1,13 +1,14 @@
 import { cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { newcomerRecords } from '@quorumsign/cosigner';
+import { readRetirement, writeRetirement } from '@quorumsign/home';
+import { readHomeKey } from '@quorumsign/keystore';
 import { FORMATS, type Format, versionKey, versionLine } from '@quorumsign/runtime';
 import { replaceStore } from '@quorumsign/store';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { FORMAT_ROWS } from '../../../../test/support/formats-page.js';
-import { readRetirement, writeRetirement } from '../../../home/src/retired.js';
-import { readHomeKey, relockHomeKey } from '../../../keystore/src/home-key.js';
+import { relockHomeKey } from '../../../keystore/src/home-key.js';
 import { contentOf, expectNewer, type Home, makeHome, rewrite } from './homes.js';
 
 const PASSPHRASE = 'correct horse battery';

@@ -7,7 +7,7 @@ import { foldRecords } from '@quorumsign/cosigner';
 import { KeystoreError, readGroup } from '@quorumsign/keystore';
 import { readStore } from '@quorumsign/store';
 import { afterAll, beforeEach, describe, expect, it } from 'vitest';
-import { loadConfig } from '../../home/src/config/load-config.js';
+import { loadConfig } from '../src/config/load-config.js';
 import {
   beginMountedHome,
   copyAddedShares,
@@ -16,18 +16,13 @@ import {
   hasMountedShares,
   type MountedHome,
   sharesOnlyMounted,
-} from '../../home/src/mounted-home.js';
-import { run } from '../src/index.js';
-import { testContext } from './context.js';
+} from '../src/mounted-home.js';
+import { makeCluster } from './homes.js';
 
 const folder = await mkdtemp(join(tmpdir(), 'quorumsign-mounted-'));
 afterAll(() => rm(folder, { recursive: true }));
 const clusters = { one: join(folder, 'one'), two: join(folder, 'two') };
-for (const [chainId, out] of Object.entries(clusters)) {
-  const cosigners = ['alpha', 'beta', 'gamma'].flatMap((name, at) => ['--cosigner', `${name}=10.0.${at + 1}.5:7070`]);
-  const args = ['--chain-id', chainId, '--threshold', '2', '--floor', '7', '--plaintext-shares', '--out', out];
-  expect(await run(['cluster', 'create', ...args, ...cosigners], testContext(folder))).toBe(0);
-}
+for (const [chainId, out] of Object.entries(clusters)) await makeCluster(out, { chainId });
 
 let made: { from: string; home: string };
 let count = 0;

@@ -7,10 +7,10 @@ import { type ConsoleChain, type ConsoleStatus, createMetrics, type OnChain, ren
 import type { CosignerObserver } from '@quorumsign/cosigner';
 import { encodeVoteSignBytes, type MarkRecord } from '@quorumsign/sign-state';
 import { PUBLIC_KEY, sampleStatus } from '../../console/test/sample-status.js';
-import { answerOther, askOthers, type Other } from '../../daemon/src/cluster/others.js';
-import { SILENCE_LOOK_MS, SilenceWatch } from '../../daemon/src/health/silence-watch.js';
-import { createObserver } from '../../daemon/src/history/observer.js';
-import { Recent } from '../../daemon/src/history/recent.js';
+import { answerOther, askOthers, type Other } from '../src/cluster/others.js';
+import { SILENCE_LOOK_MS, SilenceWatch } from '../src/health/silence-watch.js';
+import { createObserver } from '../src/history/observer.js';
+import { Recent } from '../src/history/recent.js';
 
 export const CHAIN = 'one';
 export const NAMES = ['alpha', 'beta', 'gamma'] as const;
@@ -190,4 +190,13 @@ function requestOf(height: bigint, node: string, type: 'prevote' | 'precommit' =
   const timestamp = { seconds: 1n, nanos: 0 };
   const signBytes = encodeVoteSignBytes({ type, height, round: 0, blockId, timestamp, chainId: CHAIN });
   return { chainId: CHAIN, node, signBytes, latencyMs: 5 };
+}
+
+/** A scrape and a rule take up to 20 s of the minute. */
+export const SECONDS_MAX = 36;
+
+export async function voting(blockSeconds = 1, silenceAfter?: number): Promise<WatchedCluster> {
+  const cluster = new WatchedCluster(silenceAfter);
+  await cluster.pass(12 * blockSeconds, () => cluster.vote(), blockSeconds);
+  return cluster;
 }

@@ -1,5 +1,5 @@
-import { parseConfig, parseUsableConfig } from '@quorumsign/home';
 import { describe, expect, it } from 'vitest';
+import { parseConfig, parseUsableConfig } from '../src/index.js';
 
 const GOOD = '{ chainId: good-1, nodes: [{ address: "tcp://127.0.0.1:1" }] }';
 

@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import { type HistoryEvent, HistoryWriter } from '@quorumsign/history';
 import { silentLogger, systemClock } from '@quorumsign/runtime';
 import { expect, it, onTestFinished } from 'vitest';
-import type { BlockReport } from '../../daemon/src/chain/block-question.js';
-import { decodeMessage } from '../../daemon/src/cluster/question-format.js';
-import { answerQuestion, askForHeight } from '../../daemon/src/history/questions.js';
-import { explanationOf } from '../../daemon/src/explain/explanation.js';
+import type { BlockReport } from '../src/chain/block-question.js';
+import { decodeMessage } from '../src/cluster/question-format.js';
+import { explanationOf } from '../src/explain/explanation.js';
+import { answerQuestion, askForHeight } from '../src/history/questions.js';
 
 type Timed = readonly [seconds: number, event: HistoryEvent];
 

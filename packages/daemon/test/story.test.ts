@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import type { HistoryEntry, HistoryEvent } from '@quorumsign/history';
 import { encodeVoteSignBytes } from '@quorumsign/sign-state';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { encodeMessage } from '../../daemon/src/cluster/question-format.js';
-import { askForHeight, type HeightReport } from '../../daemon/src/history/questions.js';
-import { storyOf } from '../../daemon/src/explain/story.js';
+import { encodeMessage } from '../src/cluster/question-format.js';
+import { storyOf } from '../src/explain/story.js';
+import { askForHeight, type HeightReport } from '../src/history/questions.js';
 
 const NOON = Date.parse('2026-01-01T12:00:00Z');
 let n = 0;

@@ -9,7 +9,7 @@ vi.mock('node:fs/promises', async (original) => {
 vi.resetModules();
 // The next file in this worker must not get modules that hold the mock.
 afterAll(() => void vi.resetModules());
-const { fileSystemWarnings } = await import('../../home/src/checks/check-file-system.js');
+const { fileSystemWarnings } = await import('../src/checks/check-file-system.js');
 afterEach(() => vi.mocked(statfs).mockReset());
 
 const [EXT4, NFS, SMB2] = [0xef53, 0x6969, 0xfe534d42];

@@ -7,10 +7,10 @@ import type { Clock } from '@quorumsign/runtime';
 import { encodeVoteSignBytes } from '@quorumsign/sign-state';
 import { describe, expect, it } from 'vitest';
 import { PUBLIC_KEY, sampleStatus } from '../../console/test/sample-status.js';
-import { askForBlock, type BlockReport, readBlock } from '../../daemon/src/chain/block-question.js';
-import { BlockTally } from '../../daemon/src/chain/block-tally.js';
-import { answerOther } from '../../daemon/src/cluster/others.js';
-import { concludeHeight } from '../../daemon/src/explain/conclusion.js';
+import { askForBlock, type BlockReport, readBlock } from '../src/chain/block-question.js';
+import { BlockTally } from '../src/chain/block-tally.js';
+import { answerOther } from '../src/cluster/others.js';
+import { concludeHeight } from '../src/explain/conclusion.js';
 
 const NOON = '2026-01-01T12:00:00.000Z';
 const OURS = Buffer.alloc(64, 1).toString('base64');

@@ -3,8 +3,8 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parseConfig, readEndpoints } from '@quorumsign/home';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { parseConfig, readEndpoints } from '../src/index.js';
 
 let home: string;
 beforeAll(async () => {

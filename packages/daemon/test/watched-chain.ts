@@ -1,0 +1,40 @@
+/** A chain's status, as it is after a watch has shown some blocks. */
+
+import { type Inclusion, ManualChainWatch } from '@quorumsign/chain-watch';
+import type { ConsoleChain, ConsoleStatus } from '@quorumsign/console';
+import { PUBLIC_KEY, sampleStatus } from '../../console/test/sample-status.js';
+import { BlockTally } from '../src/chain/block-tally.js';
+import { endpointWarnings } from '../src/chain/endpoint-warnings.js';
+import { CHAIN, NAMES } from './watched-cluster.js';
+
+export const RPC = 'http://rpc:26657';
+
+const VERDICTS: Record<string, Inclusion> = { s: 'signed', n: 'nil', m: 'missed', o: 'outside' };
+
+export const STANDBY = { cause: 'standby', text: 'the cluster stands by' } as const;
+
+export const PLAIN: ConsoleChain = {
+  chainId: CHAIN,
+  publicKey: PUBLIC_KEY,
+  mark: { height: 100n, round: 0, step: 'precommit' },
+  nonces: 9,
+  nodes: [{ address: 'tcp://node:1', connected: true }],
+};
+
+/** Blocks from height 101 on. A capital letter is an old block, and a space a height without a verdict. */
+export function watching(letters: string) {
+  const watch: ManualChainWatch = new ManualChainWatch({ block: (...event) => tally.block(...event) });
+  const tally = new BlockTally(watch);
+  watch.showEndpoint(CHAIN, { name: RPC, state: 'live', height: BigInt(101 + letters.length) });
+  for (const [at, letter] of [...letters].entries()) {
+    const inclusion = VERDICTS[letter.toLowerCase()];
+    if (inclusion !== undefined) watch.showBlock(CHAIN, BigInt(101 + at), inclusion, letter !== letter.toLowerCase());
+  }
+  const chain = (more: Partial<ConsoleChain> = {}): ConsoleChain => ({ ...PLAIN, ...tally.addTo([PLAIN])[0], ...more });
+  return { watch, chain };
+}
+
+export function statusOf(cosigner: string, chain: ConsoleChain): ConsoleStatus {
+  const peers = NAMES.filter((name) => name !== cosigner).map((name) => ({ name, connected: true, rttMs: 1 }));
+  return sampleStatus({ cosigner, peers, chains: [chain], warnings: endpointWarnings([chain]) });
+}

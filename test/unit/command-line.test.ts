@@ -1,0 +1,109 @@
+/** The command line holds flags, prompts and text. What handles a secret or writes a home is an operation below it. */
+
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { expect, it } from 'vitest';
+
+const packages = fileURLToPath(new URL('../../packages', import.meta.url));
+const GUARDED = ['frost', 'keystore', 'store'];
+const IS_GUARDED = new RegExp(`^(@quorumsign/|(\\.\\./)+)(${GUARDED.join('|')})(/|$)`);
+
+interface Taken {
+  readonly from: string;
+  /** `*` stands for the whole module. */
+  readonly name: string;
+}
+
+/** The values that a source imports or exports from other modules. A computed path counts as `?`. */
+function valuesTaken(text: string): Taken[] {
+  const declared = [...text.matchAll(/^(?:import|export) (?!type )(?:([\w$\s,*{}]+) from )?'([^']+)'/gm)].flatMap(
+    ([, clause = '', from = '']) => {
+      const names = /^\{(.*)\}$/s.exec(clause)?.[1]?.split(',') ?? ['*'];
+      return names.map((each) => ({ from, name: each.trim().split(' ')[0] ?? '' }));
+    },
+  );
+  const loaded = [...text.matchAll(/\b(?:import|require|createRequire)\(\s*(?:'([^']+)'\s*\))?/g)].map(
+    ([, from = '?']) => ({ from, name: '*' }),
+  );
+  return [...declared, ...loaded].filter(({ name }) => name !== '' && name !== 'type');
+}
+
+function takenIn(folder: string): (Taken & { readonly file: string })[] {
+  const taken = readdirSync(join(packages, folder), { recursive: true, encoding: 'utf8' })
+    .filter((file) => file.endsWith('.ts'))
+    .flatMap((file) =>
+      valuesTaken(readFileSync(join(packages, folder, file), 'utf8')).map((each) => ({ ...each, file })),
+    );
+  expect(taken.length).toBeGreaterThan(100);
+  return taken;
+}
+
+/** The functions, classes and objects that the entries of these packages export. */
+async function exportsOf(folders: readonly string[]): Promise<[string, unknown][]> {
+  const found: [string, unknown][] = [];
+  for (const folder of folders) {
+    const { exports } = JSON.parse(readFileSync(join(packages, folder, 'package.json'), 'utf8'));
+    for (const { 'quorumsign-source': source } of Object.values<Record<string, string>>(exports))
+      if (source !== undefined) found.push(...Object.entries(await import(join(packages, folder, source))));
+  }
+  expect(found.length).toBeGreaterThan(50);
+  return found.filter(([, value]) => Object(value) === value);
+}
+
+it.each([
+  ["import { type A,\n  b as c,\n} from 'x';", ['x b']],
+  ["import type { A } from 'x';\nexport type { B } from 'x';", []],
+  ["export { a } from 'x';\nexport * from 'y';", ['x a', 'y *']],
+  ["import * as a from 'x';\nimport b, { type C } from 'y';\nimport 'z';", ['x *', 'y *', 'z *']],
+  ["await import('x');\nawait import('y' + z);", ['x *', '? *']],
+])('the values of %j are found', (text, expected) => {
+  expect(valuesTaken(text).map(({ from, name }) => `${from} ${name}`)).toEqual(expected);
+});
+
+it('the commands take no value from frost, keystore or store', () => {
+  const taken = takenIn('cli/src').filter(({ from }) => from === '?' || IS_GUARDED.test(from));
+  // This file is no command. It maps the classes of all errors to exit codes.
+  expect(taken.filter(({ file, name }) => !(file === 'errors.ts' && name.endsWith('Error')))).toEqual([]);
+});
+
+it('home and daemon pass on no value of those packages', async () => {
+  const guarded = new Set((await exportsOf(GUARDED)).map(([, value]) => value));
+  // One level down finds a whole module that is exported under a name.
+  const passed = (await exportsOf(['home', 'daemon'])).filter(([, value]) =>
+    [value, ...Object.values(Object(value))].some((each) => guarded.has(each)),
+  );
+  expect(passed.map(([name]) => name)).toEqual([]);
+});
+
+it('the commands write no file of a home themselves', () => {
+  const reads = /^(exists|readFile|readdir|stat)(Sync)?$/;
+  const writesPart =
+    /^(\w+HomeStore|write(FreshFolder|HomeKey|NodeIdentity|Retirement|SwitchRecords)|lockHome|raiseFloor)$/;
+  const writers = takenIn('cli/src').filter(({ from, name }) =>
+    /^(node:)?fs(\/|$)/.test(from) ? !reads.test(name) : writesPart.test(name),
+  );
+  // The demo has a temporary folder with logs, and the guard of the process writes to /proc.
+  expect([...new Set(writers.map(({ file }) => file))].sort()).toEqual(['demo/local-cluster.ts', 'exposure.ts']);
+});
+
+/** Tests that run commands, and need a private part beside them. A test of that part alone belongs in its package. */
+const NEED_A_PRIVATE_PART = {
+  'they forge the data of a newer release': ['formats/'],
+  'they make or try a key by hand': ['backup-lab.ts', 'backup.test.ts', 'home-keys.test.ts'],
+  'they plant a fault or a setting in a running cosigner': ['going-back.test.ts', 'many-chains.test.ts'],
+  'they drive one part on a home that commands have changed': [
+    'backup-keys.test.ts',
+    'backup-running.test.ts',
+    'later-epochs.test.ts',
+    'members-recover.test.ts',
+  ],
+  'it compares the text of status with the page': ['on-chain.test.ts'],
+};
+
+it("no test of the command imports another package's source", () => {
+  const listed = Object.values(NEED_A_PRIVATE_PART).flat();
+  const reaching = takenIn('cli/test').filter(({ from }) => /^\.\.\/.*\w\/(src|dist)\//.test(from));
+  expect(reaching.filter(({ file }) => !listed.some((each) => file.startsWith(each)))).toEqual([]);
+  expect(listed.filter((each) => !reaching.some(({ file }) => file.startsWith(each)))).toEqual([]);
+});
