@@ -93,7 +93,8 @@ export function createCore(
       // So that a few nodes are enough for a queue.
       startsPerTurn: 1,
       // So a schedule has upgrades and rollbacks, and clusters of both releases.
-      ...(random.chance(LAST_RELEASE_CHANCE) ? { features: 0 } : {}),
+      // Only the bit of `pause` stays, because this core follows a hold whatever it announces.
+      ...(random.chance(LAST_RELEASE_CHANCE) ? { features: 0b100 } : {}),
     },
     {
       frost,

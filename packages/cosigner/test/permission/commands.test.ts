@@ -262,3 +262,11 @@ describe('a mistyped floor', () => {
     expect(cluster.states()).toEqual(['900', '10', '10']);
   });
 });
+
+it('a pause changes nothing while too few cosigners are upgraded', () => {
+  const cluster = signing();
+  const older = Frame.encode({ ...Frame.decode(new Uint8Array()), features: 3 }).finish();
+  for (const name of ['b', 'c']) cluster.deliver(name, 'a', older);
+  expect(cluster.pause('a')).toMatchObject({ code: 'NO_QUORUM', text: expect.stringContaining('Upgrade b and c') });
+  expect(cluster.pauses()).toEqual(all('-'));
+});

@@ -7,4 +7,6 @@
 export const ANY_CHAIN_NONCES = 1;
 /** The signer whose node waits gets a copy of each share (ADR 30). */
 export const SHARE_COPIES = 2;
-export const ALL_FEATURES: number = ANY_CHAIN_NONCES | SHARE_COPIES;
+/** It follows `pause` (ADR 35). */
+export const NUMBERED_HOLDS = 4;
+export const ALL_FEATURES: number = ANY_CHAIN_NONCES | SHARE_COPIES | NUMBERED_HOLDS;

@@ -6,6 +6,7 @@
  * ended, a resume finds every pause that has succeeded, and both find the mark of every signature.
  */
 
+import { NUMBERED_HOLDS } from '../cluster/features.js';
 import { keysOf } from '../keys/chain-keys.js';
 import { FAR_HEIGHTS_MIN } from '../sight/witnesses.js';
 import type { ChainRecord } from '../storage/chain-record.js';
@@ -77,8 +78,9 @@ export class Commands {
   begin(order: Order, answer: (outcome: OrderOutcome) => void): void {
     const { deps } = this.#context;
     const { chainId } = order;
-    if (!this.#serves(chainId)) {
-      answer(notServed(chainId));
+    const problem = this.#serves(chainId) ? this.#needsUpgrade(order) : notServed(chainId);
+    if (problem !== undefined) {
+      answer(problem);
       return;
     }
     const earlier = this.#commands.get(chainId);
@@ -159,6 +161,17 @@ export class Commands {
     const isCorrection = replaces !== undefined;
     // With a number of its own, no peer that has missed it can bring the old floor or key back.
     return { grant: verdict, keys, number: hold + Number(isCorrection || keys !== undefined) };
+  }
+
+  /** A pause that cannot succeed would only take this member out, until enough others are upgraded. */
+  #needsUpgrade({ kind, chainId }: Order): OrderRefused | undefined {
+    const { options, connections, view } = this.#context;
+    const older = options.members.flatMap(({ name, identifier }) =>
+      connections.has(name) && !view.allHave(NUMBERED_HOLDS, [identifier]) ? name : [],
+    );
+    if (kind !== 'pause' || options.members.length - older.length >= options.threshold) return undefined;
+    const text = `pause needs ${options.threshold} cosigners of this release. Upgrade ${older.join(' and ')}, and run this again. Nothing was changed: ${chainId} may still be signed, so do not start another signer`;
+    return refused('NO_QUORUM', text);
   }
 
   #decide(command: Command): OrderRefused | undefined {
