@@ -17,12 +17,46 @@ const sources = readdirSync(packages)
   )
   .filter((file) => file.endsWith('.ts') && !file.includes('/gen/') && !/^[^/]+\/src\/(index|pure)\.ts$/.test(file));
 
+const textOf = (file: string) => readFileSync(join(packages, file), 'utf8');
+const sectionOf = (title: string, level = '##') =>
+  page.split(`\n${level} `).find((each) => each.startsWith(title)) ?? '';
+const isIn = (paths: string[]) => (file: string) => paths.some((path) => file === path || file.startsWith(`${path}/`));
+
+function rowsOf(section: string) {
+  return [...section.matchAll(/^\| (`.*?`) \| (.*?) \|/gm)].map(([, cell, lines]) => ({
+    lines: Number(lines.replace(',', '')),
+    paths: [...cell.matchAll(/`(.*?)(?:\{(.*?)\}\.ts)?`/g)].flatMap(
+      ([, start, names]) => names?.split(', ').map((name) => `${start}${name}.ts`) ?? start,
+    ),
+  }));
+}
+
+describe('the tiers', () => {
+  const [first, second] = ['First tier', 'Second tier'].map((title) => rowsOf(sectionOf(title, '###')));
+
+  it.each([...first, ...second])('give the size of $paths.0 and its row', ({ paths, lines }) => {
+    const counted = sources.filter(isIn(paths)).map(textOf).join('').split('\n').length;
+    expect(Math.abs(counted - lines), `${counted} lines`).toBeLessThanOrEqual(lines / 10);
+  });
+
+  it.each([
+    ['makes a share', /\.signShare\(/, first],
+    ['moves a mark', /\bmarks\.(move|lower)\(|\.writeMark\(|\bnew Marks\(/, first],
+    ['calls a mark stored', /\b(marks|batches)\.persisted\(|\.markPersisted\(/, first],
+    ['stores or voids a mark', /\b(markRecord|livesRecords?|voidingRecord|signer\.lower)\(/, [...first, ...second]],
+    ['replaces a store', /\breplace(Home)?Store\(/, second],
+  ])('name every file that %s', (_title, decides, rows) => {
+    const deciding = sources.filter((file) => decides.test(textOf(file)));
+    expect(deciding).not.toEqual([]);
+    expect(deciding.filter(isIn(rows.flatMap(({ paths }) => paths)))).toEqual(deciding);
+  });
+});
+
 describe.each([
   ['Never two signatures', /\b(MarkRecord|floorMark|markRecord|DurableLog|CoreRecord|\w+HomeStore)\b/],
   ['The key never leaks', /\b(SigningShare|KeyShareSet|NoncePair|HomeKey|importValidatorKey|findPassphrase)\b/],
 ])('%s', (title, handles) => {
-  const section = page.split('\n## ').find((each) => each.startsWith(title)) ?? '';
-  const listed = [...section.matchAll(/^\| (`.*?`) \|/gm)].flatMap(([, cell]) => cell.replaceAll('`', '').split(', '));
+  const listed = rowsOf(sectionOf(title)).flatMap(({ paths }) => paths);
 
   it('lists only what exists', () => {
     expect(listed.length).toBeGreaterThan(5);
@@ -30,8 +64,8 @@ describe.each([
   });
 
   it('lists every file that handles it', () => {
-    const handling = sources.filter((file) => handles.test(readFileSync(join(packages, file), 'utf8')));
+    const handling = sources.filter((file) => handles.test(textOf(file)));
     expect(handling.length).toBeGreaterThan(20);
-    expect(handling.filter((file) => !listed.some((path) => file.startsWith(`${path}/`)))).toEqual([]);
+    expect(handling.filter((file) => !isIn(listed)(file))).toEqual([]);
   });
 });

@@ -164,6 +164,21 @@ beforeEach(() => {
   scene = new Scene();
 });
 
+describe('a bug outside the signer', () => {
+  it('cannot pass old bytes off as a new height', () => {
+    scene = new Scene([scene.signed(vote(5n))]);
+    scene.intent(1n, { ...vote(4n), height: 6n });
+    expect(scene.ask(scene.request(1n))).toMatchObject({ reason: expect.stringContaining('the mark is at') });
+  });
+
+  it('cannot have a session of other bytes signed', () => {
+    scene.intent(1n, vote(1n));
+    const other = { message: vote(2n).bytes, signShare: () => new Uint8Array(32) };
+    const pending = scene.synced(scene.request(1n), [() => other]);
+    expect(() => scene.release.release(pending)).toThrow('the rule has not seen');
+  });
+});
+
 describe('the first check', () => {
   it('has one mark for both keys of a chain, and refuses any other key', () => {
     scene.next = next;

@@ -30,6 +30,8 @@ export interface SigningSession {
 
 /** A session with its message. */
 export interface BoundSession {
+  /** The bytes that its shares sign. Do not change them. */
+  readonly message: Uint8Array;
   /** R, 32 bytes. */
   readonly commitmentR: Uint8Array;
   /**
@@ -85,7 +87,7 @@ interface Context {
 
 class Bound implements BoundSession {
   readonly #context: Context;
-  readonly #message: Uint8Array;
+  readonly message: Uint8Array;
   readonly #signers = new Map<number, BoundCommitment>();
   #commitmentR: Uint8Array | undefined;
   #challenge: Uint8Array | undefined;
@@ -94,7 +96,7 @@ class Bound implements BoundSession {
     const { arithmetic, group, commitments, digest } = context;
     const { sodium } = arithmetic;
     this.#context = context;
-    this.#message = message;
+    this.message = message;
     const messageDigest = h4(sodium, message);
     for (const { identifier, commitment } of commitments) {
       const factor = h1(sodium, group.groupKey, messageDigest, digest, scalarOf(identifier));
@@ -150,7 +152,7 @@ class Bound implements BoundSession {
 
   #challengeOf(commitmentR: Uint8Array): Uint8Array {
     const { arithmetic, group } = this.#context;
-    this.#challenge ??= h2(arithmetic.sodium, commitmentR, group.groupKey, this.#message);
+    this.#challenge ??= h2(arithmetic.sodium, commitmentR, group.groupKey, this.message);
     return this.#challenge;
   }
 

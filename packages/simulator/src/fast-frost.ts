@@ -111,6 +111,7 @@ function openSession(group: GroupPublic, list: readonly SessionCommitment[]): Si
 }
 
 class Bound implements BoundSession {
+  readonly message: Uint8Array;
   readonly commitmentR: Uint8Array;
   readonly #group: GroupPublic;
   readonly #identifiers: readonly number[];
@@ -124,6 +125,7 @@ class Bound implements BoundSession {
     digest: readonly Uint8Array[],
     message: Uint8Array,
   ) {
+    this.message = message;
     this.#group = group;
     this.#identifiers = identifiers;
     const bound = hash('binding', group.groupKey, message, ...digest);

@@ -46,12 +46,12 @@ function nonceOf({ commitment }: NoncePair): string {
 
 class Watched implements BoundSession {
   readonly #bound: BoundSession;
-  readonly #message: Uint8Array;
+  readonly message: Uint8Array;
   readonly #watcher: ShareWatcher;
 
   constructor(bound: BoundSession, message: Uint8Array, watcher: ShareWatcher) {
     this.#bound = bound;
-    this.#message = message;
+    this.message = message;
     this.#watcher = watcher;
   }
 
@@ -62,8 +62,8 @@ class Watched implements BoundSession {
   signShare(share: SigningShare, nonces: NoncePair): Uint8Array {
     const nonce = nonceOf(nonces);
     const made = this.#bound.signShare(share, nonces);
-    const session = `${hex(this.#bound.commitmentR)}/${hex(this.#message)}`;
-    this.#watcher.made(made, { message: this.#message, nonce, session, epoch: share.epoch });
+    const session = `${hex(this.#bound.commitmentR)}/${hex(this.message)}`;
+    this.#watcher.made(made, { message: this.message, nonce, session, epoch: share.epoch });
     return made;
   }
 

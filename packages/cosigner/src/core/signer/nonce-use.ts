@@ -13,6 +13,7 @@ import type { BoundSession, Frost, NonceCommitment, NoncePair, NoncePool, Signin
 import { equalBytes } from '@quorumsign/sign-state';
 import type { NonceCommitment as ListedCommitment } from '../../gen/cosigner/cosigner.js';
 import { bytesKey } from '../bytes.js';
+import { ImpossibleError } from '../errors.js';
 import { lazily } from '../lazily.js';
 import type { Connection, CoreChain } from '../types.js';
 import { ANY_CHAIN } from './commitment-batch.js';
@@ -59,6 +60,12 @@ export interface Refusal {
 
 export function refused(reason: string): Refusal {
   return { kind: 'refused', reason };
+}
+
+/** The coordinator binds its own session. A bug there must not get other bytes past the rule. */
+function boundTo(message: Uint8Array, session: BoundSession): BoundSession {
+  if (!equalBytes(session.message, message)) throw new ImpossibleError('a session of bytes that the rule has not seen');
+  return session;
 }
 
 export class NonceUse {
@@ -118,10 +125,8 @@ export class NonceUse {
       return refused('a commitment was used before');
     }
     // Checking the others' points is slow. So it is done with the curve work, during the sync.
-    return {
-      bound: wanted.bound ?? lazily(() => this.#open(chain, wanted.commitments, published).bind(wanted.message)),
-      pair,
-    };
+    const open = wanted.bound ?? (() => this.#open(chain, wanted.commitments, published).bind(wanted.message));
+    return { bound: lazily(() => boundTo(wanted.message, open())), pair };
   }
 
   /** @throws FrostError naming who sent a bad commitment */

@@ -28,6 +28,7 @@ import {
   formatHrs,
   type MarkRecord,
   type ParsedSignBytes,
+  parseSignBytes,
   RAW_BYTES_KINDS,
   SignBytesError,
 } from '@quorumsign/sign-state';
@@ -111,7 +112,8 @@ export class ShareRelease {
     if (intent === undefined || intent.term !== request.term || this.#deps.termAt(request.index) !== request.term) {
       return refused('no such entry in this term');
     }
-    const { message } = intent;
+    // With its own reading and copy of the bytes, the rule trusts neither the log nor a cache.
+    const message = parseSignBytes(intent.message.bytes);
     const known = this.#deps.chain(message.chainId);
     if (known === undefined) return { ...refused(`unknown chain ${message.chainId}`), unknownChain: true };
     const chain = withKey(known, request.key, message.height);
