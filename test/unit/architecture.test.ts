@@ -257,9 +257,7 @@ describe('an error', () => {
   const LIBRARY = "message.startsWith('no identity matched')";
 
   it('is recognised by its class and code, never by its text', () => {
-    // The simulator is left out: its checkers judge the text that an operator reads.
-    const judged = LAYERS.flat().filter((folder) => folder !== 'simulator');
-    const all = judged.flatMap((folder) => sources(`packages/${folder}/src`));
+    const all = LAYERS.flat().flatMap((folder) => sources(`packages/${folder}/src`));
     for (const file of all.filter((each) => !each.includes('/gen/'))) {
       const lines = readFileSync(file, 'utf8').split('\n');
       const found = lines.filter((line) => !line.includes(LIBRARY) && BRANCHES.some((pattern) => pattern.test(line)));

@@ -203,6 +203,7 @@ describe('a signature', () => {
     expect(cluster.ask(leader, cluster.vote({ height: 1_000_000n })).kind).toBe('signed');
     expect(cluster.ask(leader, cluster.vote({ height: 1_000_900n }))).toMatchObject({
       kind: 'denied',
+      code: 'HEIGHT_TOO_HIGH',
       message: expect.stringMatching(
         /^height 1000900 is above 10001[0-9]{2}, .* quorumsign state allow-jump chain-1 --to 1000900 on every/,
       ),

@@ -363,7 +363,13 @@ export class CosignerProcess implements Endpoint {
     const hasPower = this.#killed !== 'without power';
     if (hasPower) this.#world.disk.kill();
     else this.#world.disk.losePower();
-    this.#world.tell({ kind: 'ended', cosigner: this.name, reason, impossible });
+    this.#world.tell({
+      kind: 'ended',
+      cosigner: this.name,
+      reason,
+      impossible,
+      code: this.isFenced ? 'FENCED' : undefined,
+    });
     this.#world.ended(this, !hasPower);
   }
 }

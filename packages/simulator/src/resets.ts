@@ -27,8 +27,6 @@ import { signBytesOf } from './votes.js';
 import type { WorldEvent } from './world-events.js';
 
 export const RESET_CHAIN = 'chain-again';
-/** Begins the text of the event by which the operators say that they cannot go on. */
-export const DEAD_END = 'the reset is stuck';
 const LOOK_MS = 100;
 /** Time for the cosigners to come back and to choose a leader, ms. */
 const SETTLE_MS_MAX = 6000;
@@ -62,7 +60,6 @@ export function withoutResetChain(event: WorldEvent): WorldEvent | undefined {
   if (event.kind === 'core') {
     const { core } = event;
     // Before its reset, a cosigner may rightly find the heights of one of the two chains too high.
-    if (core.kind === 'share-refused' && core.reason.includes(RESET_CHAIN)) return undefined;
     return 'chainId' in core && core.chainId === RESET_CHAIN ? undefined : event;
   }
   if (!('records' in event)) return event;
@@ -227,7 +224,7 @@ export class Resets {
 
   #stuck(why: string): void {
     this.isDone = true;
-    this.#world.tell({ kind: 'fault', text: `${DEAD_END}: ${why}` });
+    this.#world.tell({ kind: 'fault', code: 'RESET_STUCK', text: `the reset is stuck: ${why}` });
   }
 
   /** Two nodes that often ask for different blocks. */

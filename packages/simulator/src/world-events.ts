@@ -85,8 +85,14 @@ export type WorldEvent =
       readonly members: readonly string[];
       readonly threshold: number;
     }
-  | { readonly kind: 'ended'; readonly cosigner: string; readonly reason: string; readonly impossible: boolean }
-  | { readonly kind: 'fault'; readonly text: string }
+  | {
+      readonly kind: 'ended';
+      readonly cosigner: string;
+      readonly reason: string;
+      readonly impossible: boolean;
+      readonly code?: 'FENCED' | undefined;
+    }
+  | { readonly kind: 'fault'; readonly text: string; readonly code?: 'RESET_STUCK' }
   | { readonly kind: 'core'; readonly cosigner: string; readonly core: CoreEvent }
   /** A change in a Raft core. Only traced schedules have it. */
   | { readonly kind: 'raft'; readonly trace: TraceEvent }

@@ -23,7 +23,7 @@ describe('a history is accepted', () => {
   });
 
   it('in which a faulty cosigner is fenced', () => {
-    judge([{ kind: 'ended', cosigner: 'c1', reason: 'FENCED: older', impossible: false }], { faulty: ['c1'] });
+    judge([{ kind: 'ended', cosigner: 'c1', code: 'FENCED', reason: 'older', impossible: false }], { faulty: ['c1'] });
   });
 
   it('in which a share is reported after its mark has moved on', () => {

@@ -240,8 +240,29 @@ describe('a history is refused', () => {
       /dies with its connection/,
     ],
     [
+      'when the height limit refuses a share, in whatever words',
+      [
+        {
+          kind: 'core',
+          cosigner: 'c1',
+          core: { kind: 'share-refused', peer: 'c2', label: '', reason: 'no', code: 'HEIGHT_TOO_HIGH' },
+        },
+      ],
+      /the height limit costs no vote/,
+    ],
+    [
+      'when a chain is held without a second signer',
+      [
+        {
+          ...answered(A, 'denied'),
+          outcome: { kind: 'denied', code: 'HELD', message: 'a second signer has' },
+        } as WorldEvent,
+      ],
+      /was due/,
+    ],
+    [
       'when a lie ends an honest cosigner',
-      [{ kind: 'ended', cosigner: 'c2', reason: 'FENCED: c1 says so', impossible: false }],
+      [{ kind: 'ended', cosigner: 'c2', code: 'FENCED', reason: 'c1 says so', impossible: false }],
       /no lie ends an honest cosigner/,
       { faulty: ['c1'] },
     ],

@@ -188,6 +188,12 @@ export interface Sent {
   readonly away: readonly string[];
 }
 
+/**
+ * Which guard has stopped a request that no signature or mark rules out. `HELD` includes the floor of
+ * a resume. `RACING`: the node is far ahead of the chain's pace, or of its RPC endpoints.
+ */
+export type RefusalCode = 'NOT_SERVED' | 'HELD' | 'ROUND_TOO_HIGH' | 'HEIGHT_LEFT_OUT' | 'HEIGHT_TOO_HIGH' | 'RACING';
+
 /** See `SignOutcome` of @quorumsign/privval, which has the same shape. */
 export type Outcome =
   | {
@@ -199,10 +205,11 @@ export type Outcome =
   | {
       readonly kind: 'denied';
       readonly message: string;
+      readonly code?: RefusalCode | undefined;
       /** The signature that rules the request out, where there is one. */
       readonly proof?: Result | undefined;
     }
-  | { readonly kind: 'gave-up'; readonly reason: string };
+  | { readonly kind: 'gave-up'; readonly reason: string; readonly code?: RefusalCode | undefined };
 
 export type RawOutcome =
   | { readonly kind: 'signed'; readonly signature: Uint8Array }
@@ -242,7 +249,14 @@ export type CoreEvent =
       readonly label: string;
       readonly culprits: readonly string[];
     }
-  | { readonly kind: 'share-refused'; readonly peer: string; readonly label: string; readonly reason: string }
+  | {
+      readonly kind: 'share-refused';
+      readonly peer: string;
+      readonly chainId?: string;
+      readonly label: string;
+      readonly reason: string;
+      readonly code?: RefusalCode | undefined;
+    }
   | { readonly kind: 'bad-frame'; readonly peer: string; readonly reason: string; readonly isNewer?: true }
   | { readonly kind: 'fenced'; readonly peer: string; readonly reason: string }
   /** `height`: of the second signer's precommit. */

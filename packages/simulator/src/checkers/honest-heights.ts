@@ -6,17 +6,11 @@
 
 import { type Checker, Violation, type WorldEvent } from '../world-events.js';
 
-const LIMIT = /height \d+ is (above|far ahead)|raced ahead/;
-
 export class HonestHeights implements Checker {
   observe(event: WorldEvent): void {
-    const reason = reasonOf(event);
-    if (reason !== undefined && LIMIT.test(reason)) throw new Violation('the height limit costs no vote', reason);
+    const said = event.kind === 'core' ? event.core : event.kind === 'answered' ? event.outcome : undefined;
+    if (said?.kind !== 'share-refused' && said?.kind !== 'denied' && said?.kind !== 'gave-up') return;
+    if (said.code === 'HEIGHT_TOO_HIGH' || said.code === 'RACING')
+      throw new Violation('the height limit costs no vote', said.kind === 'denied' ? said.message : said.reason);
   }
-}
-
-function reasonOf(event: WorldEvent): string | undefined {
-  if (event.kind === 'core') return event.core.kind === 'share-refused' ? event.core.reason : undefined;
-  if (event.kind !== 'answered' || event.outcome.kind === 'signed') return undefined;
-  return event.outcome.kind === 'denied' ? event.outcome.message : event.outcome.reason;
 }

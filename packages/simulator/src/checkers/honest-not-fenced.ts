@@ -16,7 +16,7 @@ export class HonestNotFenced implements Checker {
 
   observe(event: WorldEvent): void {
     if (event.kind !== 'ended' || this.#forgetful.has(event.cosigner)) return;
-    if (event.reason.includes('FENCED'))
+    if (event.code === 'FENCED')
       throw new Violation('no lie ends an honest cosigner', `${event.cosigner}: ${event.reason}`);
   }
 }

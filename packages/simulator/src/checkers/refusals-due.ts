@@ -7,6 +7,7 @@
  *   variant of it that would answer the node.
  */
 
+import type { Outcome } from '@quorumsign/cosigner/core';
 import { type Plan, struckBy } from '../plan.js';
 import { compareHrs, hrsLabel, type ReadSignBytes, readSignBytes } from '../read-sign-bytes.js';
 import { hex } from '../watched-frost.js';
@@ -24,6 +25,7 @@ export class RefusalsDue implements Checker {
 
   readonly #first: AskedFirst;
   readonly #removing: ReadonlySet<string>;
+  readonly #wasPaused = new Set<string>();
 
   constructor(plan: Plan, marks: DurableMarks) {
     this.#first = new AskedFirst(plan);
@@ -35,10 +37,16 @@ export class RefusalsDue implements Checker {
   observe(event: WorldEvent): void {
     this.#epochs.observe(event);
     this.#first.observe(event);
+    if (event.kind === 'core' && event.core.kind === 'paused') this.#wasPaused.add(event.core.chainId);
     if (event.kind === 'share-left') this.#count(event.cosigner, event.message, event.epoch);
     if (event.kind === 'answered' && event.outcome.kind === 'denied') {
       const { cosigner } = event;
-      this.#judge(cosigner, event.message, `${event.cosigner} to ${event.node}: ${event.outcome.message}`);
+      this.#judge(
+        cosigner,
+        event.message,
+        event.outcome,
+        `${event.cosigner} to ${event.node}: ${event.outcome.message}`,
+      );
     }
   }
 
@@ -54,18 +62,19 @@ export class RefusalsDue implements Checker {
     this.#signed.set(read.chainId, signed);
   }
 
-  #judge(cosigner: string, message: Uint8Array, text: string): void {
+  #judge(cosigner: string, message: Uint8Array, { code }: Extract<Outcome, { kind: 'denied' }>, text: string): void {
     const read = readSignBytes(message);
-    // `second-signers.ts` checks that a pause is due.
-    if (read === undefined || /a second signer has|was resumed above/.test(text)) return;
+    if (read === undefined) return;
+    // Only a second signer holds a chain in these schedules. `second-signers.ts` checks that it is due.
+    if (code === 'HELD' && this.#wasPaused.has(read.chainId)) return;
     // A real node is disconnected when its chain is removed. `liveness.ts` checks that the chain comes back.
-    if (this.#removing.has(cosigner) && text.includes('has no key for chain')) return;
+    if (this.#removing.has(cosigner) && code === 'NOT_SERVED') return;
     const rulesOut = (other: ReadSignBytes) => {
       const order = compareHrs(other, read);
       return order > 0 || (order === 0 && other.content !== read.content);
     };
     const signed = this.#signed.get(read.chainId);
-    const isLeftOut = text.includes('is left out');
+    const isLeftOut = code === 'HEIGHT_LEFT_OUT';
     if (signed?.some(rulesOut) || (isLeftOut && this.#first.mayBeLeftOut(message))) return;
     const { members, threshold } = this.#epochs.of(cosigner);
     const marks = members.map((name) => this.#marks.of(name).get(read.chainId));

@@ -7,7 +7,7 @@ import { type CoreRecord, LivesRecord, RECORD_EPOCH, RECORD_LIVES, RECORD_MARK }
 import { compareHrs, decodeMarkRecord, type MarkRecord } from '@quorumsign/sign-state';
 import type { Plan } from '../plan.js';
 import { readSignBytes } from '../read-sign-bytes.js';
-import { DEAD_END, RESET_CHAIN } from '../resets.js';
+import { RESET_CHAIN } from '../resets.js';
 import { type Checker, Violation, type WorldEvent } from '../world-events.js';
 import { AnswersAgree, type VerifySignature } from './answers-agree.js';
 import { NoDoubleSign } from './no-double-sign.js';
@@ -34,7 +34,7 @@ export class ResetLives implements Checker {
   }
 
   observe(event: WorldEvent, nowMs: number): void {
-    if (event.kind === 'fault' && event.text.startsWith(DEAD_END)) throw new Violation('a reset ends', event.text);
+    if (event.kind === 'fault' && event.code === 'RESET_STUCK') throw new Violation('a reset ends', event.text);
     if (event.kind === 'share-made') this.#sessions.set(event.nonce, event.session);
     if (event.kind === 'emptied' || event.kind === 'replaced') this.#marks.delete(event.cosigner);
     // A whole store begins with its epoch.

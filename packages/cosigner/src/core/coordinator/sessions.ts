@@ -11,13 +11,19 @@ import { Refusal, type ShareReply } from '../../gen/cosigner/cosigner.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
 import { lazily } from '../lazily.js';
 import { ANY_CHAIN } from '../signer/commitment-batch.js';
-import type { CoreDeps, CoreMember, CoreOptions } from '../types.js';
+import type { CoreDeps, CoreMember, CoreOptions, RefusalCode } from '../types.js';
 import { verifiedAggregate } from './aggregate.js';
 import type { CommitmentPool } from './commitment-pool.js';
 import { HEDGE_MS_MAX, HEDGE_MS_MIN, Patience } from './patience.js';
 import { Ranking } from './signer-ranking.js';
 import { signerSets } from './signer-sets.js';
 import { SESSIONS_PER_TASK_MAX, type SigningSession, type SigningTask } from './signing-task.js';
+
+const CODES: ReadonlyMap<Refusal, RefusalCode> = new Map([
+  [Refusal.HEIGHT_LEFT_OUT, 'HEIGHT_LEFT_OUT'],
+  [Refusal.HEIGHT_TOO_HIGH, 'HEIGHT_TOO_HIGH'],
+  [Refusal.UNKNOWN_CHAIN, 'NOT_SERVED'],
+]);
 
 export interface SessionsDeps {
   readonly options: CoreOptions;
@@ -267,19 +273,22 @@ export class Sessions {
     // A peer of an older version does not say whether it still has its nonces. So ask it for fresh
     // ones.
     const hasLostNonces = refusal === Refusal.UNSAID || refusal === Refusal.UNKNOWN_NONCES;
+    // It is left out after each refusal. So it must not be asked with stale nonces of another set.
+    const signerSet = refusal === Refusal.UNSAID ? undefined : session.signerSet;
     // The sessions that were under way at the last drop fail too. They say nothing of the new nonces.
-    const pool = `${member.name} ${session.signerSet.join()} ${session.scope}`;
+    const pool = signerSet === undefined ? member.name : `${member.name} ${signerSet.join()} ${session.scope}`;
     if (hasLostNonces && session.id >= (this.#droppedBefore.get(pool) ?? 0n)) {
       this.#droppedBefore.set(pool, this.#nextSession);
-      this.#deps.pool.drop(member.identifier, session.scope, session.signerSet);
+      this.#deps.pool.drop(member.identifier, session.scope, signerSet);
     }
     if (refusal === Refusal.UNKNOWN_NONCES) {
       this.#ranking.tookAtLeast(member.name, HEDGE_MS_MIN);
     } else {
       task.excluded.add(member.name);
+      const [{ chainId }, code] = [task.chain, CODES.get(refusal)];
       this.#deps.deps.emit({
         kind: 'event',
-        event: { kind: 'share-refused', peer: member.name, label: task.label, reason: refused },
+        event: { kind: 'share-refused', peer: member.name, chainId, label: task.label, reason: refused, code },
       });
     }
     if (task.sessions.size === 0) this.#startSession(task);

@@ -26,7 +26,7 @@ import { exceededRound } from '../limits.js';
 import { mismatchProblem } from '../lives/mismatch-problem.js';
 import type { ReplicatedState, VerifiedResult } from '../replication/replicated-state.js';
 import { type ChainHeights, heightProblem } from '../signer/chain-heights.js';
-import type { Connection, CoreChain, CoreDeps, CoreOptions, HeldRequest, Outcome } from '../types.js';
+import type { Connection, CoreChain, CoreDeps, CoreOptions, HeldRequest, Outcome, RefusalCode } from '../types.js';
 import type { AskedBy, HeightSigns } from './height-signs.js';
 import { HeldRequests } from './held-requests.js';
 import { StartQueue } from './start-queue.js';
@@ -65,6 +65,11 @@ export interface RequestsDeps {
    * each.
    */
   tellHeight(asked: AskedHeight): void;
+}
+
+interface Problem {
+  readonly code: RefusalCode;
+  readonly text: string;
 }
 
 export class Requests {
@@ -163,13 +168,14 @@ export class Requests {
     const chain = this.#deps.chain(message.chainId);
     const problem = chain && this.#problem(chain, request);
     if (problem !== undefined) {
-      this.#deny(request, problem.text);
+      this.#denyFor(request, problem);
       return;
     }
-    const reason = this.#isRacing(request)
-      ? this.#deps.signs.racingProblem(message)
-      : this.#deps.whyNot(message.chainId);
-    this.settle(request, { kind: 'gave-up', reason: this.#deps.view.shortage(message.chainId) ?? reason });
+    const { view, signs, whyNot } = this.#deps;
+    const shortage = view.shortage(message.chainId);
+    if (this.#isRacing(request) && shortage === undefined)
+      this.settle(request, { kind: 'gave-up', code: 'RACING', reason: signs.racingProblem(message) });
+    else this.settle(request, { kind: 'gave-up', reason: shortage ?? whyNot(message.chainId) });
   }
 
   get size(): number {
@@ -215,7 +221,10 @@ export class Requests {
     if (!this.#held.has(request.id) || this.#starts.has(request)) return;
     const known = this.#deps.chain(request.message.chainId);
     if (known === undefined) {
-      this.settle(request, { kind: 'denied', message: `this signer has no key for chain ${request.message.chainId}` });
+      this.#denyFor(request, {
+        code: 'NOT_SERVED',
+        text: `this signer has no key for chain ${request.message.chainId}`,
+      });
       return;
     }
     const chain = withKey(known, request.key, request.message.height);
@@ -308,9 +317,10 @@ export class Requests {
     const { message } = request;
     const problem = this.#problem(chain, request);
     const proposed = votes.proposedAt(message);
-    if (problem?.isFinal === true) {
+    // The others may sign a height that only this cosigner leaves out.
+    if (problem !== undefined && problem.code !== 'HEIGHT_LEFT_OUT') {
       // A leader that alone holds a chain must not refuse what the others can sign.
-      if (!view.needsOtherLeader(options.name, message.chainId)) this.#deny(request, problem.text);
+      if (!view.needsOtherLeader(options.name, message.chainId)) this.#denyFor(request, problem);
       return;
     }
     if (proposed !== undefined) {
@@ -318,7 +328,7 @@ export class Requests {
       // it.
       if (this.#denyIfRuledOut(message, [proposed, ...reports.messagesAt(message.chainId, message)], request)) return;
       if (votes.isLeftOut(proposed, request.arrivedMs)) {
-        this.#deny(request, heightProblem({ kind: 'left-out' }, message));
+        this.#denyFor(request, { code: 'HEIGHT_LEFT_OUT', text: heightProblem({ kind: 'left-out' }, message) });
         return;
       }
       if (!votes.hasTask(proposed, undefined))
@@ -390,25 +400,27 @@ export class Requests {
     if (!this.#held.has(request.id)) return true;
     const chain = this.#deps.chain(request.message.chainId);
     const problem = chain && this.#problem(chain, request);
-    if (problem !== undefined) this.#deny(request, problem.text);
+    if (problem !== undefined) this.#denyFor(request, problem);
     return problem !== undefined;
   }
 
-  /**
-   * Why the limits forbid a message. `isFinal`: the other cosigners say the same. A height that
-   * only this cosigner leaves out is not final, because the others may sign it.
-   */
-  #problem(chain: CoreChain, request: HeldRequest): { readonly text: string; readonly isFinal: boolean } | undefined {
+  /** Why a hold or the limits forbid a message. */
+  #problem(chain: CoreChain, request: HeldRequest): Problem | undefined {
     const { message } = request;
     const key = request.key ?? keyAt(chain, message.height);
-    const text = this.#deps.whyPaused(message, key) ?? exceededRound(chain.limits, message);
-    if (text !== undefined) return { text, isFinal: true };
+    const held = this.#deps.whyPaused(message, key);
+    if (held !== undefined) return { code: 'HELD', text: held };
+    const round = exceededRound(chain.limits, message);
+    if (round !== undefined) return { code: 'ROUND_TOO_HIGH', text: round };
     // With a new store the first height is left out. A faulty node's height must not count as that
     // one.
     if (this.#isRacing(request) && this.#deps.heights.canBeAt(message)) return undefined;
     const verdict = this.#deps.heights.judge(message);
     if (verdict.kind === 'within') return undefined;
-    return { text: heightProblem(verdict, message), isFinal: verdict.kind === 'too-high' };
+    return {
+      text: heightProblem(verdict, message),
+      code: verdict.kind === 'too-high' ? 'HEIGHT_TOO_HIGH' : 'HEIGHT_LEFT_OUT',
+    };
   }
 
   /** Whether a request for a new height has to wait for the other nodes. */
@@ -418,6 +430,10 @@ export class Requests {
 
   #askedBy({ origin, node = '' }: HeldRequest): AskedBy {
     return { cosigner: origin?.peer ?? this.#deps.options.name, node };
+  }
+
+  #denyFor(request: HeldRequest, { code, text }: Problem): void {
+    this.settle(request, { kind: 'denied', code, message: text });
   }
 
   #deny(request: HeldRequest, message: string, because?: VerifiedResult): void {
