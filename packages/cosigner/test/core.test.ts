@@ -511,7 +511,7 @@ describe('liars', () => {
   });
 });
 
-const SEEDS = Array.from({ length: 30 }, (_, at) => 100 + at);
+const SEEDS = [...Array.from({ length: 30 }, (_, at) => 100 + at), 249];
 it.each(SEEDS)('schedule %i never signs two messages at one HRS, and answers everything once faults end', schedule);
 
 async function schedule(seed: number): Promise<void> {
@@ -553,7 +553,8 @@ async function schedule(seed: number): Promise<void> {
   cluster.heal();
   cluster.run(6000, () => cluster.leader() !== undefined);
   cluster.run(300);
-  const last = cluster.ask(cluster.leader() as string, cluster.vote({ height: height + 1n }));
+  // A candidate that was cut off may be deposing the leader just now. Any member holds a vote until the next one leads.
+  const last = cluster.ask('c1', cluster.vote({ height: height + 1n }));
   if (last.kind !== 'signed') throw new Error(`a new height was not signed: ${JSON.stringify(last)}`);
   cluster.assertNoDoubleSign();
 }
