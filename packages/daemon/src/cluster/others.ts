@@ -47,21 +47,28 @@ export interface Other extends Answered {
   readonly clockMs?: number | undefined;
 }
 
+/** A question has one of these keys, which is its kind. */
+const KINDS = ['status', 'history', 'block', 'readings', 'nextKeys'] as const;
+
+/** Undefined: the question is malformed, or nothing here answers its kind. */
+type Answer = Promise<Uint8Array> | Uint8Array | undefined;
+
+interface Answerers {
+  readonly status: () => ConsoleStatus;
+  /** The directory of the history. */
+  readonly history: string;
+  readonly now: () => Date;
+  readonly block?: (question: Height) => Promise<BlockReport>;
+  readonly readings?: (question: Uint8Array) => Answer;
+  readonly nextKeys?: (question: Uint8Array) => Answer;
+}
+
 /**
  * Answers another cosigner.
  *
- * @param own - this cosigner's status, the folder of its history, its clock, and its endpoints
  * @throws Error for a question that it does not know
  */
-export async function answerOther(
-  question: Uint8Array,
-  own: {
-    readonly status: () => ConsoleStatus;
-    readonly history: string;
-    readonly now: () => Date;
-    readonly block?: (question: Height) => Promise<BlockReport>;
-  },
-): Promise<Uint8Array> {
+export async function answerOther(question: Uint8Array, own: Answerers): Promise<Uint8Array> {
   let asked: unknown;
   try {
     asked = decodeMessage(question, 'the cosigner that asks', 'the one that answers');
@@ -70,10 +77,20 @@ export async function answerOther(
     // Silence would look like a cosigner that hangs.
     return encodeMessage({ problem: error.message });
   }
-  const block = blockQuestionSchema.safeParse(asked).data?.block;
-  if (block !== undefined && own.block !== undefined) return encodeMessage(await own.block(block));
-  const wanted = statusQuestionSchema.safeParse(asked).data;
-  if (wanted === undefined) return answerQuestion(own.history, asked);
+  const routes: Record<(typeof KINDS)[number], () => Answer> = {
+    status: () => answerStatus(statusQuestionSchema.parse(asked), own),
+    history: () => answerQuestion(own.history, asked),
+    block: () => own.block?.(blockQuestionSchema.parse(asked).block).then(encodeMessage),
+    readings: () => own.readings?.(question),
+    nextKeys: () => own.nextKeys?.(question),
+  };
+  const kind = KINDS.find((each) => typeof asked === 'object' && asked !== null && each in asked);
+  const answer = kind && routes[kind]();
+  if (answer === undefined) throw new Error('this cosigner does not know that question');
+  return answer;
+}
+
+function answerStatus(wanted: z.output<typeof statusQuestionSchema>, own: Answerers): Answer {
   const status = renderStatus(own.status());
   const silences = wanted.readsSilence || !status.ready ? [] : status.chains.flatMap(({ silence }) => silence ?? []);
   const warnings = [...silences.map(silenceAsWarning), ...status.warnings];

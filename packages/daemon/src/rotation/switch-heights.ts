@@ -118,7 +118,7 @@ export class SwitchHeights {
     await this.#written;
   }
 
-  /** @returns undefined if this is another question */
+  /** @returns undefined if the question is malformed */
   answer(question: Uint8Array): Uint8Array | undefined {
     const asked = questionSchema.safeParse(decode(question)).data;
     if (asked === undefined) return undefined;

@@ -51,9 +51,12 @@ function answer(question: Uint8Array, parts: Answering): Promise<Uint8Array> | U
   const { watch, rotation, historyDirectory: history, now } = parts;
   const { status } = parts.reports;
   const blockDeps = { watch, status, clock: systemClock };
-  return (
-    watch.answer(question) ??
-    rotation.heights.answer(question) ??
-    answerOther(question, { status, history, now, block: (asked) => readBlock(asked, blockDeps) })
-  );
+  return answerOther(question, {
+    status,
+    history,
+    now,
+    block: (asked) => readBlock(asked, blockDeps),
+    readings: (asked) => watch.answer(asked),
+    nextKeys: (asked) => rotation.heights.answer(asked),
+  });
 }
