@@ -13,7 +13,7 @@ export const FLOOR_ROUND: number = 2 ** 31 - 1;
 /** A row shows so many of the newest blocks. */
 const ROW_BLOCKS = 20;
 /** The kinds of warnings that name their chain before any other. */
-const CHAIN_WARNINGS = ['node', 'nonces', 'height', 'reset', 'key', 'rpc'];
+const CHAIN_WARNINGS = ['node', 'nonces', 'height', 'reset', 'key', 'rpc', 'leader'];
 /** What differs between two chains that have the same trouble: addresses, keys, lists of heights, and numbers. */
 const PARTICULARS = /\b[a-z]+:\/\/\S+|\b[0-9A-F]{40}\b|\([0-9last:, to]+\)|[0-9]+(?: (?:ms|s|min|h)\b)?/g;
 

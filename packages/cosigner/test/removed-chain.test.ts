@@ -125,6 +125,23 @@ it.each([0, 1])(
   },
 );
 
+it('if each member lacks another chain, the leader stays, and the status names the chain that is not signed', async () => {
+  const { cluster, leader, followers } = await led();
+  const [first = '', second = ''] = followers;
+  const { term } = cluster.core(leader).status();
+  for (const name of [leader, first])
+    cluster.input(name, (core) => core.setChain({ ...chainOf(cluster, name), chainId: 'third', neverSigned: true }));
+  cluster.input(first, (core) => core.removeChain(CHAIN));
+  for (const name of followers) addSide(cluster, name);
+  cluster.run(200);
+  const reason = expect.stringContaining(`the leader ${leader} does not serve it`);
+  expect(cluster.ask(second, cluster.vote({ height: 1n, chainId: SIDE }))).toEqual({ kind: 'gave-up', reason });
+  expect(cluster.core(second).status()).toMatchObject({
+    term,
+    chains: [{ leaderProblem: undefined }, { leaderProblem: reason }],
+  });
+});
+
 it.each([0, 1])('a leader that lacks a chain does not hand over to follower %i if its disk is slow', async (at) => {
   const { cluster, leader, followers } = await led();
   const [slow, quick] = [followers[at], followers[1 - at]];

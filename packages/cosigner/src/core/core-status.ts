@@ -66,6 +66,7 @@ export function statusOf(
       heightAlarm: signs.alarm(chainId),
       life: sentLife(lives.own(chainId)),
       mismatch: view.mismatch(chainId),
+      leaderProblem: view.leaderProblem(log.leader, chainId),
       pause: permits.of(chainId),
       ...(permits.record(chainId).returned && { hasReturned: true }),
       seen: sight.judge.highest(chainId),

@@ -342,6 +342,8 @@ export interface CoreStatus {
     /** How often it was reset here; undefined: never. */
     readonly life?: number | undefined;
     readonly mismatch?: LifeMismatch | undefined;
+    /** Why the leader cannot have it signed, although another member could. */
+    readonly leaderProblem?: string | undefined;
     readonly pause?: Pause | undefined;
     /** Its entry was gone, and this cosigner has given no share since. */
     readonly hasReturned?: true;

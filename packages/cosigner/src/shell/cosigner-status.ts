@@ -42,6 +42,8 @@ export interface CosignerStatus {
     readonly resetNumber?: number | undefined;
     /** Who has another reset number, and what to run; undefined: nobody who is connected. */
     readonly resetProblem?: string | undefined;
+    /** Why the leader cannot have it signed, although another member could. */
+    readonly leaderProblem?: string | undefined;
     /** Undefined: the chain is signed. */
     readonly pause?: Pause | undefined;
     /** Its entry was gone, and this cosigner has given no share since. */

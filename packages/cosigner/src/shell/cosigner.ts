@@ -266,6 +266,7 @@ class CosignerShell implements Cosigner {
           heightAlarm: chain?.heightAlarm,
           resetNumber: chain?.life,
           resetProblem: chain?.mismatch && mismatchProblem(chain.mismatch),
+          leaderProblem: chain?.leaderProblem,
           pause: chain?.pause,
           hasReturned: chain?.hasReturned,
           seen: chain?.seen,

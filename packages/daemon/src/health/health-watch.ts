@@ -16,6 +16,7 @@ import {
   clockWarnings,
   diskWarnings,
   heightWarnings,
+  leaderWarnings,
   nodeWarnings,
   nonceWarnings,
   peerWarnings,
@@ -60,7 +61,7 @@ export class HealthWatch {
   warningsBeside(chains: CosignerStatus['chains']): readonly Warning[] {
     // An operator looks for these right after a start, long before the next check.
     const resets = resetWarnings(chains);
-    return [...this.#warnings.filter(({ kind }) => kind !== 'reset'), ...resets];
+    return [...this.#warnings.filter(({ kind }) => kind !== 'reset'), ...resets, ...leaderWarnings(chains)];
   }
 
   start(watched: Watched): void {

@@ -19,6 +19,7 @@ export const WARNING_KINDS = [
   'height',
   'reset',
   'key',
+  'leader',
 ] as const;
 
 export interface Warning {
@@ -98,6 +99,11 @@ export function resetWarnings(chains: readonly Pick<CosignerStatus['chains'][num
   return chains.flatMap(({ resetProblem }) =>
     resetProblem === undefined ? [] : { kind: 'reset', text: resetProblem },
   );
+}
+
+/** Warns of chains that are not signed only because of who leads. */
+export function leaderWarnings(chains: readonly Pick<CosignerStatus['chains'][number], 'leaderProblem'>[]): Warning[] {
+  return chains.flatMap(({ leaderProblem: text }) => (text === undefined ? [] : { kind: 'leader', text }));
 }
 
 const HEIGHT_SIGNS: Readonly<Record<HeightAlarm['sign'], string>> = {

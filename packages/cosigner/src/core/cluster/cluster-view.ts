@@ -20,6 +20,12 @@ export type CanSign =
   | { readonly ok: true }
   | { readonly ok: false; readonly reason: 'AWAY' | 'NOT_ADMITTED' | 'NOT_SERVED' | 'OTHER_LIFE' | 'HELD' };
 
+const CAUSES: Partial<Record<Extract<CanSign, { ok: false }>['reason'], string>> = {
+  NOT_SERVED: 'does not serve it: give that cosigner its entry and key share',
+  OTHER_LIFE: 'has another reset number than the cosigners that can sign it',
+  HELD: 'holds it: quorumsign status on that cosigner says why',
+};
+
 /** A connected and admitted member, as the leader policy compares it. */
 export interface Member {
   readonly name: string;
@@ -189,15 +195,19 @@ export class ClusterView {
     return this.#records.get(member)?.served?.has(chainId) ?? true;
   }
 
-  /** The members that are known not to serve a chain. */
-  lacking(chainId: string): string[] {
-    return this.#names.filter((name) => !this.mayServe(name, chainId));
+  /** @returns why a chain is not signed under this leader; undefined: the leader is not the cause */
+  leaderProblem(leader: string | undefined, chainId: string): string | undefined {
+    if (leader === undefined || !this.needsOtherLeader(leader, chainId)) return undefined;
+    const verdict = this.canSign(leader, chainId, leader);
+    // If it could give its own share, the chain's signers are in another life.
+    const cause = CAUSES[verdict.ok ? 'OTHER_LIFE' : verdict.reason];
+    return cause && `${chainId} is not signed, because the leader ${leader} ${cause}`;
   }
 
   /** @returns why no leader could have the chain signed; undefined: t members may serve it */
   shortage(chainId: string): string | undefined {
     const { threshold } = this.#deps.options;
-    const lacking = this.lacking(chainId);
+    const lacking = this.#names.filter((name) => !this.mayServe(name, chainId));
     if (this.#names.length - lacking.length >= threshold) return undefined;
     return `${chainId} needs ${threshold} cosigners, and is not served by ${lacking.join(' and ')}: give them its entry and key share, or remove it here`;
   }

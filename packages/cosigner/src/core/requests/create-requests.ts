@@ -112,7 +112,8 @@ function whyUnsigned({ options, connections, log, view }: CreateRequestsDeps, ch
   const others = [...connections.keys()].join(' and ') || 'no other cosigner';
   const seen = `${options.name} reaches ${others}, and needs ${options.threshold - 1}`;
   if (!log.hasLeader) return `no leader; ${seen}`;
-  if (log.leader !== undefined && view.needsOtherLeader(log.leader, chainId))
-    return `the leader ${log.leader} cannot sign ${chainId}: quorumsign status says what to fix there`;
-  return `no ${options.threshold} cosigners signed within ${options.deadlineMs} ms; ${seen}`;
+  return (
+    view.leaderProblem(log.leader, chainId) ??
+    `no ${options.threshold} cosigners signed within ${options.deadlineMs} ms; ${seen}`
+  );
 }
