@@ -4,35 +4,24 @@
 // damage.
 
 import { randomBytes } from 'node:crypto';
-import { connect } from 'node:http2';
 import { TestNode } from '@quorumsign/privval';
 import { systemClock } from '@quorumsign/runtime';
 import { Cluster, sleep } from '../support/cluster.mjs';
 import { ContestingChecker } from '../support/contest.mjs';
 import { blockOf } from '../support/validator.mjs';
-import { liesOf } from './lies.mjs';
-import { mutateBytes } from './mutate.mjs';
-import { EXCHANGE, helloFields, identityOf, packet, peerPort } from './peer-target.mjs';
+import { CHAIN, LIAR, lieTo } from './liar-link.mjs';
+import { VERSIONS } from './peer-target.mjs';
 import { ownFaults } from './watch.mjs';
-import { encode } from './wire.mjs';
 
-const CHAIN = 'liar-1';
 const HONEST = ['beta', 'gamma'];
-const LIAR = 'alpha';
-const PONG = 0x22;
-const PING = 0x1a;
-const FRAME = 0x12;
-const PAUSE_MS = 25;
-const POOL_MAX = 64;
 const RECOVERY_MS = 20_000;
 /** Errors that an honest cosigner is right to log about altered frames. */
-const LIAR_BLAMED = new RegExp(`"peer":"${LIAR}","reason":"(NEWER_RELEASE|.*"msg":"peer refused")`);
+const LIAR_BLAMED = new RegExp(
+  `"peer":"${LIAR}","reason":"(NEWER_RELEASE|.*"msg":"(peer refused|bad message in the change of epoch)")`,
+);
 
-export async function planCosigner() {
-  return { nodes: {}, close: () => {} };
-}
-
-export async function runCosigner(target, goesOn) {
+/** @param durationMs - counts from when its own cluster is ready */
+export async function runCosigner(target, durationMs) {
   const node = new TestNode(
     // Lost votes are given up soon, because the liar may cost some.
     { listen: 'tcp://127.0.0.1:0', chainId: CHAIN, retries: 1, connectionWaitMs: 1000, readTimeoutMs: 3000 },
@@ -50,7 +39,11 @@ export async function runCosigner(target, goesOn) {
     const voting = vote(node, checker, votes);
     const bootId = randomBytes(16);
     const alive = () => HONEST.every((name) => cluster.processes.has(name));
-    await Promise.all(HONEST.map((name) => lie(target, cluster, name, bootId, () => goesOn() && alive())));
+    const endMs = performance.now() + durationMs;
+    const goesOn = () => performance.now() < endMs && alive();
+    const answeredIn = (await Promise.all(HONEST.map((name) => lieTo(target, cluster, name, bootId, goesOn)))).flat();
+    for (const version of VERSIONS.filter((each) => !answeredIn.includes(each)))
+      target.blame(target.cases, `no lie was answered in protocol version ${version}, so the run says nothing of it`);
     votes.running = false;
     await voting;
     const mustRecover = async (when) => {
@@ -75,6 +68,7 @@ export async function runCosigner(target, goesOn) {
       for (const line of faults.slice(0, 3)) target.blame(target.cases, line);
     }
   } finally {
+    votes.running = false;
     await node.stop();
     await cluster.stop({ keep: target.wrong.length > 0 });
   }
@@ -114,66 +108,4 @@ async function ask(node, checker, votes) {
     signature: answer.signature,
   });
   return 'signed';
-}
-
-/** Opens one connection after another to an honest cosigner. */
-async function lie(target, cluster, name, bootId, goesOn) {
-  const port = peerPort(cluster, name);
-  const identity = { ...identityOf(cluster, LIAR), checkServerIdentity: () => undefined };
-  while (goesOn()) {
-    const session = connect(`https://127.0.0.1:${port}`, identity);
-    session.on('error', () => {});
-    const headers = { ':method': 'POST', ':path': EXCHANGE, 'content-type': 'application/grpc+proto', te: 'trailers' };
-    const stream = session.request(headers);
-    await converse(target, stream, bootId, goesOn);
-    session.destroy();
-    await target.pause();
-  }
-}
-
-async function converse(target, stream, bootId, goesOn) {
-  const pool = [];
-  let open = true;
-  let admitted = false;
-  let received = Buffer.alloc(0);
-  const send = (bytes) => {
-    const prefix = Buffer.alloc(5);
-    prefix.writeUInt32BE(bytes.length, 1);
-    if (open) stream.write(Buffer.concat([prefix, bytes]));
-  };
-  stream.on('error', () => {});
-  stream.on('close', () => {
-    open = false;
-  });
-  stream.on('data', (bytes) => {
-    received = Buffer.concat([received, bytes]);
-    while (received.length >= 5 && received.length >= 5 + received.readUInt32BE(1)) {
-      const found = received.subarray(5, 5 + received.readUInt32BE(1));
-      received = received.subarray(5 + found.length);
-      admitted = true;
-      if (found[0] === PING) send(Buffer.concat([Buffer.of(PONG), found.subarray(1)]));
-      if (found[0] === FRAME) pool.splice(0, pool.length >= POOL_MAX ? 1 : 0).length;
-      if (found[0] === FRAME) pool.push(Buffer.from(found));
-    }
-  });
-  send(packet('hello', encode(helloFields(CHAIN, LIAR, bootId))));
-  while (open && goesOn()) {
-    await sleep(PAUSE_MS);
-    if (!admitted) continue;
-    const { random } = target.next();
-    const lies = random.weighted([
-      [3, () => (pool.length === 0 ? packet('ping', random.bytes(9)) : random.pick(pool))],
-      [6, () => (pool.length === 0 ? packet('frame', random.bytes(9)) : mutateFrame(random, random.pick(pool)))],
-      [8, () => packet('frame', encode(liesOf(random, CHAIN, pool)))],
-    ])();
-    send(lies);
-    target.count(open ? 'answer' : 'closed');
-  }
-}
-
-/** Alters the frame inside its packet. The packet itself stays valid, so the frame arrives. */
-function mutateFrame(random, bytes) {
-  let start = 1;
-  while (bytes[start] >= 0x80) start++;
-  return packet('frame', mutateBytes(random, bytes.subarray(start + 1)));
 }

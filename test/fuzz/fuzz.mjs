@@ -7,14 +7,16 @@ import { parseArgs } from 'node:util';
 import { TestNode } from '@quorumsign/privval';
 import { systemClock } from '@quorumsign/runtime';
 import { sleep } from '../support/cluster.mjs';
+import { runBackup } from './backup-target.mjs';
 import { CANARY, createFuzzedCluster, publicKeyOf } from './cluster.mjs';
-import { planCosigner, runCosigner } from './cosigner-target.mjs';
+import { runCosigner } from './cosigner-target.mjs';
 import { GRPC_TARGETS, planGrpc, runGrpc } from './grpc-targets.mjs';
 import { planHttp, runHttp } from './http-target.mjs';
 import { Oracle } from './oracle.mjs';
 import { planPeer, runPeer } from './peer-target.mjs';
 import { unfoundFaults } from './planted.mjs';
 import { planRaw, RAW_TARGETS, runRaw } from './raw-targets.mjs';
+import { runRpc } from './rpc-target.mjs';
 import { Sizes } from './sizes.mjs';
 import { Target } from './target.mjs';
 import { ANSWER_MS_MAX, Canary, ownFaults } from './watch.mjs';
@@ -32,7 +34,9 @@ const TARGETS = {
   ...Object.fromEntries(RAW_TARGETS.map((name) => [name, { plan: planRaw, run: runRaw, signs: true }])),
   ...Object.fromEntries(GRPC_TARGETS.map((name) => [name, { plan: planGrpc, run: runGrpc, signs: true }])),
   peer: { plan: planPeer, run: (target, plan, _chainId, goesOn) => runPeer(target, plan, cluster, goesOn) },
-  cosigner: { plan: planCosigner, run: (target, _plan, _chainId, goesOn) => runCosigner(target, goesOn) },
+  cosigner: { run: (target) => runCosigner(target, minutes * 60_000) },
+  rpc: { run: (target, _plan, _chainId, goesOn) => runRpc(target, goesOn), reads: true },
+  backup: { run: (target, _plan, _chainId, goesOn) => runBackup(target, cluster, goesOn), reads: true },
   http: { plan: planHttp, run: (target, _plan, _chainId, goesOn) => runHttp(target, cluster, goesOn) },
 };
 const NAMES = Object.keys(TARGETS);
@@ -52,7 +56,9 @@ const canaryNode = new TestNode(
   { clock: systemClock, randomBytes: (length) => Uint8Array.from(randomBytes(length)) },
 );
 await canaryNode.start();
-const plans = Object.fromEntries(await Promise.all(names.map(async (name) => [name, await TARGETS[name].plan(name)])));
+const plans = Object.fromEntries(
+  await Promise.all(names.map(async (name) => [name, await TARGETS[name].plan?.(name)])),
+);
 const nodes = Object.fromEntries(
   names.filter((name) => TARGETS[name].signs).map((name) => [`fuzz-${name}`, plans[name].nodes]),
 );
@@ -66,7 +72,7 @@ try {
   await canary.stop();
   await canaryNode.stop();
   await cluster.stop({ keep: values.keep || failed > 0 });
-  for (const plan of Object.values(plans)) plan.close();
+  for (const plan of Object.values(plans)) plan?.close();
 }
 console.log(`\n${passed} passed, ${failed} failed`);
 process.exitCode = failed === 0 ? 0 : 1;
@@ -115,6 +121,8 @@ function report(target) {
   );
   check(`${name}: nothing wrong`, wrong);
   check(`${name}: had cases`, cases > 0 ? [] : ['none; its set-up may need more --minutes']);
+  if (TARGETS[name].reads)
+    check(`${name}: some were read, and some refused`, answer > 0 && refusal > 0 ? [] : ['not both']);
   if (oracle !== undefined)
     check(`${name}: some were signed, so that the rest says something`, signature > 0 ? [] : ['none']);
 }

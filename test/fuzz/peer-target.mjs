@@ -4,18 +4,23 @@
 import { randomBytes } from 'node:crypto';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { PROTOCOL_VERSION, PROTOCOL_VERSION_MIN } from '@quorumsign/peer';
 import { createCertificates } from './cluster.mjs';
 import { call, frame, grpcFrame, oddConnection, PREFACE, SETTINGS } from './http2.mjs';
 import { mutateBytes, mutateFields } from './mutate.mjs';
+import { fieldsOf } from './schema.mjs';
 import { pieces } from './streams.mjs';
 import { captureClientHello, disturbTls, TLS_ANSWER_BYTES_MAX, tlsStream } from './tls.mjs';
-import { delimit, encode } from './wire.mjs';
+import { encode } from './wire.mjs';
 
 export const EXCHANGE = '/quorumsign.peer.v1.Peer/Exchange';
 /** Time until a connection has ended: 3 s for the hello, 0.25 s for the goodbye, and some room. */
 const END_MS = 6000;
-/** A packet is a tag, a length and the content. */
-const TAGS = { hello: 0x0a, frame: 0x12, ping: 0x1a, pong: 0x22, goodbye: 0x2a };
+const KINDS = Object.fromEntries(fieldsOf('Packet').map(({ name, number }) => [name, number]));
+export const VERSIONS = Array.from(
+  { length: PROTOCOL_VERSION - PROTOCOL_VERSION_MIN + 1 },
+  (_, at) => PROTOCOL_VERSION_MIN + at,
+);
 
 export async function planPeer() {
   const certificates = createCertificates();
@@ -23,13 +28,13 @@ export async function planPeer() {
 }
 
 export function packet(kind, content) {
-  return Buffer.concat([Buffer.of(TAGS[kind]), delimit(content)]);
+  return encode([{ field: KINDS[kind], bytes: content }]);
 }
 
-export function helloFields(cluster, name, bootId) {
+export function helloFields(cluster, name, bootId, version) {
   return [
-    { field: 1, varint: 1n },
-    { field: 2, varint: 1n },
+    { field: 1, varint: BigInt(version) },
+    { field: 2, varint: BigInt(version) },
     { field: 3, bytes: Buffer.from(cluster) },
     { field: 4, bytes: Buffer.from(name) },
     { field: 5, bytes: bootId },
@@ -95,7 +100,11 @@ async function asStranger({ port, certificates, clusterName, other }, random) {
     Buffer.concat([
       PREFACE,
       SETTINGS,
-      ...call(1, EXCHANGE, packet('hello', encode(helloFields(clusterName, other, randomBytes(16))))),
+      ...call(
+        1,
+        EXCHANGE,
+        packet('hello', encode(helloFields(clusterName, other, randomBytes(16), random.pick(VERSIONS)))),
+      ),
     ]),
   );
   return stream;
@@ -118,12 +127,12 @@ function odd(random) {
  * is connected, so none of these is accepted.
  */
 function packets({ clusterName, other }, random) {
-  const fields = helloFields(clusterName, other, random.bytes(16));
+  const fields = helloFields(clusterName, other, random.bytes(16), random.pick(VERSIONS));
   const hello = random.weighted([
     [2, () => packet('hello', encode(fields))],
     [5, () => packet('hello', encode(mutateFields(random, fields)))],
     [4, () => mutateBytes(random, packet('hello', encode(fields)))],
-    [2, () => packet(random.pick(Object.keys(TAGS)), random.bytes(random.below(40)))],
+    [2, () => packet(random.pick(Object.keys(KINDS)), random.bytes(random.below(40)))],
     [1, () => Buffer.alloc(0)],
   ])();
   const [headers] = call(1, EXCHANGE, Buffer.alloc(0));

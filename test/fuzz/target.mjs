@@ -30,6 +30,18 @@ export class Target {
     return { number, random: new Random(this.seed, this.name, number), height: 1n + BigInt(Math.floor(number / 4)) };
   }
 
+  /** Runs a case of a reader in this process. @param refusals - the classes of error that it may throw */
+  async read(refusals, run) {
+    const { number, random } = this.next();
+    try {
+      await run(random);
+      this.count('answer');
+    } catch (error) {
+      if (refusals.some((each) => error instanceof each)) this.count('refusal');
+      else this.blame(number, error.stack);
+    }
+  }
+
   pause() {
     return sleep(PAUSE_MS);
   }

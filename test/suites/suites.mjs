@@ -74,7 +74,12 @@ export const SUITES = [
     shows: 'that suite finds a planted bug',
     long: [300, 'npm run chaos -- --bug --only all-killed --rounds 30'],
   },
-  { name: 'fuzz', shows: '[bad input at every port](fuzz/README.md)', long: [1200, 'npm run fuzz -- --minutes 10'] },
+  {
+    name: 'fuzz',
+    shows: '[bad input at every port, in RPC answers and in backups](fuzz/README.md)',
+    short: [300, 'npm run fuzz -- --minutes 0.3 --seed 1'],
+    long: [1200, 'npm run fuzz -- --minutes 10'],
+  },
   { name: 'installs', shows: 'each way to install, until it signs', both: [600, 'npm run test:installs'] },
   { name: 'release', shows: 'a release is made and installed', long: [600, 'npm run test:release'] },
   {

@@ -1,6 +1,6 @@
 /** The results of `/status`, `/commit` and `/validators`, as Tendermint 0.34 to CometBFT 1.0 write them. */
 
-import { encodeVoteSignBytes, ROUND_MAX, type Timestamp } from '@quorumsign/sign-state';
+import { encodeVoteSignBytes, ROUND_MAX, SignBytesError, type Timestamp } from '@quorumsign/sign-state';
 import { z } from 'zod';
 import { EndpointError } from '../problem.js';
 import type { VerifiedPrecommit } from '../reading.js';
@@ -88,12 +88,22 @@ export function precommitsIn(
     if (found === undefined) return [];
     const { block_id_flag: flag, timestamp, signature } = parseResult(ownEntry, 'commit', found);
     const vote = { type: 'precommit', chainId: keys.chainId, height, round, timestamp } as const;
-    const signBytes = encodeVoteSignBytes({ ...vote, blockId: flag === FLAG_NIL ? undefined : blockId });
+    const signBytes = signBytesOf({ ...vote, blockId: flag === FLAG_NIL ? undefined : blockId });
     const verified = keys.verify(height, { publicKey, signBytes, signature: Buffer.from(signature, 'base64') });
     if (verified !== undefined) return [verified];
     const text = `its commit of height ${height} has a forged signature of this validator. Do not use this endpoint`;
     throw new EndpointError('forged', text, FORGED_RETRY_MS);
   });
+}
+
+/** @throws EndpointError `malformed` */
+function signBytesOf(vote: Parameters<typeof encodeVoteSignBytes>[0]): Uint8Array {
+  try {
+    return encodeVoteSignBytes(vote);
+  } catch (error) {
+    if (!(error instanceof SignBytesError)) throw error;
+    throw new EndpointError('malformed', `its commit of height ${vote.height} has a precommit that nobody can sign`);
+  }
 }
 
 function isVoteOf(entry: unknown, address: string): boolean {
