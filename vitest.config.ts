@@ -10,7 +10,7 @@ export default defineConfig({
   ssr: { resolve: { conditions } },
   test: {
     include: ['packages/*/test/**/*.test.ts', 'test/unit/**/*.test.ts'],
-    setupFiles: ['test/support/match-patterns.ts'],
+    setupFiles: ['test/support/match-patterns.ts', 'test/support/open-files.ts'],
     // Much longer than any test takes alone, because the machine may be busy.
     testTimeout: 120_000,
     hookTimeout: 120_000,

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Cosigner } from '@quorumsign/cosigner';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { run } from '../src/index.js';
 import { main } from '../src/main.js';
 import { fakeCosigner, testContext } from './context.js';
@@ -42,7 +42,13 @@ describe('a cosigner that stops for safety', () => {
   it('ends the process at once with its exit code, and is not stopped in order', async () => {
     const home = await createHome();
     const calls: string[] = [];
-    const context = testContext(folder, { createCosigner: async () => deadCosigner(calls) });
+    const context = testContext(folder, {
+      createCosigner: async (_config, { store }) => {
+        // The store stays locked until the process ends, and this process goes on.
+        onTestFinished(() => store?.close());
+        return deadCosigner(calls);
+      },
+    });
     const exits: number[] = [];
     await main(['start', '--home', home, '--yes'], context, (code) => exits.push(code));
     expect(exits).toEqual([3]);

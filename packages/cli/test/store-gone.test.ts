@@ -5,14 +5,21 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createAdminServer } from '@quorumsign/console';
 import { createCosigner } from '@quorumsign/cosigner';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { run } from '../src/index.js';
 import { testContext } from './context.js';
 import { freePort } from './ports.js';
 
 it('a cosigner whose store is removed stops', async () => {
   const { folder, home } = await createHome();
-  const running = testContext(folder, { createCosigner });
+  const running = testContext(folder, {
+    createCosigner: async (config, deps) => {
+      const cosigner = await createCosigner(config, deps);
+      // A real process ends after a stop for safety. Here the cosigner would go on dialling its peers.
+      onTestFinished(() => cosigner.stop());
+      return cosigner;
+    },
+  });
   const ended = run(['start', '--home', home], running);
   await expect.poll(() => running.err, { timeout: 60_000 }).toContain('"started"');
   await rm(join(home, 'store'), { recursive: true });
