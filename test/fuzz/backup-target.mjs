@@ -28,7 +28,6 @@ const STANDING = {
   earlier: [{ life: 0, height: 9n }],
   hold: 'operator',
   number: 1,
-  withdrawn: 1n,
 };
 
 export async function runBackup(target, cluster, goesOn) {
