@@ -3,6 +3,8 @@ import { drawPlan } from '../src/index.js';
 import { CHAINS, UnevenCluster } from './uneven-cluster.js';
 
 const SEEDS = Number(process.env.QUORUMSIGN_SEEDS ?? 20);
+/** The best member restarts soon after it was made leader. */
+const RESTARTED_LEADER = 495;
 const BLOCK_MS = 1500;
 /** More than two cooldowns. */
 const WATCHED_BLOCKS = 17;
@@ -41,7 +43,7 @@ function play(seed: number): { changes: number; problem: string | undefined } {
 it(
   'with removals, resets and slow members together, the leader changes at most once after the view is stable, and can then sign the most chains',
   () => {
-    const played = Array.from({ length: SEEDS }, (_, at) => play(at + 1));
+    const played = [...Array.from({ length: SEEDS }, (_, at) => at + 1), RESTARTED_LEADER].map(play);
     expect(played.flatMap(({ problem }) => problem ?? [])).toEqual([]);
     expect(played.map(({ changes }) => changes)).toContain(1);
   },

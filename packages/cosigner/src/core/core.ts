@@ -327,6 +327,7 @@ export class CosignerCore {
     this.#connections.delete(peer);
     signer.connectionLost(peer);
     requests.removeOrigin(peer);
+    this.#components.policy.disconnected(peer);
     log.peerLost(peer);
     const member = this.#options.members.find(({ name }) => name === peer);
     if (member !== undefined) coordinator.sessions.peerLost(member);

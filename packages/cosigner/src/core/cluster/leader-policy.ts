@@ -95,6 +95,14 @@ export class LeaderPolicy {
     if (isNewTerm) this.#uselessAnswers = 0;
   }
 
+  /**
+   * A leader that restarts has not passed the leadership on, so it may lead again for the sake of a
+   * chain. A Byzantine leader gains nothing by that, because it could have stayed.
+   */
+  disconnected(peer: string): void {
+    if (this.#deps.log.leader === peer && this.#isCooling(peer)) this.#coolForNearnessOnly(peer);
+  }
+
   /** A node has asked. @param origin - undefined for a node of this cosigner */
   asked(chainId: string, origin: Origin | undefined): void {
     const { options, view, log, nowMs } = this.#deps;
@@ -188,8 +196,12 @@ export class LeaderPolicy {
       this.#forwarded = { sinceMs: nowMs(), count: 0 };
       if (next.isQuick) this.#moveTo(next.name);
       // Each measurement slows a vote. But the member must stay free to lead for the sake of a chain.
-      else this.#triedMs.set(next.name, nowMs() - COOLDOWN_MS);
+      else this.#coolForNearnessOnly(next.name);
     }
+  }
+
+  #coolForNearnessOnly(member: string): void {
+    this.#triedMs.set(member, this.#deps.nowMs() - COOLDOWN_MS);
   }
 
   #isCooling(member: string, forMs: number = COOLDOWN_MS): boolean {
