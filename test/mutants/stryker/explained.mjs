@@ -14,7 +14,6 @@ const BY_OPERATOR = because('The gate only asks whether a claim is from a file.'
 export const EXPLAINED = {
   'packages/cosigner/src/core/permission/gate.ts': [
     strings(2),
-    because('The filter before it leaves only members with a mark.', ['each?.covers', 'each.covers']),
     because('No height is greater than undefined.', ['farAbove !== undefined', 'true']),
   ],
   'packages/cosigner/src/core/permission/entries.ts': [

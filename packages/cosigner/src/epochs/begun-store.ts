@@ -1,7 +1,8 @@
 /** The state of a store in which an epoch has just begun. */
 
-import { isNextKeyId } from '@quorumsign/sign-state';
+import { compareHrs, isNextKeyId } from '@quorumsign/sign-state';
 import { type Epoch, NO_EPOCH } from '../core/epoch.js';
+import { ImpossibleError } from '../core/errors.js';
 import { lifeOf } from '../core/lives/chain-lives.js';
 import { neverSignedBudget, timeOf } from '../core/signer/chain-heights.js';
 import { beginBudget } from '../core/signer/height-budget.js';
@@ -25,6 +26,9 @@ export function atEpoch(
   const staysInLife = (chainId: string): boolean => lifeOf(old, chainId) === lifeOf({ lives }, chainId);
   const kept = old.marks.filter(({ chainId }) => staysInLife(chainId));
   const marks = new Map([...kept, ...carried].map((mark) => [mark.chainId, mark]));
+  for (const mark of kept)
+    if (compareHrs(marks.get(mark.chainId) ?? mark, mark) < 0)
+      throw new ImpossibleError(`the mark of ${mark.chainId} would fall in the next epoch`);
   const heights = new Map<string, HeightBudget>([...old.heights].filter(([chainId]) => staysInLife(chainId)));
   for (const { chainId } of chains) {
     if (heights.has(chainId) || isNextKeyId(chainId)) continue;

@@ -240,6 +240,43 @@ describe('a mistyped floor', () => {
     expect(cluster.states()).toEqual(all('70'));
   });
 
+  it.each([
+    ['a resume after a pause', (cluster) => [cluster.pause('a'), cluster.release('a', 200n)]],
+    ['a second resume', (cluster) => cluster.release('a', 200n)],
+    ['the files', (cluster) => cluster.list(THREE, { floor: 200n })],
+  ])('gives way to a lower floor that came later, by %s', (_title, give) => {
+    const cluster = standingBy();
+    cluster.release('a', 900n);
+    give(cluster);
+    cluster.kill('a');
+    cluster.release('b', 90n, { replaces: 900n });
+    expect(cluster.states()).toEqual(all('200', 2));
+  });
+
+  it('that has replaced itself survives the next correction', () => {
+    const cluster = standingBy();
+    cluster.release('a', 500n);
+    cluster.release('a', 500n, { replaces: 500n });
+    cluster.release('a', 900n);
+    cluster.release('a', 20n, { replaces: 900n });
+    expect(cluster.states()).toEqual(all('500'));
+  });
+
+  it('can be corrected twice over with a safety margin', () => {
+    const cluster = signing(FOUR, 3);
+    for (const name of ['a', 'b']) cluster.release(name, 900n);
+    const kinds = ['a', 'b', 'a', 'b'].map((name) => cluster.release(name, 90n, { replaces: 900n }).kind);
+    expect(kinds).toEqual(['refused', 'done', 'refused', 'done']);
+  });
+
+  it.each(THREE)('in the file of %s does not spread by a refresh', (name) => {
+    const cluster = signing();
+    cluster.list([name], { floor: 900n });
+    cluster.authorise(cluster.change(THREE, 2, THREE), THREE);
+    cluster.run(2000);
+    expect(cluster.states()).toEqual(THREE.map((each) => (each === name ? '900' : '1')));
+  });
+
   it('does not come back with a member that has missed two corrections', () => {
     const cluster = standingBy();
     cluster.release('a', 700n);

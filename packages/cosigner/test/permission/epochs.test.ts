@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { CHAIN_RECORDS_MAX } from '../../src/core/capacity.js';
+import { othersOf } from '../../src/core/lives/chain-lives.js';
 import { type ChainRecord, NO_RECORD } from '../../src/core/storage/chain-record.js';
 import { foldRecords, markRecord } from '../../src/core/storage/records.js';
+import { atEpoch } from '../../src/epochs/begun-store.js';
 import { chainsToCarry, LONE_CHAINS_MAX, recordToBegin } from '../../src/epochs/proofs/carried-records.js';
 import type { VerifiedClosing } from '../../src/epochs/proofs/closings.js';
 import { CHAIN } from '../epochs/epoch-cluster.js';
@@ -90,6 +92,23 @@ it('a signature that the chain has shown refutes a floor after a refresh too', (
   cluster.run(2000);
   expect(cluster.epochs()).toEqual([2, 2, 2]);
   expect(cluster.release('a', 5n)).toMatchObject({ code: 'SIGNED_ABOVE' });
+});
+
+it('a mark that would fall in the next epoch stops the process', () => {
+  const next = { shareSet: { members: [], chains: [] }, marks: [at(4n)], lives: new Map() };
+  expect(() => atEpoch(next, { name: 'a', wallMs: 0 }, foldRecords([markRecord(at(5n))]))).toThrow('would fall');
+});
+
+it('the highest mark of all earlier lives is known after any number of resets', () => {
+  expect([
+    ...othersOf(
+      new Map([
+        [0, at(1025n)],
+        [1, at(9n)],
+      ]),
+      5,
+    ),
+  ]).toEqual([[1, at(1025n)]]);
 });
 
 const record = (hold: ChainRecord['hold'], number: number): ChainRecord => ({

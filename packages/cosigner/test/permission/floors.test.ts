@@ -1,6 +1,15 @@
 import { floorMark } from '@quorumsign/sign-state';
 import { expect, it } from 'vitest';
-import { believedWithdrawn, layered, withFloor, withoutFloors, withVote } from '../../src/core/permission/floors.js';
+import {
+  believedWithdrawn,
+  hasFloor,
+  isAbove,
+  layered,
+  typedFloors,
+  withFloor,
+  withoutFloors,
+  withVote,
+} from '../../src/core/permission/floors.js';
 
 const at = (height: number) => floorMark(BigInt(height), 'chain-1', 0);
 const stack = (sure: number, top: number, ...below: number[]) => ({
@@ -25,6 +34,12 @@ it('corrects no vote, and no state with sign bytes', () => {
   expect(withoutFloors(withVote(stack(5, 700, 60), at(70)), () => true)).toEqual({ mark: at(70) });
   expect(withoutFloors(withFloor(stack(5, 700), state), () => true)).toEqual({ mark: state });
   expect(withFloor(stack(5, 700), undefined)).toEqual(stack(5, 700));
+});
+
+it('has a floor that is among the typed ones, or not above the votes', () => {
+  expect([4, 5, 6, 7, 8, 9, 10].filter((height) => hasFloor(stack(5, 9, 7), at(height)))).toEqual([4, 5, 7, 9]);
+  expect(typedFloors({ mark: at(5) })).toEqual([]);
+  expect(isAbove(undefined, undefined)).toBe(false);
 });
 
 it('believes the last corrections that more members name than may lie', () => {

@@ -162,6 +162,12 @@ describe('the gate, with a mistyped floor,', () => {
     ['a correction that names another value', corrects, { own: typed(901n) }, missing],
     ['a correction where there is no mark', corrects, { peers: [{ mark: undefined }] }, missing],
     ['to correct a vote', corrects, { own: voted(900n) }, { code: 'NOT_CORRECTABLE', height: 900n }],
+    [
+      'a vote of one member of two',
+      { replaces: 900n },
+      { peers: [{ mark: floor(900n) }, { mark: floor(5n) }] },
+      { code: 'NOT_CORRECTABLE', height: 900n },
+    ],
     ['a file that still has it', FILE, { withdrawn: [100n] }, { code: 'WITHDRAWN', height: 100n }],
   );
   grants(

@@ -81,6 +81,8 @@ export interface Grant {
   readonly kind: 'granted';
   /** Nothing at or below it may be signed. Undefined: the key has never signed. */
   readonly floor: MarkRecord | undefined;
+  /** The claim's own floor. It counts again if a higher one turns out to be mistyped. */
+  readonly claimed: MarkRecord | undefined;
   /** The heights of the typed floors that give way to this one. */
   readonly withdrawn: readonly bigint[];
   readonly warnings: readonly GateWarning[];

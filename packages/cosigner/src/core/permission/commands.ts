@@ -12,8 +12,8 @@ import { FAR_HEIGHTS_MIN } from '../sight/witnesses.js';
 import type { ChainRecord } from '../storage/chain-record.js';
 import type { Evidence, MemberMark } from './claims.js';
 import { highestSigned, ownEvidence, type PermissionContext } from './context.js';
-import { isAbove, withoutFloors } from './floors.js';
-import { isSameKey } from './following.js';
+import { isAbove, typedFloors, withoutFloors } from './floors.js';
+import { isSameKey, lacksClaim } from './following.js';
 import { askGate } from './gate.js';
 import { holdText, refusalText } from './gate-words.js';
 import { highestOf } from './highest-of.js';
@@ -37,7 +37,7 @@ import {
   refused,
   tooFew,
 } from './orders.js';
-import { afterResume, type Resume, storeResume } from './resuming.js';
+import { afterResume, needsNumber, type Resume, storeResume } from './resuming.js';
 
 /** Once t members have answered, the others that are connected get this long. */
 const STRAGGLERS_MS = 500;
@@ -118,7 +118,7 @@ export class Commands {
     }
     if (!isOver && outcome === undefined) return;
     this.#commands.delete(chainId);
-    if (command.offer !== undefined) this.#notes.tell(chainId);
+    if (command.offer ?? command.decided?.resume?.coveredClaim) this.#notes.tell(chainId);
   }
 
   /** Holds a resume against what this cosigner and these peers know. It changes nothing. */
@@ -158,9 +158,11 @@ export class Commands {
     // A member has that floor as a vote, as an older release does. The correction would change nothing.
     if (replaces !== undefined && verdict.floor?.height === replaces && isAbove(verdict.floor, claim?.floor))
       return refused('NOT_CORRECTABLE', refusalText(chainId, { code: 'NOT_CORRECTABLE', height: replaces }));
-    const isCorrection = replaces !== undefined;
-    // With a number of its own, no peer that has missed it can bring the old floor or key back.
-    return { grant: verdict, keys, number: hold + Number(isCorrection || keys !== undefined) };
+    const isCovered = [permits.mark(chainId), ...answers]
+      .flatMap(typedFloors)
+      .some((each) => each.height !== replaces && isAbove(each, floor));
+    const resume = { grant: verdict, keys, coveredClaim: isCovered ? floor : undefined };
+    return { ...resume, number: hold + Number(needsNumber(resume)) };
   }
 
   /** A pause that cannot succeed would only take this member out, until enough others are upgraded. */
@@ -237,6 +239,7 @@ export class Commands {
         (note) =>
           vouches(note) &&
           (note.isOlder || note.number >= decided.number) &&
+          (note.isOlder || note.isOffer || !lacksClaim(note, resume.coveredClaim)) &&
           !isAbove(resume.grant.floor, highestOf([note.resumed, note.mark])),
       );
     // A lower hold does not count, because a resume that names it may be under way.

@@ -37,6 +37,11 @@ export function withFloor(member: MemberMark, floor: MarkRecord | undefined): Me
   return layered(sureMark(member), [...typedFloors(member), floor]);
 }
 
+/** Whether this floor would still count if all others were corrected. */
+export function hasFloor(member: MemberMark, floor: MarkRecord): boolean {
+  return !isAbove(floor, sureMark(member)) || typedFloors(member).some((each) => compareHrs(each, floor) === 0);
+}
+
 export function withoutFloors(member: MemberMark, isWrong: (height: bigint) => boolean): MemberMark {
   const kept = typedFloors(member).filter(({ height }) => !isWrong(height));
   return layered(sureMark(member), kept);

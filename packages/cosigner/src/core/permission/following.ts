@@ -8,8 +8,9 @@
 import { compareHrs, equalBytes, type MarkRecord } from '@quorumsign/sign-state';
 import { keysOf } from '../keys/chain-keys.js';
 import { QUIET_BLOCKS } from '../sight/quiet.js';
+import type { MemberMark } from './claims.js';
 import { isUntried, ownEvidence, type PermissionContext } from './context.js';
-import { believedWithdrawn, isAbove, sureMark } from './floors.js';
+import { believedWithdrawn, hasFloor, isAbove, sureMark } from './floors.js';
 import { askGate } from './gate.js';
 import { highestOf } from './highest-of.js';
 import { type Note, vouches } from './notes.js';
@@ -19,6 +20,7 @@ export function follow(context: PermissionContext, chainId: string, notes: reado
   if (notes.length === 0) return;
   followHold(context, chainId, notes);
   followResume(context, chainId, notes);
+  for (const { coveredClaim } of notes) keepCoveredClaim(context, chainId, coveredClaim);
   followSecondSigner(context, chainId, notes);
   if (isUntried(context, chainId)) followMarks(context, chainId, notes);
 }
@@ -60,8 +62,10 @@ function followResume(context: PermissionContext, chainId: string, notes: readon
   if (pause === undefined && number === own.number && !isAbove(floor, own.resumed)) return;
   if (pause !== undefined && isOvertaken(context, chainId, notes, number)) return;
   // A peer with this cosigner's own number may have missed that such a floor was right after all.
-  const withdrawn = believedWithdrawn(number > own.number ? agreed.map((each) => each.withdrawn) : [], liars);
+  const theirs = believedWithdrawn(number > own.number ? agreed.map((each) => each.withdrawn) : [], liars);
   const { own: mine, canBeAt } = ownEvidence(context, chainId);
+  // An earlier correction may have put the right step in the place of a floor at the same height.
+  const withdrawn = theirs.filter((height) => !own.withdrawn.includes(height) || height === mine?.mark?.height);
   const verdict = askGate(
     { chainId, by: 'peer', floor, withdrawn },
     {
@@ -73,6 +77,18 @@ function followResume(context: PermissionContext, chainId: string, notes: readon
   if (verdict.kind === 'refused') return;
   if (own.hold === 'new') takeVotes(context, chainId, notes);
   storeResume(context, chainId, { grant: verdict, number, keys });
+}
+
+export function lacksClaim(member: MemberMark & Pick<Note, 'withdrawn'>, floor: MarkRecord | undefined): boolean {
+  return floor !== undefined && !hasFloor(member, floor) && !member.withdrawn.includes(floor.height);
+}
+
+/** It changes nothing now, but no later correction of the floor above it may go lower. */
+function keepCoveredClaim({ permits }: PermissionContext, chainId: string, floor: MarkRecord | undefined): void {
+  const [own, record] = [permits.mark(chainId), permits.record(chainId)];
+  if (!lacksClaim({ ...record, ...own }, floor) || isAbove(floor, own.mark)) return;
+  const verdict = askGate({ chainId, by: 'peer', floor }, {});
+  if (verdict.kind === 'granted') permits.setFloor(chainId, verdict, record);
 }
 
 /** Whether something has happened since that resume which the peers that vouch for it may not know. */

@@ -25,7 +25,7 @@ export function askGate(claim: Claim, evidence: Evidence): GateVerdict {
     tooHigh(floor, claim, evidence);
   if (refusal !== undefined) return { kind: 'refused', refusal };
   const withdrawn = claim.replaces === undefined ? (claim.withdrawn ?? []) : [claim.replaces];
-  return { kind: 'granted', floor, withdrawn, warnings: warningsOf(known, claim, evidence) };
+  return { kind: 'granted', floor, claimed: claim.floor, withdrawn, warnings: warningsOf(known, claim, evidence) };
 }
 
 /** The record of a chain whose hold, and every earlier one, a grant has ended. */

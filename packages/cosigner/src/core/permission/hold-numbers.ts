@@ -1,8 +1,7 @@
 /** Finds the number that a resume has to name, and gives a pause one that no earlier resume can end. */
 
-import type { ChainRecord } from '../storage/chain-record.js';
 import type { PermissionContext } from './context.js';
-import { believed, isSameKey } from './following.js';
+import { believed } from './following.js';
 import { type Note, type Notes, offerMs } from './notes.js';
 
 /** A pause has its number from the clock of its machine, which may have the wrong time zone. */
@@ -25,7 +24,7 @@ export class HoldNumbers {
   last(chainId: string, answers: readonly Note[]): number {
     const { permits, liars } = this.#context;
     const own = permits.record(chainId);
-    const holds = answers.filter((note) => namesHold(note, own));
+    const holds = answers.filter(namesHold);
     return Math.max(own.number, believed(answers, liars)?.number ?? 0, this.#highest(holds));
   }
 
@@ -66,7 +65,6 @@ export class HoldNumbers {
 }
 
 /** An offer has the number of the hold that it would end, unless it replaces a floor or a key. */
-function namesHold({ hold, isOffer, withdrawn, keys }: Note, own: ChainRecord): boolean {
-  if (!isOffer) return hold !== undefined;
-  return withdrawn.every((height) => own.withdrawn.includes(height)) && isSameKey(keys[0], own.keys[0]);
+function namesHold({ hold, isOffer, isRenumbered }: Note): boolean {
+  return isOffer ? !isRenumbered : hold !== undefined;
 }

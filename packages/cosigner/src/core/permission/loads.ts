@@ -1,6 +1,6 @@
 /** Takes each load of quorumsign.yaml to the chain records, by the rule of `entries.ts` and through the gate. */
 
-import { compareHrs, equalBytes, type MarkRecord } from '@quorumsign/sign-state';
+import { equalBytes, type MarkRecord } from '@quorumsign/sign-state';
 import { CHAIN_RECORDS_MAX } from '../capacity.js';
 import { keysOf } from '../keys/chain-keys.js';
 import { type ChainRecord, storedRecord } from '../storage/chain-record.js';
@@ -8,6 +8,7 @@ import type { CoreChain } from '../types.js';
 import type { GateRefusal, GateVerdict } from './claims.js';
 import { isUntried, ownEvidence, type PermissionContext } from './context.js';
 import { judgeEntry } from './entries.js';
+import { hasFloor } from './floors.js';
 import { askGate, released } from './gate.js';
 import { refusalText } from './gate-words.js';
 import { highestOf } from './highest-of.js';
@@ -105,9 +106,7 @@ export class Loads {
 
   /** No signature is shown to the gate: one above the floor of an untried chain pauses it (`second-signer.ts`). */
   #ask(chainId: string, floor: MarkRecord | undefined): GateVerdict {
-    const { mark } = this.#context.permits.mark(chainId);
-    const isNews = floor !== undefined && (mark === undefined || compareHrs(floor, mark) > 0);
-    return isNews
+    return floor !== undefined && !hasFloor(this.#context.permits.mark(chainId), floor)
       ? askGate({ chainId, by: 'file', floor }, ownEvidence(this.#context, chainId))
       : askGate({ chainId, by: 'file', floor: undefined }, {});
   }

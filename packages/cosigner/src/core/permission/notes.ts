@@ -12,6 +12,7 @@ import { SUSPECTS_MAX } from '../sight/second-signer.js';
 import { type ChainRecord, type Precommit, readRecord, sentPrecommit, sentRecord } from '../storage/chain-record.js';
 import { markFromPeer, reportedMark } from '../wire/reported-mark.js';
 import { isUntried, type PermissionContext } from './context.js';
+import { needsNumber, type Resume } from './resuming.js';
 
 /** Asks for an answer that no command waits for. */
 export const PLAIN_QUESTION = 1;
@@ -33,6 +34,9 @@ export interface Note extends ChainRecord {
   /** It has the chain, and its epoch is open. */
   readonly serves: boolean;
   readonly isOffer: boolean;
+  /** These two are of its resume that is under way. */
+  readonly isRenumbered: boolean;
+  readonly coveredClaim: MarkRecord | undefined;
   /** Its release knows no numbered hold, and answers no question. */
   readonly isOlder: boolean;
   /** The last question of this cosigner that it had read. */
@@ -43,6 +47,7 @@ export interface Note extends ChainRecord {
 export interface Asking {
   readonly question: number;
   readonly offer: ChainRecord | undefined;
+  readonly decided?: { readonly resume?: Resume };
 }
 
 interface Heard {
@@ -127,12 +132,15 @@ export class Notes {
     const { mark, covers } = permits.mark(chainId);
     // An older release takes any floor of a resume for the end of its stand-by.
     const resumed = record.hold === undefined && chains.has(chainId) ? record.resumed : undefined;
+    const resume = asking?.decided?.resume;
     const note: PauseNote = {
       pause: sentRecord(chainId, { ...record, resumed, covers }),
       suspects: sight.judge.suspects(chainId).map(sentPrecommit),
       holdsBack: permits.of(chainId) !== undefined,
       serves: chains.has(chainId) && !signer.closing.isClosed,
       isOffer: offer !== undefined,
+      isRenumbered: resume && needsNumber(resume),
+      coveredClaim: resume?.coveredClaim && reportedMark(resume.coveredClaim, true),
       mark: mark && reportedMark(mark, true),
       answers: heard?.question,
     };
@@ -150,7 +158,16 @@ export class Notes {
   /** @returns undefined if it is of another life of the chain */
   #read(
     peer: string,
-    { pause, mark, holdsBack, serves = true, isOffer = false, answers = 0 }: PauseNote,
+    {
+      pause,
+      mark,
+      holdsBack,
+      serves = true,
+      isOffer = false,
+      answers = 0,
+      isRenumbered = false,
+      coveredClaim,
+    }: PauseNote,
   ): Note | undefined {
     if (pause === undefined || pause.life !== this.#context.lives.own(pause.chainId)) return undefined;
     const record = readFromPeer('FRAME_MALFORMED', isMarkError, () => readRecord({ ...pause, foreign: undefined }));
@@ -158,6 +175,10 @@ export class Notes {
       ...record,
       foreign: pause.foreign && this.#verified(pause.chainId, pause.foreign),
       mark: mark?.chainId === pause.chainId ? markFromPeer(mark) : undefined,
+      // Without its sign bytes it can be corrected, so one peer's word is enough for it.
+      coveredClaim:
+        coveredClaim?.chainId === pause.chainId ? { ...markFromPeer(coveredClaim), signBytes: undefined } : undefined,
+      isRenumbered,
       isOlder: pause.permit === undefined,
       peer,
       holdsBack,

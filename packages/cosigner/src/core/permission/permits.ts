@@ -140,11 +140,11 @@ export class Permits {
   }
 
   /** Sets the floor of a grant, and stores the record that goes with it. */
-  setFloor(chainId: string, { floor, withdrawn }: Grant, record: ChainRecord): void {
+  setFloor(chainId: string, { floor, claimed, withdrawn }: Grant, record: ChainRecord): void {
     const { signer, batches } = this.#deps;
     const before = this.mark(chainId);
     const corrected = withoutFloors(before, (height) => floor !== undefined && withdrawn.includes(height));
-    const { mark, covers } = withFloor(corrected, floor);
+    const { mark, covers } = withFloor(withFloor(corrected, floor), isAbove(floor, claimed) ? claimed : undefined);
     if (mark !== undefined && isAbove(before.mark, mark)) {
       batches.write([voidingRecord(chainId, record)]);
       signer.lower(mark);

@@ -11,8 +11,15 @@ export interface Resume {
   readonly grant: Grant;
   /** Of the hold that it ends. */
   readonly number: number;
+  /** The claim's floor, if a member has a higher typed one. */
+  readonly coveredClaim?: MarkRecord | undefined;
   /** The keys to record, if they were replaced on purpose. */
   readonly keys: readonly Uint8Array[] | undefined;
+}
+
+/** With a number of its own, no peer that has missed it can bring the old floor or key back. */
+export function needsNumber({ grant, keys }: Pick<Resume, 'grant' | 'keys'>): boolean {
+  return grant.withdrawn.length > 0 || keys !== undefined;
 }
 
 export function afterResume(record: ChainRecord, { grant, number, keys = record.keys }: Resume): ChainRecord {

@@ -4,7 +4,7 @@ import { chainOfKeyId, equalBytes, isFloor, type MarkRecord, tryParseSignBytes }
 import { type ChainLives, FIRST_LIFE, marksByLife } from '../../core/lives/chain-lives.js';
 import { safetyMargin } from '../../core/safety-margin.js';
 import { type ChainRecord, NO_RECORD, recordInLife } from '../../core/storage/chain-record.js';
-import { type ClosedChain, coversToBegin, withoutLoneFloors } from '../proofs/carried-floors.js';
+import { type ClosedChain, coversToBegin, withoutFileFloors } from '../proofs/carried-floors.js';
 import { inLife, lifeToBegin, otherLives } from '../proofs/carried-lives.js';
 import { type Carrying, markOfOther, markToBegin, SUSPICIOUS_AHEAD, tooHigh } from '../proofs/carried-marks.js';
 import { chainsToCarry, recordToBegin } from '../proofs/carried-records.js';
@@ -108,7 +108,12 @@ export class Beginning {
         lowersThreshold,
         hasVoted,
       });
-      const chain = { chainId, life, closings: verified.map((closing) => inLife(closing, chainId, life)) };
+      const chain = {
+        chainId,
+        life,
+        keepsOwnFloors: !isNew && !lowersThreshold,
+        closings: verified.map((closing) => inLife(closing, chainId, life)),
+      };
       const mark = this.#markOf(chain, { ...carrying, mayWait, own: own.get(life) });
       if (mark === 'waits') return mark;
       if (mark !== undefined) marks.push(mark);
@@ -135,7 +140,7 @@ export class Beginning {
     const heights = ofLife.map(({ marks }) => marks.get(chainId)?.height ?? 0n);
     const isDoubtful = carrying.liars > 0 && heights.some((a) => heights.some((b) => a - b > SUSPICIOUS_AHEAD));
     const signedHeight = isDoubtful ? this.#highestSigned(chainId, life) : 0n;
-    const believed = withoutLoneFloors(chain, { ...carrying, signedHeight });
+    const believed = withoutFileFloors(chain, { ...carrying, signedHeight });
     this.#warnOfHighMarks(chainId, believed, { ...carrying, signedHeight });
     return markToBegin(chainId, believed, { ...carrying, signedHeight });
   }

@@ -15,19 +15,22 @@ import type { VerifiedClosing } from './closings.js';
 export interface ClosedChain {
   readonly chainId: string;
   readonly life: number;
+  /** The member stays, and as many must sign as before. */
+  readonly keepsOwnFloors: boolean;
   /** With their marks in that life. */
   readonly closings: readonly VerifiedClosing[];
 }
 
 /**
- * A far floor in one member's file stays with that member. Otherwise the others would take its closing
- * for a lie, and might wait for good in an epoch that is closed.
+ * A floor in a member's file does not spread to the members that stay, or a scheduled refresh would let
+ * one typo stop the cluster. New members take it, unless it is so far off that they would doubt the
+ * whole closing, and wait for good in an epoch that is closed.
  */
-export function withoutLoneFloors(chain: ClosedChain, carrying: Carrying): VerifiedClosing[] {
-  const doubted = tooHigh(chain.chainId, chain.closings, carrying);
+export function withoutFileFloors(chain: ClosedChain, carrying: Carrying): VerifiedClosing[] {
+  const local = chain.keepsOwnFloors ? chain.closings : tooHigh(chain.chainId, chain.closings, carrying);
   return chain.closings.map((closing) => {
     const { covers, resumed } = recordOf(closing, chain);
-    return covers && doubted.includes(closing) ? withMark(closing, chain, highestOf([covers.mark, resumed])) : closing;
+    return covers && local.includes(closing) ? withMark(closing, chain, highestOf([covers.mark, resumed])) : closing;
   });
 }
 

@@ -162,7 +162,15 @@ export interface PauseNote {
     | undefined;
   /** `pause` is not on the sender's disk: it is what a resume proposes. */
   isOffer?: boolean | undefined;
-  mark?: ReportedMark | undefined;
+  mark?:
+    | ReportedMark
+    | undefined;
+  /** The offer replaces a floor or a key, so its number is one above the hold that it would end. */
+  isRenumbered?:
+    | boolean
+    | undefined;
+  /** The floor of a resume that is under way, if a higher typed floor covers it. */
+  coveredClaim?: ReportedMark | undefined;
 }
 
 export interface SignedPrecommit {
@@ -1355,6 +1363,8 @@ function createBasePauseNote(): PauseNote {
     serves: undefined,
     isOffer: undefined,
     mark: undefined,
+    isRenumbered: undefined,
+    coveredClaim: undefined,
   };
 }
 
@@ -1383,6 +1393,12 @@ export const PauseNote: MessageFns<PauseNote> = {
     }
     if (message.mark !== undefined) {
       ReportedMark.encode(message.mark, writer.uint32(66).fork()).join();
+    }
+    if (message.isRenumbered !== undefined) {
+      writer.uint32(72).bool(message.isRenumbered);
+    }
+    if (message.coveredClaim !== undefined) {
+      ReportedMark.encode(message.coveredClaim, writer.uint32(82).fork()).join();
     }
     return writer;
   },
@@ -1462,6 +1478,22 @@ export const PauseNote: MessageFns<PauseNote> = {
             }
 
             message.mark = ReportedMark.decode(reader, reader.uint32());
+            continue;
+          }
+          case 9: {
+            if (tag !== 72) {
+              break;
+            }
+
+            message.isRenumbered = reader.bool();
+            continue;
+          }
+          case 10: {
+            if (tag !== 82) {
+              break;
+            }
+
+            message.coveredClaim = ReportedMark.decode(reader, reader.uint32());
             continue;
           }
         }
