@@ -13,14 +13,18 @@ tests:
         alertname: QuorumsignNodeNotServed
         exp_alerts:
           - exp_labels: { severity: warning, chain: c, node: "tcp://down:1" }
-            exp_annotations: { summary: "No cosigner serves tcp://down:1 of c" }
+            exp_annotations:
+              summary: "No cosigner serves tcp://down:1 of c"
+              runbook: docs/operation/runbook.md#nodenotserved
       - { eval_time: 10m, alertname: QuorumsignSecondSigner }
       - { eval_time: 23h, alertname: QuorumsignLongStandby }
       - eval_time: 24h10m
         alertname: QuorumsignLongStandby
         exp_alerts:
           - exp_labels: { severity: warning, chain: c, validator: A }
-            exp_annotations: { summary: "The cluster has stood by for c for a day, and signs nothing. Finish the move: quorumsign resume" }
+            exp_annotations:
+              summary: "The cluster has stood by for c for a day, and signs nothing. Finish the move: quorumsign resume"
+              runbook: docs/operation/runbook.md#longstandby
   - name: a pause only warns, and a share of another key is critical
     interval: 1m
     input_series:
@@ -31,11 +35,15 @@ tests:
         alertname: QuorumsignPaused
         exp_alerts:
           - exp_labels: { severity: warning, chain: c, validator: A }
-            exp_annotations: { summary: "An operator has paused c. The cluster signs nothing until quorumsign resume" }
+            exp_annotations:
+              summary: "An operator has paused c. The cluster signs nothing until quorumsign resume"
+              runbook: docs/operation/runbook.md#paused
       - eval_time: 4m
         alertname: QuorumsignChainHeld
         exp_alerts:
           - exp_labels: { severity: critical, chain: d, validator: A, cause: wrong-key }
-            exp_annotations: { summary: "A cosigner does not sign d (wrong-key): quorumsign status says what to do" }
+            exp_annotations:
+              summary: "A cosigner does not sign d (wrong-key): quorumsign status says what to do"
+              runbook: docs/operation/runbook.md#chainheld
       - { eval_time: 10m, alertname: QuorumsignPaused }
       - { eval_time: 10m, alertname: QuorumsignChainHeld }

@@ -19,12 +19,16 @@ tests:
         alertname: QuorumsignCosignerGone
         exp_alerts:
           - exp_labels: { severity: warning, job: q, peer: gamma }
-            exp_annotations: { summary: Others have no connection with gamma }
+            exp_annotations:
+              summary: Others have no connection with gamma
+              runbook: docs/operation/runbook.md#cosignergone
       - eval_time: 8m
         alertname: QuorumsignCosignerDown
         exp_alerts:
           - exp_labels: { severity: warning, job: q, instance: gamma }
-            exp_annotations: { summary: The cosigner at gamma does not answer Prometheus }
+            exp_annotations:
+              summary: The cosigner at gamma does not answer Prometheus
+              runbook: docs/operation/runbook.md#cosignerdown
       - { eval_time: 8m, alertname: QuorumsignCannotSign }
       - { eval_time: 8m, alertname: QuorumsignAllCosignersDown }
 
@@ -42,17 +46,23 @@ tests:
         alertname: QuorumsignNoVotes
         exp_alerts:
           - exp_labels: { severity: critical, chain: c, validator: A, cause: no-quorum }
-            exp_annotations: { summary: "No votes are signed on c (no-quorum): quorumsign status says what to do" }
+            exp_annotations:
+              summary: "No votes are signed on c (no-quorum): quorumsign status says what to do"
+              runbook: docs/operation/runbook.md#novotes
       - eval_time: 2m
         alertname: QuorumsignCannotSign
         exp_alerts:
           - exp_labels: { severity: critical, job: q }
-            exp_annotations: { summary: "No cosigner can sign: quorumsign status says why" }
+            exp_annotations:
+              summary: "No cosigner can sign: quorumsign status says why"
+              runbook: docs/operation/runbook.md#cannotsign
       - eval_time: 2m
         alertname: QuorumsignVotesLost
         exp_alerts:
           - exp_labels: { severity: critical, job: q, instance: alpha, chain: c, result: failed }
-            exp_annotations: { summary: "Requests of a node got no signature in time: quorumsign explain HEIGHT" }
+            exp_annotations:
+              summary: "Requests of a node got no signature in time: quorumsign explain HEIGHT"
+              runbook: docs/operation/runbook.md#voteslost
 
   - name: cosigners of an older release, which have no quorumsign_silence, are not ready and then gone
     interval: 15s
@@ -63,12 +73,16 @@ tests:
         alertname: QuorumsignCannotSign
         exp_alerts:
           - exp_labels: { severity: critical, job: q }
-            exp_annotations: { summary: "No cosigner can sign: quorumsign status says why" }
+            exp_annotations:
+              summary: "No cosigner can sign: quorumsign status says why"
+              runbook: docs/operation/runbook.md#cannotsign
       - eval_time: 9m
         alertname: QuorumsignNotScraped
         exp_alerts:
           - exp_labels: { severity: critical }
-            exp_annotations: { summary: "Prometheus sees no cosigner. Start them, or correct its targets" }
+            exp_annotations:
+              summary: "Prometheus sees no cosigner. Start them, or correct its targets"
+              runbook: docs/operation/runbook.md#notscraped
 
   - name: one cosigner is cut off while the others sign, and each has a job of its own
     interval: 15s
@@ -84,7 +98,9 @@ tests:
         alertname: QuorumsignCosignerNotReady
         exp_alerts:
           - exp_labels: { severity: warning, job: alpha, instance: alpha }
-            exp_annotations: { summary: "A cosigner cannot sign. If another one fails too, blocks may be missed" }
+            exp_annotations:
+              summary: "A cosigner cannot sign. If another one fails too, blocks may be missed"
+              runbook: docs/operation/runbook.md#cosignernotready
 
   - name: every vote is refused, and one cosigner has not seen it yet
     interval: 15s
@@ -98,7 +114,9 @@ tests:
         alertname: QuorumsignNoVotes
         exp_alerts:
           - exp_labels: { severity: critical, chain: c, validator: A, cause: refused }
-            exp_annotations: { summary: "No votes are signed on c (refused): quorumsign status says what to do" }
+            exp_annotations:
+              summary: "No votes are signed on c (refused): quorumsign status says what to do"
+              runbook: docs/operation/runbook.md#novotes
       - { eval_time: 4m, alertname: QuorumsignNoVotes }
 
   - name: all targets of one cluster are gone, beside a healthy cluster
@@ -113,7 +131,9 @@ tests:
         alertname: QuorumsignAllCosignersDown
         exp_alerts: &down
           - exp_labels: { severity: critical, chain: c, validator: A, cause: all-down }
-            exp_annotations: { summary: "No cosigner of c answers, so probably no votes are signed. Start them" }
+            exp_annotations:
+              summary: "No cosigner of c answers, so probably no votes are signed. Start them"
+              runbook: docs/operation/runbook.md#allcosignersdown
       - { eval_time: 1h, alertname: QuorumsignAllCosignersDown, exp_alerts: *down }
 
   - name: a quick rolling restart makes every cosigner miss the same scrape
@@ -156,7 +176,9 @@ tests:
         alertname: QuorumsignNodeNotServed
         exp_alerts:
           - exp_labels: { severity: warning, chain: c, node: "tcp://two:1" }
-            exp_annotations: { summary: "No cosigner serves tcp://two:1 of c" }
+            exp_annotations:
+              summary: "No cosigner serves tcp://two:1 of c"
+              runbook: docs/operation/runbook.md#nodenotserved
 
   - name: a peer sends its first bad share, and is refused for a moment
     interval: 15s
@@ -169,12 +191,16 @@ tests:
         alertname: QuorumsignBadShares
         exp_alerts:
           - exp_labels: { severity: critical, job: q, culprit: gamma }
-            exp_annotations: { summary: "gamma sent a wrong share of a signature. Look whether somebody else controls it" }
+            exp_annotations:
+              summary: "gamma sent a wrong share of a signature. Look whether somebody else controls it"
+              runbook: docs/operation/runbook.md#badshares
       - eval_time: 3m
         alertname: QuorumsignCosignerRefused
         exp_alerts:
           - exp_labels: { severity: critical, job: q, peer: gamma }
-            exp_annotations: { summary: "gamma came back on an older disk and is refused. It has to be replaced" }
+            exp_annotations:
+              summary: "gamma came back on an older disk and is refused. It has to be replaced"
+              runbook: docs/operation/runbook.md#cosignerrefused
 
   - name: a full disk, slow signatures and a leader that changes every minute
     interval: 1m
@@ -190,7 +216,9 @@ tests:
         alertname: QuorumsignHeights
         exp_alerts:
           - exp_labels: { severity: critical, job: q }
-            exp_annotations: { summary: A node may be racing ahead of its chain. quorumsign status names the chain and the nodes }
+            exp_annotations:
+              summary: A node may be racing ahead of its chain. quorumsign status names the chain and the nodes
+              runbook: docs/operation/runbook.md#heights
       - { eval_time: 3m, alertname: QuorumsignWillHurt }
       - { eval_time: 3m, alertname: QuorumsignSlow }
       - { eval_time: 3m, alertname: QuorumsignLeaderChanges }
@@ -198,17 +226,23 @@ tests:
         alertname: QuorumsignWillHurt
         exp_alerts:
           - exp_labels: { severity: warning, job: q, kind: disk }
-            exp_annotations: { summary: "A warning about: disk. quorumsign status says what to do" }
+            exp_annotations:
+              summary: "A warning about: disk. quorumsign status says what to do"
+              runbook: docs/operation/runbook.md#willhurt
       - eval_time: 15m
         alertname: QuorumsignSlow
         exp_alerts:
           - exp_labels: { severity: warning, job: q, chain: c }
-            exp_annotations: { summary: "Signatures for c are slow: quorumsign doctor" }
+            exp_annotations:
+              summary: "Signatures for c are slow: quorumsign doctor"
+              runbook: docs/operation/runbook.md#slow
       - eval_time: 15m
         alertname: QuorumsignLeaderChanges
         exp_alerts:
           - exp_labels: { severity: warning, job: q }
-            exp_annotations: { summary: "The leader changes again and again. Look at the ways between the cosigners: quorumsign doctor" }
+            exp_annotations:
+              summary: "The leader changes again and again. Look at the network between the cosigners: quorumsign doctor"
+              runbook: docs/operation/runbook.md#leaderchanges
 
   - name: backups that are missing, late, or were never set up
     interval: 1m
@@ -224,7 +258,9 @@ tests:
         alertname: QuorumsignNoBackup
         exp_alerts:
           - exp_labels: { severity: warning, job: q, instance: alpha }
-            exp_annotations: { summary: "The cosigner at alpha has no current backup: quorumsign status says what to do" }
+            exp_annotations:
+              summary: "The cosigner at alpha has no current backup: quorumsign status says what to do"
+              runbook: docs/operation/runbook.md#nobackup
 
   - name: a bad entry of a chain that is not served, and of one that keeps its settings
     interval: 15s
@@ -236,7 +272,9 @@ tests:
         alertname: QuorumsignChainNotServed
         exp_alerts:
           - exp_labels: { severity: critical, job: q, instance: alpha, chain: c }
-            exp_annotations: { summary: "The cosigner at alpha does not serve c: quorumsign status says why" }
+            exp_annotations:
+              summary: "The cosigner at alpha does not serve c: quorumsign status says why"
+              runbook: docs/operation/runbook.md#chainnotserved
 
   - name: a second signer, which two cosigners report
     interval: 15s
@@ -249,7 +287,9 @@ tests:
         alertname: QuorumsignSecondSigner
         exp_alerts:
           - exp_labels: { severity: critical, chain: c, validator: A }
-            exp_annotations: { summary: "A second signer has the key of c, so the cluster has paused. Stop that signer: quorumsign status says more" }
+            exp_annotations:
+              summary: "A second signer has the key of c, so the cluster has paused. Stop that signer: quorumsign status says more"
+              runbook: docs/operation/runbook.md#secondsigner
       - { eval_time: 3m, alertname: QuorumsignSecondSigner }
 
   - name: three cosigners see the same misses, and one of them goes blind meanwhile
@@ -267,7 +307,9 @@ tests:
         alertname: QuorumsignMissingBlocks
         exp_alerts:
           - exp_labels: { severity: critical, chain: c, validator: A }
-            exp_annotations: { summary: "The last 6 blocks of c lack the validator's vote: quorumsign explain HEIGHT" }
+            exp_annotations:
+              summary: "The last 6 blocks of c lack the validator's vote: quorumsign explain HEIGHT"
+              runbook: docs/operation/runbook.md#missingblocks
       - { eval_time: 4m, alertname: QuorumsignMissingBlocks }
       - { eval_time: 10m, alertname: QuorumsignNoLiveEndpoint }
 
@@ -287,7 +329,9 @@ tests:
         alertname: QuorumsignMissRate
         exp_alerts:
           - exp_labels: { severity: critical, chain: c, validator: A }
-            exp_annotations: { summary: "Over a tenth of the blocks of c lack the validator's vote: quorumsign status names the heights" }
+            exp_annotations:
+              summary: "Over a tenth of the blocks of c lack the validator's vote: quorumsign status names the heights"
+              runbook: docs/operation/runbook.md#missrate
 
   - name: the validator leaves the active set, and then its endpoints fail
     interval: 1m
@@ -301,11 +345,15 @@ tests:
         alertname: QuorumsignNotInActiveSet
         exp_alerts:
           - exp_labels: { severity: warning, chain: c, validator: A }
-            exp_annotations: { summary: "The validator is not in the active set of c. See whether it is jailed" }
+            exp_annotations:
+              summary: "The validator is not in the active set of c. See whether it is jailed"
+              runbook: docs/operation/runbook.md#notinactiveset
       - { eval_time: 9m, alertname: QuorumsignNoLiveEndpoint }
       - { eval_time: 12m, alertname: QuorumsignNotInActiveSet }
       - eval_time: 12m
         alertname: QuorumsignNoLiveEndpoint
         exp_alerts:
           - exp_labels: { severity: warning, chain: c, validator: A }
-            exp_annotations: { summary: "No RPC endpoint of c shows new blocks, so missed blocks and a second signer go unseen" }
+            exp_annotations:
+              summary: "No RPC endpoint of c shows new blocks, so missed blocks and a second signer go unseen"
+              runbook: docs/operation/runbook.md#noliveendpoint

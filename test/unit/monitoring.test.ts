@@ -14,14 +14,22 @@ async function metricNames(): Promise<Set<string>> {
 }
 
 const RULES = 'deploy/helm/quorumsign/rules.yaml';
+const RUNBOOK = 'docs/operation/runbook.md';
 
-it('every alert has a case for promtool in which it fires, and a line in the manual', () => {
+it('every alert has a case for promtool in which it fires', () => {
   const alerts = [...read(RULES).matchAll(/- alert: (\w+)/g)].map(([, name]) => name);
   expect(alerts.length).toBeGreaterThan(8);
   const cases = read('test/monitoring/rules.test.yaml') + read('test/monitoring/days.test.yaml');
   expect(alerts.filter((name) => !new RegExp(`alertname: ${name}\\s+exp_alerts:`).test(cases))).toEqual([]);
-  const page = read('docs/reference/status-and-metrics.md');
-  expect(alerts.filter((name) => !page.includes(`\`${name?.replace('Quorumsign', '')}\``))).toEqual([]);
+});
+
+it('every alert has a row in the runbook, and links to it', () => {
+  const rows = read(RUNBOOK).matchAll(/^\| <a id="(\w+)"><\/a>`(\w+)` \| [^|]+ \| [^|]+ \|$/gm);
+  const linksOfRows = [...rows].map(([, anchor, name]) => `Quorumsign${name} ${RUNBOOK}#${anchor}`);
+  const [, ...alerts] = read(RULES).split('- alert: ');
+  const links = alerts.map((rule) => `${/^\w+/.exec(rule)?.[0]} ${/^ +runbook: (\S+)$/m.exec(rule)?.[1]}`);
+  expect(links.length).toBeGreaterThan(8);
+  expect(links.sort()).toEqual(linksOfRows.sort());
 });
 
 it('the chart can put its namespace into every selector of the rules', () => {

@@ -6,6 +6,8 @@
 #
 # Many alerts come once for each chain. Route them in Alertmanager with `group_by: [alertname]`, so that an outage of
 # 256 chains is one page for each kind of alert.
+#
+# The annotation `runbook` is the alert's row in the manual, as a path in Quorumsign's repository.
 groups:
   - name: quorumsign
     # Prometheus' default of one minute would be all the time that an alert has.
@@ -28,20 +30,28 @@ groups:
       - alert: QuorumsignSecondSigner
         expr: group by (chain, validator) (quorumsign_paused{cause="second-signer"} == 1)
         labels: { severity: critical }
-        annotations: { summary: "A second signer has the key of {{ $labels.chain }}, so the cluster has paused. Stop that signer: quorumsign status says more" }
+        annotations:
+          summary: "A second signer has the key of {{ $labels.chain }}, so the cluster has paused. Stop that signer: quorumsign status says more"
+          runbook: docs/operation/runbook.md#secondsigner
       - alert: QuorumsignChainHeld
         expr: group by (chain, validator, cause) (quorumsign_paused{cause=~"wrong-key|recovery"} == 1)
         labels: { severity: critical }
-        annotations: { summary: "A cosigner does not sign {{ $labels.chain }} ({{ $labels.cause }}): quorumsign status says what to do" }
+        annotations:
+          summary: "A cosigner does not sign {{ $labels.chain }} ({{ $labels.cause }}): quorumsign status says what to do"
+          runbook: docs/operation/runbook.md#chainheld
       - alert: QuorumsignPaused
         expr: group by (chain, validator) (quorumsign_paused{cause="operator"} == 1)
         labels: { severity: warning }
-        annotations: { summary: "An operator has paused {{ $labels.chain }}. The cluster signs nothing until quorumsign resume" }
+        annotations:
+          summary: "An operator has paused {{ $labels.chain }}. The cluster signs nothing until quorumsign resume"
+          runbook: docs/operation/runbook.md#paused
       # Every cosigner reports the same blocks. So these take the highest value, and never the sum.
       - alert: QuorumsignMissingBlocks
         expr: max by (chain, validator) (quorumsign_blocks_missed_in_a_row{} and quorumsign:cosigner:seeing{}) >= 5
         labels: { severity: critical }
-        annotations: { summary: "The last {{ $value }} blocks of {{ $labels.chain }} lack the validator's vote: quorumsign explain HEIGHT" }
+        annotations:
+          summary: "The last {{ $value }} blocks of {{ $labels.chain }} lack the validator's vote: quorumsign explain HEIGHT"
+          runbook: docs/operation/runbook.md#missingblocks
       # At least ten misses, so that a cosigner that has just started does not judge by three blocks.
       - alert: QuorumsignMissRate
         expr: |
@@ -51,7 +61,9 @@ groups:
           ) > 0.1
         for: 5m
         labels: { severity: critical }
-        annotations: { summary: "Over a tenth of the blocks of {{ $labels.chain }} lack the validator's vote: quorumsign status names the heights" }
+        annotations:
+          summary: "Over a tenth of the blocks of {{ $labels.chain }} lack the validator's vote: quorumsign status names the heights"
+          runbook: docs/operation/runbook.md#missrate
       # A cosigner that is cut off sees a silence while the others sign. So it counts only if none is ready.
       - alert: QuorumsignNoVotes
         expr: |
@@ -60,7 +72,9 @@ groups:
             or (quorumsign_silence{} == 1 unless on (chain, validator) quorumsign:validator:ready{})
           )
         labels: { severity: critical }
-        annotations: { summary: "No votes are signed on {{ $labels.chain }} ({{ $labels.cause }}): quorumsign status says what to do" }
+        annotations:
+          summary: "No votes are signed on {{ $labels.chain }} ({{ $labels.cause }}): quorumsign status says what to do"
+          runbook: docs/operation/runbook.md#novotes
       # A cosigner that answers without the chain has had it removed on purpose. A pod keeps its name, not its address.
       # The offset gives a Prometheus that was stopped for long the time for its first scrapes.
       - alert: QuorumsignAllCosignersDown
@@ -72,12 +86,16 @@ groups:
           )
         for: 15s
         labels: { severity: critical, cause: all-down }
-        annotations: { summary: "No cosigner of {{ $labels.chain }} answers, so probably no votes are signed. Start them" }
+        annotations:
+          summary: "No cosigner of {{ $labels.chain }} answers, so probably no votes are signed. Start them"
+          runbook: docs/operation/runbook.md#allcosignersdown
       - alert: QuorumsignNotScraped
         expr: absent(quorumsign_ready{}) unless on () quorumsign:cosigner:known{}
         for: 5m
         labels: { severity: critical }
-        annotations: { summary: "Prometheus sees no cosigner. Start them, or correct its targets" }
+        annotations:
+          summary: "Prometheus sees no cosigner. Start them, or correct its targets"
+          runbook: docs/operation/runbook.md#notscraped
       - alert: QuorumsignCannotSign
         expr: |
           max by (namespace, job) (
@@ -86,48 +104,66 @@ groups:
           ) == 0
         for: 10s
         labels: { severity: critical }
-        annotations: { summary: "No cosigner can sign: quorumsign status says why" }
+        annotations:
+          summary: "No cosigner can sign: quorumsign status says why"
+          runbook: docs/operation/runbook.md#cannotsign
       # A node asks again after a short stall, and may well get its signature then.
       - alert: QuorumsignVotesLost
         expr: increase(quorumsign_sign_results_total{result="failed"}[5m]) >= 3
         labels: { severity: critical }
-        annotations: { summary: "Requests of a node got no signature in time: quorumsign explain HEIGHT" }
+        annotations:
+          summary: "Requests of a node got no signature in time: quorumsign explain HEIGHT"
+          runbook: docs/operation/runbook.md#voteslost
       # A node that races ahead gets signatures, and each costs a later vote. So it is no silence.
       - alert: QuorumsignHeights
         expr: sum by (namespace, job) (quorumsign_warnings{kind="height"}) > 0
         labels: { severity: critical }
-        annotations: { summary: "A node may be racing ahead of its chain. quorumsign status names the chain and the nodes" }
+        annotations:
+          summary: "A node may be racing ahead of its chain. quorumsign status names the chain and the nodes"
+          runbook: docs/operation/runbook.md#heights
       # Such a chain has no other series at this cosigner, so no other alert would tell of it.
       - alert: QuorumsignChainNotServed
         expr: group by (namespace, job, instance, chain) (quorumsign_bad_chain{served="false"} == 1)
         for: 30s
         labels: { severity: critical }
-        annotations: { summary: "The cosigner at {{ $labels.instance }} does not serve {{ $labels.chain }}: quorumsign status says why" }
+        annotations:
+          summary: "The cosigner at {{ $labels.instance }} does not serve {{ $labels.chain }}: quorumsign status says why"
+          runbook: docs/operation/runbook.md#chainnotserved
       - alert: QuorumsignCosignerRefused
         expr: max by (namespace, job, peer) (max_over_time(quorumsign_peer_fenced{}[5m])) == 1
         labels: { severity: critical }
-        annotations: { summary: "{{ $labels.peer }} came back on an older disk and is refused. It has to be replaced" }
+        annotations:
+          summary: "{{ $labels.peer }} came back on an older disk and is refused. It has to be replaced"
+          runbook: docs/operation/runbook.md#cosignerrefused
       - alert: QuorumsignBadShares
         expr: sum by (namespace, job, culprit) (increase(quorumsign_bad_shares_total{}[1h])) > 0
         labels: { severity: critical }
-        annotations: { summary: "{{ $labels.culprit }} sent a wrong share of a signature. Look whether somebody else controls it" }
+        annotations:
+          summary: "{{ $labels.culprit }} sent a wrong share of a signature. Look whether somebody else controls it"
+          runbook: docs/operation/runbook.md#badshares
 
       # A validator that was jailed gets NoVotes too. A new one may wait long for its stake.
       - alert: QuorumsignNotInActiveSet
         expr: min by (chain, validator) (quorumsign_in_active_set{} and quorumsign:cosigner:seeing{}) == 0
         for: 1m
         labels: { severity: warning }
-        annotations: { summary: "The validator is not in the active set of {{ $labels.chain }}. See whether it is jailed" }
+        annotations:
+          summary: "The validator is not in the active set of {{ $labels.chain }}. See whether it is jailed"
+          runbook: docs/operation/runbook.md#notinactiveset
       - alert: QuorumsignNoLiveEndpoint
         expr: max by (chain, validator) (quorumsign_rpc_live{}) == 0
         for: 5m
         labels: { severity: warning }
-        annotations: { summary: "No RPC endpoint of {{ $labels.chain }} shows new blocks, so missed blocks and a second signer go unseen" }
+        annotations:
+          summary: "No RPC endpoint of {{ $labels.chain }} shows new blocks, so missed blocks and a second signer go unseen"
+          runbook: docs/operation/runbook.md#noliveendpoint
       - alert: QuorumsignLongStandby
         expr: group by (chain, validator) (max_over_time(quorumsign_paused{cause="standby"}[5m]) == 1)
         for: 1d
         labels: { severity: warning }
-        annotations: { summary: "The cluster has stood by for {{ $labels.chain }} for a day, and signs nothing. Finish the move: quorumsign resume" }
+        annotations:
+          summary: "The cluster has stood by for {{ $labels.chain }} for a day, and signs nothing. Finish the move: quorumsign resume"
+          runbook: docs/operation/runbook.md#longstandby
       # Nodes that dial (grpc) may leave an address unused. In a standby the nodes have their old signer.
       - alert: QuorumsignNodeNotServed
         expr: |
@@ -136,39 +172,55 @@ groups:
           unless on (chain, node) (quorumsign_node_connected{} and on (job, instance, chain) quorumsign_paused{cause=~"standby|operator"} == 1)
         for: 2m
         labels: { severity: warning }
-        annotations: { summary: "No cosigner serves {{ $labels.node }} of {{ $labels.chain }}" }
+        annotations:
+          summary: "No cosigner serves {{ $labels.node }} of {{ $labels.chain }}"
+          runbook: docs/operation/runbook.md#nodenotserved
       - alert: QuorumsignCosignerDown
         expr: up == 0 and on (job, instance) quorumsign:cosigner:known{}
         for: 2m
         labels: { severity: warning }
-        annotations: { summary: "The cosigner at {{ $labels.instance }} does not answer Prometheus" }
+        annotations:
+          summary: "The cosigner at {{ $labels.instance }} does not answer Prometheus"
+          runbook: docs/operation/runbook.md#cosignerdown
       - alert: QuorumsignCosignerNotReady
         expr: quorumsign_ready{} == 0
         for: 2m
         labels: { severity: warning }
-        annotations: { summary: "A cosigner cannot sign. If another one fails too, blocks may be missed" }
+        annotations:
+          summary: "A cosigner cannot sign. If another one fails too, blocks may be missed"
+          runbook: docs/operation/runbook.md#cosignernotready
       - alert: QuorumsignCosignerGone
         expr: min by (namespace, job, peer) (quorumsign_peer_connected{}) == 0
         for: 2m
         labels: { severity: warning }
-        annotations: { summary: "Others have no connection with {{ $labels.peer }}" }
+        annotations:
+          summary: "Others have no connection with {{ $labels.peer }}"
+          runbook: docs/operation/runbook.md#cosignergone
       - alert: QuorumsignWillHurt
         expr: sum by (namespace, job, kind) (quorumsign_warnings{kind!~"height|backup"}) > 0
         for: 5m
         labels: { severity: warning }
-        annotations: { summary: "A warning about: {{ $labels.kind }}. quorumsign status says what to do" }
+        annotations:
+          summary: "A warning about: {{ $labels.kind }}. quorumsign status says what to do"
+          runbook: docs/operation/runbook.md#willhurt
       # Only where backups are set up. Others may have copies that no cosigner knows of.
       - alert: QuorumsignNoBackup
         expr: group by (namespace, job, instance) (quorumsign_backup_missing{required="true"} == 1 or quorumsign_warnings{kind="backup"} > 0)
         for: 15m
         labels: { severity: warning }
-        annotations: { summary: "The cosigner at {{ $labels.instance }} has no current backup: quorumsign status says what to do" }
+        annotations:
+          summary: "The cosigner at {{ $labels.instance }} has no current backup: quorumsign status says what to do"
+          runbook: docs/operation/runbook.md#nobackup
       - alert: QuorumsignSlow
         expr: histogram_quantile(0.99, sum by (namespace, job, chain, le) (rate(quorumsign_sign_latency_seconds_bucket{}[10m]))) > 0.5
         for: 10m
         labels: { severity: warning }
-        annotations: { summary: "Signatures for {{ $labels.chain }} are slow: quorumsign doctor" }
+        annotations:
+          summary: "Signatures for {{ $labels.chain }} are slow: quorumsign doctor"
+          runbook: docs/operation/runbook.md#slow
       - alert: QuorumsignLeaderChanges
         expr: max by (namespace, job) (increase(quorumsign_leader_changes_total{}[15m])) > 5
         labels: { severity: warning }
-        annotations: { summary: "The leader changes again and again. Look at the ways between the cosigners: quorumsign doctor" }
+        annotations:
+          summary: "The leader changes again and again. Look at the network between the cosigners: quorumsign doctor"
+          runbook: docs/operation/runbook.md#leaderchanges
