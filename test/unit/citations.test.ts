@@ -27,6 +27,30 @@ function missing(pattern: RegExp, isThere: (file: string, found: string) => bool
   );
 }
 
+/** The names that GitHub gives to the headings of a page, and the anchors that the page sets itself. */
+function anchorsOf(page: string): string[] {
+  const found = readFileSync(join(root, page), 'utf8').matchAll(/^#+ (.+)$|<a id="([^"]+)">/gm);
+  return [...found].map(
+    ([, heading = '', id]) =>
+      id ??
+      heading
+        .toLowerCase()
+        .replace(/[^\w -]/g, '')
+        .replaceAll(' ', '-'),
+  );
+}
+
+it('every page is in an index', () => {
+  const indexes = ['docs/README.md', 'docs/adr/README.md', 'docs/nodes/README.md'];
+  const listed = indexes.flatMap((index) => {
+    const links = readFileSync(join(root, index), 'utf8').matchAll(/\]\(([^)#]+)\)/g);
+    return [...links].map(([, link = '']) => join(dirname(index), link));
+  });
+  const pages = files.filter((file) => /^docs\/.*\.md$/.test(file));
+  expect(pages.filter((page) => !listed.includes(page))).toEqual(['docs/README.md']);
+  expect(listed.filter((file) => !files.includes(file))).toEqual([]);
+});
+
 describe('in documents and comments', () => {
   it('every file that is named is there', () => {
     // Files of CometBFT, and files on the reader's machine.
@@ -40,6 +64,15 @@ describe('in documents and comments', () => {
     const isThere = (file: string, found: string) =>
       !file.endsWith('.md') || /^[a-z]+:/.test(found) || existsSync(join(root, dirname(file), found));
     expect(missing(/\]\(([^)#\s]+)(?:#[^)]*)?\)/g, isThere)).toEqual([]);
+  });
+
+  it('every link to a part of a page leads to a heading or an anchor', () => {
+    const isThere = (file: string, found: string) => {
+      if (!file.endsWith('.md')) return true;
+      const [page, anchor = ''] = found.split('#');
+      return anchorsOf(page ? join(dirname(file), page) : file).includes(anchor);
+    };
+    expect(missing(/\]\(((?:[\w./-]+\.md)?#[^)]+)\)/g, isThere)).toEqual([]);
   });
 
   it('every heading that is cited is there', () => {
