@@ -70,7 +70,7 @@ function parseFloor(text: string): bigint {
 
 function parseResetNumber(text: string): number {
   if (/^[0-9]{1,9}$/.test(text)) return Number(text);
-  throw usageError(`--reset-number: expected a number as quorumsign status shows it, found ${JSON.stringify(text)}`);
+  throw usageError(`--reset-number: expected a number, such as 1 for the first reset, found ${JSON.stringify(text)}`);
 }
 
 function riskOf({ from, life, earlierMs, forgets }: ResetPlan, chainId: string): string {

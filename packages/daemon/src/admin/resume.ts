@@ -71,7 +71,7 @@ export async function resume(body: unknown, deps: ResumeDeps): Promise<z.output<
   const above = done.mark?.height ?? 0n;
   if (chain.tip !== undefined && done.mark?.signBytes === undefined && above > chain.tip + AHEAD_USUAL)
     warnings.push(
-      `the endpoints last showed height ${chain.tip}, and every block up to ${above} will be missed. Endpoints can lag, so never take a floor from their height. Only if the other signer's own state shows that this floor is a mistake, run this again with that state and --replaces ${above}`,
+      `the endpoints last showed height ${chain.tip}, and every block up to ${above} will be missed. Endpoints can lag, so never take a floor from their height. Only if the other signer's own file shows that this floor is a mistake, run this again with that file and --replaces ${above}`,
     );
   return {
     floor: String(above),
