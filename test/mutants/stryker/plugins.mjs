@@ -36,7 +36,9 @@ class WarmRunner {
       hmr: false,
       sourcemapInterceptor: false,
     });
-    for (const file of this.#server.config.test.setupFiles) await this.#modules.import(resolve(file));
+    // The check for open files is a hook of vitest's own runner, and a leak must not count as a found mutant.
+    for (const file of this.#server.config.test.setupFiles.filter((path) => !path.endsWith('open-files.ts')))
+      await this.#modules.import(resolve(file));
   }
 
   async dispose() {
