@@ -81,7 +81,7 @@ export const EXPLAINED = {
       ['claim.life > from', 'claim.life >= from'],
     ),
     because('`othersOf` leaves the current life out.', ['of < life', 'of <= life'], ['life > from', 'life >= from']),
-    because('The gate is shown a vote only if the store knows a height.', ['last?.height', 'last.height']),
+    because('The gate is shown a vote only if the store knows a height.', ['dropped?.height', 'dropped.height']),
     because(
       'Only a bug in the decoder throws another error.',
       ['error instanceof PeerInputError', 'true'],
