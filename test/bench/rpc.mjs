@@ -115,6 +115,8 @@ async function measureLatency() {
 async function reloadWith(cluster, chains, hasRpc) {
   await addWatched(cluster, chains[0].mock);
   for (const name of cluster.names) {
+    // The floor comes first, because the gate refuses one so far above a live endpoint.
+    await cluster.must(name, 'config', 'reload');
     if (hasRpc) for (const { mock } of chains) setRpc(cluster, name, mock);
     await cluster.must(name, 'config', 'reload');
   }
