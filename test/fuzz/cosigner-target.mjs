@@ -16,9 +16,7 @@ import { ownFaults } from './watch.mjs';
 const HONEST = ['beta', 'gamma'];
 const RECOVERY_MS = 20_000;
 /** Errors that an honest cosigner is right to log about altered frames. */
-const LIAR_BLAMED = new RegExp(
-  `"peer":"${LIAR}","reason":"(NEWER_RELEASE|.*"msg":"(peer refused|bad message in the change of epoch)")`,
-);
+const LIAR_BLAMED = new RegExp(`"peer":"${LIAR}","reason":"(NEWER_RELEASE|.*"msg":"peer refused")`);
 
 /** @param durationMs - counts from when its own cluster is ready */
 export async function runCosigner(target, durationMs) {

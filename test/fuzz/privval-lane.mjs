@@ -11,8 +11,6 @@ import { delimit, encode, varint } from './wire.mjs';
 const ANSWER_MS = 6000;
 /** The signer dials again within a second. The rest is room, because its machine is busy. */
 const REDIAL_MS = 5000;
-/** The signer stays away this long from a node whose last request was for another chain. */
-const OTHER_CHAIN_MS = 10_000;
 const CASES_PER_CONNECTION = 40;
 /** The largest request, bytes: a proposal of 4 MiB, and 16 KiB for the rest. */
 const REQUEST_BYTES_MAX = 4 * 1024 * 1024 + 16 * 1024;
@@ -26,7 +24,6 @@ export class PrivvalLane {
   #target;
   #options;
   #waiting = [];
-  #redialMs = REDIAL_MS;
   #wake = (_reason) => {};
 
   /**
@@ -53,10 +50,9 @@ export class PrivvalLane {
     while (goesOn()) {
       const stream = await this.#connection();
       if (stream === undefined) {
-        this.#target.blame(this.#target.cases, `no connection within ${this.#redialMs} ms`);
+        this.#target.blame(this.#target.cases, `no connection within ${REDIAL_MS} ms`);
         continue;
       }
-      this.#redialMs = REDIAL_MS;
       try {
         const first = this.#target.next();
         const disturbed = this.#options.disturb !== undefined && first.random.chance(0.4);
@@ -150,7 +146,6 @@ export class PrivvalLane {
         this.#target.count('closed');
         return false;
       }
-      this.#redialMs = REDIAL_MS + (Buffer.from(reply).includes('answers for chain') ? OTHER_CHAIN_MS : 0);
       this.#target.count(oracle.judge(each, reply));
     }
     for (const each of oracle.violations.slice(violations)) this.#target.blame(number, each);
@@ -176,7 +171,7 @@ export class PrivvalLane {
   }
 
   async #connection() {
-    const timer = setTimeout(() => this.#wake('late'), this.#redialMs);
+    const timer = setTimeout(() => this.#wake('late'), REDIAL_MS);
     let late = false;
     while (this.#waiting.length === 0 && !late) {
       late =

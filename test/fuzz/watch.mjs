@@ -17,8 +17,6 @@ const OURS =
  * impossible position. No peer here is on an older disk, so any other reason is a fault.
  */
 const NO_FAULT = /"msg":"(gave up|bad frame)"|"reason":"its store position is malformed","msg":"peer refused"/;
-/** This alarm is right on the chains whose nodes the fuzzer plays, but never on the honest node's. */
-const FUZZED_SILENCE = /"chainId":"fuzz-.*"msg":"no votes are signed"/;
 
 /** A vote every 200 ms on a chain and a connection of its own. */
 export class Canary {
@@ -77,5 +75,5 @@ export class Canary {
 
 /** Lines of a log that only a bug of ours writes. */
 export function ownFaults(log) {
-  return log.split('\n').filter((line) => OURS.test(line) && !NO_FAULT.test(line) && !FUZZED_SILENCE.test(line));
+  return log.split('\n').filter((line) => OURS.test(line) && !NO_FAULT.test(line));
 }
