@@ -104,6 +104,47 @@ export const onChain = z.object({
   /** Of the blocks that were made since this cosigner started. */
   counts: z.object({ signed: count, nil: count, missed: count, outside: count }),
   endpoints: z.array(endpoint).max(LIST_MAX),
+  /** Of the `m` in `blocks`, how many are blocks that many other validators missed too. */
+  missedWithOthers: count.optional(),
+  /** Absent unless endpoints answer, and none of them has had a new block for a long time. */
+  halt: z
+    .object({
+      /** The newest block. */
+      height,
+      /** The validator has a third of the power or more, so it may be the cause. Null: not known. */
+      needsUs: z.boolean().nullable(),
+    })
+    .optional(),
+});
+
+/** What the modules of a Cosmos SDK chain say of the validator. It informs, and never decides. */
+export const validator = z.object({
+  /** The height whose state was read. */
+  height,
+  /** Null: not known. */
+  valcons: text.nullable(),
+  moniker: text.nullable(),
+  /**
+   * `active`, `jailed`, `tombstoned`, `inactive` (too little stake), `unregistered` (no validator has
+   * this key) or `unknown`. A later release may have more.
+   */
+  state: text,
+  /** From when unjailing works. Null unless it is jailed. */
+  jailedUntil: z.iso.datetime().nullable(),
+  /** Null: the chain keeps no count for this key. */
+  slashing: z
+    .object({
+      /** In blocks. */
+      window: count,
+      missed: count,
+      /** How many more it can miss without being jailed. */
+      left: count,
+      /** At the rate of the last blocks. Null: never at that rate, or not known. */
+      untilJailMs: ms.nullable(),
+    })
+    .nullable(),
+  /** Null: none is planned. */
+  upgrade: z.object({ name: text, height }).nullable(),
 });
 
 export const rotation = z.object({
@@ -134,6 +175,8 @@ const chain = z.object({
   pause: z.object({ cause: text, text }).nullable().optional(),
   /** Absent without RPC endpoints. What an endpoint says must not make a cosigner look absent. */
   onChain: onChain.optional().catch(undefined),
+  /** Absent on a chain without these modules, and while what they say is not known. */
+  validator: validator.optional().catch(undefined),
 });
 
 export const recent = z.object({

@@ -57,6 +57,8 @@ export interface ConsoleChain {
     | undefined;
   /** Undefined without RPC endpoints. */
   readonly onChain?: OnChain | undefined;
+  /** Undefined unless the chain's SDK modules have answered. */
+  readonly validator?: JsonOf<typeof schema.validator> | undefined;
 }
 
 /** A problem that an operator must fix, and its remedy, in words. */
@@ -132,6 +134,7 @@ export function renderStatus(status: ConsoleStatus): StatusJson {
       ...(progress === undefined ? {} : { progress }),
       ...(more.pause === undefined ? {} : { pause: { cause: more.pause.cause, text: more.pause.text } }),
       ...(more.onChain === undefined ? {} : { onChain: more.onChain }),
+      ...(more.validator === undefined ? {} : { validator: more.validator }),
     })),
     warnings: status.warnings,
     recent: status.recent,
