@@ -11,6 +11,7 @@ import { readUpdates, readValidators } from '../../packages/daemon/dist/rotation
 import { MockChain, MockEndpoint } from '../support/mock-rpc.mjs';
 import { mutateBytes } from './mutate.mjs';
 import { mutateJson } from './mutate-json.mjs';
+import { readAlteredModules } from './sdk-answers.mjs';
 
 const NOW_MS = 1_700_000_000_000;
 /** The block at height 1 is of the first kind, and so on. */
@@ -52,6 +53,7 @@ function oneCase(random, { chain, keys, publicKey }) {
   };
   return random.weighted([
     [8, readCommit],
+    [4, () => readAlteredModules(random, chain.publicKey)],
     [1, () => reader.status()],
     [1, () => reader.hasThirdOfPower()],
     [1, () => readValidators(watch, chain.chainId, chain.address)],

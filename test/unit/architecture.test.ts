@@ -23,7 +23,7 @@ const PURE = [
  */
 const LAYERS = [
   ['runtime', 'frost', 'sign-state', 'raft-ts', 'store', 'pki', 'grpc-guard', 'port-guard', 'dial', 'history'],
-  ['keystore', 'peer', 'privval', 'console', 'redis', 'chain-watch'],
+  ['keystore', 'peer', 'privval', 'console', 'redis', 'chain-watch', 'cosmos-sdk'],
   ['cosigner', 'privval-conformance', 'chaos'],
   ['home'],
   ['daemon'],
@@ -238,6 +238,17 @@ describe('a running signer', () => {
     for (const file of product.filter((each) => !isDemo(each)))
       for (const imported of imports(file)) expect(imported, file).not.toMatch(/^@quorumsign\/privval$|\/demo[/.]/);
     expect(imports(join(root, 'packages/privval/src/signer.ts')).join()).not.toMatch(/test-node/);
+  });
+});
+
+describe('what the SDK modules say', () => {
+  it('is imported by nothing that decides about signing', () => {
+    const all = LAYERS.flat().flatMap((folder) => sources(`packages/${folder}/src`));
+    const importers = (pattern: RegExp) =>
+      all.filter((file) => imports(file).some((each) => pattern.test(each))).map((file) => basename(file));
+    expect(importers(/^@quorumsign\/cosmos-sdk/)).toEqual(['validator-watch.ts']);
+    // These start it, and put its report into the status.
+    expect(importers(/validator-watch/).sort()).toEqual(['list-services.ts', 'open-parts.ts', 'reports.ts']);
   });
 });
 

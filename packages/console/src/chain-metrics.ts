@@ -6,6 +6,7 @@
 import { Counter, Gauge, type Registry } from 'prom-client';
 import { INCLUSIONS } from './on-chain.js';
 import { type ConsoleStatus, validatorAddress } from './status.js';
+import { createValidatorMetrics } from './validator-metrics.js';
 
 const PAUSE_CAUSES = ['second-signer', 'standby', 'operator', 'recovery', 'wrong-key'];
 
@@ -24,15 +25,23 @@ export function createChainMetrics(registry: Registry): (status: ConsoleStatus) 
   const live = new Gauge(options('quorumsign_rpc_live', '1 while the RPC endpoint shows new blocks', 'endpoint'));
   const height = new Gauge(options('quorumsign_rpc_height', 'Newest block of the RPC endpoint', 'endpoint'));
   const paused = new Gauge(options('quorumsign_paused', '1 while the chain waits for quorumsign resume', 'cause'));
-  return ({ chains }) => {
-    for (const each of [blocks, missed, active, live, height, paused]) each.reset();
-    for (const { chainId, publicKey, pause, onChain } of chains) {
+  const halted = new Gauge(options('quorumsign_chain_halted', '1 while endpoints answer, and none has new blocks'));
+  const withOthers = new Gauge(
+    options('quorumsign_blocks_missed_with_others', 'Misses in the last 100 blocks that many other validators share'),
+  );
+  const setValidators = createValidatorMetrics(registry);
+  return (status) => {
+    setValidators(status);
+    for (const each of [blocks, missed, active, live, height, paused, halted, withOthers]) each.reset();
+    for (const { chainId, publicKey, pause, onChain } of status.chains) {
       if (publicKey === undefined) continue;
       const labels = { chain: chainId, validator: validatorAddress(publicKey) };
       for (const cause of PAUSE_CAUSES) paused.set({ ...labels, cause }, Number(cause === pause?.cause));
       if (onChain === undefined) continue;
       for (const verdict of INCLUSIONS) blocks.inc({ ...labels, verdict }, onChain.counts[verdict]);
       missed.set(labels, onChain.missedInARow);
+      halted.set(labels, Number(onChain.halt !== undefined));
+      if (onChain.missedWithOthers !== undefined) withOthers.set(labels, onChain.missedWithOthers);
       if (onChain.active !== null) active.set(labels, Number(onChain.active));
       for (const each of onChain.endpoints) {
         live.set({ ...labels, endpoint: each.name }, Number(each.state === 'live'));

@@ -5,6 +5,7 @@ import type { Cosigner } from '@quorumsign/cosigner';
 import type { BackupWatch } from '../backup/backup-watch.js';
 import type { BlockTally } from '../chain/block-tally.js';
 import { endpointWarnings } from '../chain/endpoint-warnings.js';
+import type { ValidatorWatch } from '../chain/validator-watch.js';
 import type { ChainProblems } from '../chain-problems.js';
 import type { HealthWatch } from '../health/health-watch.js';
 import type { SilenceWatch } from '../health/silence-watch.js';
@@ -31,6 +32,7 @@ export interface Reporting {
   readonly backups: BackupWatch;
   readonly rotation: OpenRotation;
   readonly tally: BlockTally;
+  readonly validators: ValidatorWatch;
   now(): Date;
 }
 
@@ -42,7 +44,7 @@ export function createReports(
   let lastAnswers: readonly Other[] = [];
   const status = (): ConsoleStatus => {
     const own = cosigner.status();
-    const chains = tally.addTo(silence.chainsOf(own));
+    const chains = parts.validators.addTo(tally.addTo(silence.chainsOf(own)));
     const warnings = [
       ...problems.warnings,
       ...health.warningsBeside(own.chains),

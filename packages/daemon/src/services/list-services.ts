@@ -5,6 +5,7 @@ import { createAdminServer, createHttpServer, noKeyYet, type RunningServer } fro
 import { homePaths } from '@quorumsign/home';
 import { systemClock } from '@quorumsign/runtime';
 import { adminRoutes } from '../admin/routes.js';
+import { VALIDATOR_LOOK_MS } from '../chain/validator-watch.js';
 import { SILENCE_LOOK_MS } from '../health/silence-watch.js';
 import { type Hangups, reloadOnHangup, reloadOnMountedChange } from '../reload/triggers.js';
 import { type Service, serviceOf } from './lifecycle.js';
@@ -44,6 +45,9 @@ export function listServices(parts: Parts, hangups: Hangups): Service[] {
       start: () => backups.start({ status: () => cosigner.status(), epoch: () => cosigner.epochStatus().epoch }),
       stop: () => backups.stop(),
     },
+    serviceOf('validators', () =>
+      parts.context.every(VALIDATOR_LOOK_MS, () => void parts.validators.look(cosigner.status().chains)),
+    ),
     serviceOf('silence', () => lookForSilence(parts)),
     serviceOf('start-log', () => logStart(parts, http?.address)),
     serviceOf('reload-on-hangup', () => reloadOnHangup(hangups, parts)),

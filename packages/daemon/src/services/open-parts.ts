@@ -21,6 +21,7 @@ import { BackupWatch } from '../backup/backup-watch.js';
 import { BlockTally } from '../chain/block-tally.js';
 import { type OpenWatch, openChainWatch, readAddedChains } from '../chain/open-watch.js';
 import { Evidence } from '../chain/testimony.js';
+import { ValidatorWatch } from '../chain/validator-watch.js';
 import { ChainProblems } from '../chain-problems.js';
 import { createReports, type Reporting, type Reports } from '../cluster/reports.js';
 import type { DaemonContext } from '../context.js';
@@ -53,7 +54,7 @@ export interface Startup {
 }
 
 /** The parts that need no cosigner. */
-interface BaseParts extends Startup, Omit<Reporting, 'cosigner' | 'rotation' | 'tally'> {
+interface BaseParts extends Startup, Omit<Reporting, 'cosigner' | 'rotation' | 'tally' | 'validators'> {
   /** Without the bad chains. */
   readonly config: Config;
   readonly metrics: Metrics;
@@ -81,6 +82,7 @@ export async function openParts(startup: Startup): Promise<Parts> {
   const evidence = new Evidence(cosigner.sight, watch);
   const tally = new BlockTally(watch);
   listeners.push(evidence, tally);
+  const validators = new ValidatorWatch(watch, systemClock, logger);
 
   let served: readonly { readonly chainId: string }[] = opened.cosigner.chains;
   const chainIds = (): string[] => served.map(({ chainId }) => chainId).filter((id) => !problems.isUnserved(id));
@@ -88,7 +90,7 @@ export async function openParts(startup: Startup): Promise<Parts> {
     { home, stored: base.switches, cosigner, shares: opened.shares.files, watch, logger, history, chainIds },
     context,
   );
-  const parts = { ...base, cosigner, watch, evidence, tally, rotation };
+  const parts = { ...base, cosigner, watch, evidence, tally, validators, rotation };
   const reloader = reloaderOf(parts, (next) => {
     served = next.chains;
     history.configure(next);

@@ -15,6 +15,7 @@ export const ORDER = {
     'cosigner',
     // These read the cosigner's status, or ask its peers.
     'rotation',
+    'validators',
     'health',
     'backups',
     'silence',
@@ -26,7 +27,7 @@ export const ORDER = {
   ],
   stop: [
     // No timer or signal may begin new work on a cosigner that stops.
-    ['reload-mounted', 'reload-on-hangup', 'start-log', 'silence', 'backups', 'health'],
+    ['reload-mounted', 'reload-on-hangup', 'start-log', 'silence', 'backups', 'health', 'validators'],
     // These are one step, so that a slow RPC thread cannot delay the hand-over of the leadership.
     ['chain-watch', 'rotation', 'cosigner'],
     // The cosigner needs these until it has stopped. The servers report on it for as long.

@@ -1,0 +1,29 @@
+import type { ChainView } from '@quorumsign/chain-watch';
+import { silentLogger } from '@quorumsign/runtime';
+import { expect, it } from 'vitest';
+import { ValidatorWatch } from '../src/chain/validator-watch.js';
+
+it('reads the modules of many chains in turns, and tries a new endpoint at once', async () => {
+  const asked: string[] = [];
+  let name = 'old';
+  const view = (chainId: string): ChainView => ({
+    chainId,
+    endpoints: [{ name, state: 'live', height: 5n, ageMs: 0, problem: undefined, readBy: undefined }],
+    blockMs: 1000,
+    blocks: [],
+    isActive: true,
+  });
+  const request = async (chainId: string) => {
+    asked.push(chainId);
+    return { problem: 'it denies access' };
+  };
+  const watch = new ValidatorWatch({ view, request }, { nowMs: () => 0 }, silentLogger);
+  const chains = Array.from({ length: 20 }, (_, at) => ({ chainId: `chain-${at}`, publicKey: new Uint8Array(32) }));
+  for (const count of [16, 20, 20]) {
+    await watch.look(chains);
+    expect(asked).toEqual(chains.slice(0, count).map(({ chainId }) => chainId));
+  }
+  name = 'new';
+  await watch.look(chains.slice(0, 1));
+  expect(asked).toHaveLength(21);
+});
