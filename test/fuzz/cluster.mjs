@@ -28,7 +28,8 @@ function addChain(cluster, chainId, of) {
   for (const name of cluster.names) {
     cpSync(join(out, name, 'shares'), join(cluster.home(name), 'shares'), { recursive: true });
     const entries = (of[name] ?? []).map((each) => `      - ${each}\n`).join('');
-    const chain = `  - chainId: ${chainId}\n    floor: "0"\n    nodes:${entries === '' ? ' []' : `\n${entries}`}\n`;
+    // Some cases are long silences, so these chains are declared slow.
+    const chain = `  - chainId: ${chainId}\n    floor: "0"\n    silenceAfter: 1h\n    nodes:${entries === '' ? ' []' : `\n${entries}`}\n`;
     const file = join(cluster.home(name), 'quorumsign.yaml');
     writeFileSync(file, readFileSync(file, 'utf8').replace(/^keys:/m, `${chain}keys:`));
   }

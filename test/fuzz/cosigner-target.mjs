@@ -17,6 +17,9 @@ const HONEST = ['beta', 'gamma'];
 const RECOVERY_MS = 20_000;
 /** Errors that an honest cosigner is right to log about altered frames. */
 const LIAR_BLAMED = new RegExp(`"peer":"${LIAR}","reason":"(NEWER_RELEASE|.*"msg":"peer refused")`);
+/** This error must come when the liar lies about epochs, and never before. */
+const blamesEpochLie = (line) =>
+  line.includes(`"peer":"${LIAR}"`) && line.includes('"msg":"bad message in the change of epoch"');
 
 /** @param durationMs - counts from when its own cluster is ready */
 export async function runCosigner(target, durationMs) {
@@ -37,9 +40,16 @@ export async function runCosigner(target, durationMs) {
     const voting = vote(node, checker, votes);
     const bootId = randomBytes(16);
     const alive = () => HONEST.every((name) => cluster.processes.has(name));
-    const endMs = performance.now() + durationMs;
-    const goesOn = () => performance.now() < endMs && alive();
-    const answeredIn = (await Promise.all(HONEST.map((name) => lieTo(target, cluster, name, bootId, goesOn)))).flat();
+    const lie = async (aboutEpochs) => {
+      const endMs = performance.now() + durationMs / 2;
+      const lies = { bootId, aboutEpochs, goesOn: () => performance.now() < endMs && alive() };
+      return (await Promise.all(HONEST.map((name) => lieTo(target, cluster, name, lies)))).flat();
+    };
+    const epochErrors = () => HONEST.flatMap((name) => ownFaults(cluster.log(name))).filter(blamesEpochLie);
+    const answeredIn = await lie(false);
+    for (const line of epochErrors().slice(0, 3)) target.blame(target.cases, `before any such lie: ${line}`);
+    answeredIn.push(...(await lie(true)));
+    if (epochErrors().length === 0) target.blame(target.cases, 'no lie about a change of epoch was reported');
     for (const version of VERSIONS.filter((each) => !answeredIn.includes(each)))
       target.blame(target.cases, `no lie was answered in protocol version ${version}, so the run says nothing of it`);
     votes.running = false;
@@ -62,7 +72,7 @@ export async function runCosigner(target, durationMs) {
       target.blame(target.cases, `${name} ended: ${cluster.log(name).slice(-1500)}`);
     for (const each of checker.problems()) target.blame(target.cases, each);
     for (const name of HONEST) {
-      const faults = ownFaults(cluster.log(name)).filter((line) => !LIAR_BLAMED.test(line));
+      const faults = ownFaults(cluster.log(name)).filter((line) => !LIAR_BLAMED.test(line) && !blamesEpochLie(line));
       for (const line of faults.slice(0, 3)) target.blame(target.cases, line);
     }
   } finally {

@@ -93,12 +93,18 @@ async function run() {
   await sleep(1000);
   const sizes = new Sizes(new Map(cluster.processes));
   const endMs = performance.now() + minutes * 60_000;
-  const goesOn = () => performance.now() < endMs && sizes.alive;
+  // The liar's cluster starts and ends later. Nodes that left before it would raise the alarm for silence.
+  let isLying = names.includes('cosigner');
+  const goesOn = () => (performance.now() < endMs || isLying) && sizes.alive;
   const targets = names.map((name) => {
     const chainId = `fuzz-${name}`;
     return new Target(name, seed, TARGETS[name].signs ? new Oracle(chainId, publicKeyOf(cluster, chainId)) : undefined);
   });
-  await Promise.all([sizes.watch(goesOn), ...targets.map((target) => runTarget(target, goesOn))]);
+  const runs = targets.map(async (target) => {
+    await runTarget(target, goesOn);
+    if (target.name === 'cosigner') isLying = false;
+  });
+  await Promise.all([sizes.watch(goesOn), ...runs]);
   await sizes.quiet();
   await canary.stop();
 

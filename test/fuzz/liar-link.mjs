@@ -1,6 +1,7 @@
 // The connections of the lying cosigner to an honest one. Each speaks the next protocol version.
 
 import { connect } from 'node:http2';
+import { isCeremony } from '../../packages/cosigner/dist/epochs/ceremony/ceremony-frames.js';
 import { Frame } from '../../packages/cosigner/dist/gen/cosigner/cosigner.js';
 import { Packet } from '../../packages/peer/dist/gen/peer/peer.js';
 import { sleep } from '../support/cluster.mjs';
@@ -9,6 +10,7 @@ import { Liar } from './lies.mjs';
 import { mutateBytes } from './mutate.mjs';
 import { mutateJson } from './mutate-json.mjs';
 import { EXCHANGE, helloFields, identityOf, packet, peerPort, VERSIONS } from './peer-target.mjs';
+import { fieldsOf } from './schema.mjs';
 import { encode } from './wire.mjs';
 
 export const CHAIN = 'liar-1';
@@ -17,6 +19,7 @@ const PAUSE_MS = 10;
 const POOL_MAX = 64;
 /** Some lies make the other side ignore the rest of a connection, so connections are short. */
 const TURNS_MAX = 60;
+const CEREMONY_FIELD = fieldsOf('Frame').find(({ name }) => name === 'ceremony').number;
 const QUESTIONS_SINCE = 2;
 const BUNDLES_SINCE = 3;
 const QUESTIONS = [
@@ -27,9 +30,9 @@ const QUESTIONS = [
 ];
 
 /** @returns the protocol versions in which a lie was answered, which shows that lies get past the fence */
-export async function lieTo(target, cluster, name, bootId, goesOn) {
+export async function lieTo(target, cluster, name, { bootId, goesOn, aboutEpochs }) {
   const identity = { ...identityOf(cluster, LIAR), checkServerIdentity: () => undefined };
-  const memory = { liar: new Liar(CHAIN), pool: [], answeredIn: new Set() };
+  const memory = { liar: new Liar(CHAIN), pool: [], answeredIn: new Set(), aboutEpochs };
   for (let count = 0; goesOn(); count++) {
     const session = connect(`https://127.0.0.1:${peerPort(cluster, name)}`, identity);
     session.on('error', () => {});
@@ -73,13 +76,20 @@ class Link {
   }
 
   lie(random) {
-    const { liar, pool } = this.#memory;
-    const frame = () =>
+    const { liar, pool, aboutEpochs } = this.#memory;
+    const epochLie = () => encode([{ field: CEREMONY_FIELD, fields: liar.lie(random, 'Ceremony') }]);
+    const anyFrame = () =>
       random.weighted([
         [2, () => random.pick(pool)],
         [4, () => mutateBytes(random, random.pick(pool))],
         [10, () => encode(liar.lie(random, 'Frame'))],
+        [aboutEpochs ? 5 : 0, () => mutateBytes(random, epochLie())],
+        [aboutEpochs ? 5 : 0, epochLie],
       ])();
+    const frame = () => {
+      const bytes = anyFrame();
+      return aboutEpochs || !isCeremony(bytes) ? bytes : Buffer.alloc(0);
+    };
     const json = () => Buffer.from(JSON.stringify(mutateJson(random, random.pick(QUESTIONS))));
     const exchange = (kind, id) => {
       const bytes = random.chance(0.5) ? json() : encode(liar.lie(random, 'KeyQuestion'));

@@ -61,6 +61,10 @@ export class Oracle {
     this.#key = createPublicKey({ key: jwk, format: 'jwk' });
   }
 
+  get signedHeight() {
+    return this.#highest?.[0] ?? 0n;
+  }
+
   /** Call this before the request leaves. @returns what {@link judge} needs */
   ask(request) {
     const meaning = meaningOf(request, this.#chainId);

@@ -19,6 +19,11 @@ const REQUEST_BYTES_MAX = 4 * 1024 * 1024 + 16 * 1024;
  * The rest is room.
  */
 const SILENCE_MS = 15_000 + 3000;
+/**
+ * A signer stays away from a node whose last request was for another chain. So this follows each
+ * request that may be one.
+ */
+const PING = encode([{ field: 7, fields: [] }]);
 
 export class PrivvalLane {
   #target;
@@ -114,10 +119,9 @@ export class PrivvalLane {
     const { stream } = link;
     const { messages } = deframe(plain);
     const before = stream.bytes;
-    const sealed = odd ? link.sealOdd(random) : link.seal(plain);
     // Messages that are complete before the flipped bit may be answered. So the oracle must know
     // that they were asked.
-    if (!odd) for (const each of messages) this.#target.oracle.ask(each);
+    const sealed = odd ? link.sealOdd(random) : link.seal(this.#ask(plain).sent);
     for (const piece of pieces(random, odd || link.sealOdd === undefined ? sealed : flip(random, sealed)))
       stream.write(piece);
     await stream.closes(random.below(30));
@@ -131,9 +135,9 @@ export class PrivvalLane {
   async #exchange(link, plain, { number, random }) {
     const { oracle } = this.#target;
     const { stream } = link;
-    const { messages, rest } = deframe(plain);
-    const asked = messages.map((each) => oracle.ask(each));
-    for (const piece of pieces(random, link.seal(plain))) stream.write(piece);
+    const { rest } = deframe(plain);
+    const { asked, sent } = this.#ask(plain);
+    for (const piece of pieces(random, link.seal(sent))) stream.write(piece);
     const violations = oracle.violations.length;
     for (const each of asked) {
       const reply = await link.receive(ANSWER_MS);
@@ -162,6 +166,17 @@ export class PrivvalLane {
       );
     this.#target.count('closed');
     return false;
+  }
+
+  /** Tells the oracle of the whole messages. @returns also the bytes to send, with a ping if one is needed */
+  #ask(plain) {
+    const { oracle } = this.#target;
+    const { messages } = deframe(plain);
+    const asked = messages.map((each) => oracle.ask(each));
+    if (asked.length === 0 || !('why' in asked.at(-1).meaning)) return { asked, sent: plain };
+    const end = messages.reduce((sum, each) => sum + delimit(each).length, 0);
+    const sent = Buffer.concat([plain.subarray(0, end), delimit(PING), plain.subarray(end)]);
+    return { asked: [...asked, oracle.ask(PING)], sent };
   }
 
   #accepted(socket) {

@@ -15,6 +15,7 @@ export class Target {
   /** Number of cases by outcome. `refusal`: refused with a message. */
   outcomes = { refusal: 0, closed: 0, answer: 0, signature: 0, waited: 0 };
   wrong = [];
+  #height = 0n;
 
   constructor(name, seed, oracle) {
     this.name = name;
@@ -25,9 +26,11 @@ export class Target {
   /** The next case: the same number is the same input under one seed. */
   next() {
     const number = this.cases++;
-    // Four cases ask at each height, and contradict one another. If a case jumps ahead, later cases
-    // catch up with it.
-    return { number, random: new Random(this.seed, this.name, number), height: 1n + BigInt(Math.floor(number / 4)) };
+    // Four cases ask at each height, and contradict one another. If a case that jumps ahead is signed,
+    // the next ones follow it. Otherwise all would be refused for their height alone.
+    const signed = this.oracle?.signedHeight ?? 0n;
+    if (number % 4 === 0) this.#height = (signed > this.#height ? signed : this.#height) + 1n;
+    return { number, random: new Random(this.seed, this.name, number), height: this.#height };
   }
 
   /** Runs a case of a reader in this process. @param refusals - the classes of error that it may throw */
