@@ -21,11 +21,11 @@ export class MockChain {
   power: number;
   /**
    * Makes the next block, whose commit is of round 1. `seen`: what its seen commit says. `set`: any
-   * text that changes `validators_hash`.
+   * text that changes `validators_hash`. `absent`: how many other validators miss it.
    *
    * @returns its height
    */
-  add(inclusion?: MockInclusion, options?: { seen?: MockInclusion; timeMs?: number; set?: string }): number;
+  add(inclusion?: MockInclusion, options?: { seen?: MockInclusion; timeMs?: number; set?: string; absent?: number }): number;
   /** Makes blocks at this pace, the last of them now. */
   addPast(count: number, blockMs: number, inclusion?: MockInclusion): void;
 }

@@ -28,8 +28,8 @@ export class MockChain {
     this.#nowMs = nowMs;
   }
 
-  add(inclusion = 'signed', { seen = inclusion, timeMs = this.#nowMs(), set = '' } = {}) {
-    this.#blocks.set(++this.height, { inclusion, seen, timeMs: Math.floor(timeMs), set });
+  add(inclusion = 'signed', { seen = inclusion, timeMs = this.#nowMs(), set = '', absent = 0 } = {}) {
+    this.#blocks.set(++this.height, { inclusion, seen, timeMs: Math.floor(timeMs), set, absent });
     return this.height;
   }
 
@@ -48,7 +48,8 @@ export class MockChain {
       timestamp,
       signature: signature.toString('base64'),
     });
-    const signatures = this.addresses(height).map((address) => {
+    const signatures = this.addresses(height).map((address, index) => {
+      if (address !== this.address && index < block.absent) return ABSENT;
       if (address !== this.address) return entry(address, 2, Buffer.from(address.padEnd(64)));
       if (forges) return entry(address, 2, Buffer.alloc(64, 1));
       if (hides || FLAGS[inclusion] === undefined) return ABSENT;

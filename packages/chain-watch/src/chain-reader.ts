@@ -92,7 +92,17 @@ export class ChainReader {
       const reading = this.#judged(source);
       log.take(reading);
       const { state, height, problem, askedMs } = reading;
-      return { name: source.endpoint.name, state, height, problem: problem?.text, readBy: source.readBy, askedMs };
+      const { endpoint, readBy } = source;
+      const isStill = state === 'stale' && problem?.cause === 'stale';
+      return {
+        name: endpoint.name,
+        state,
+        height,
+        problem: problem?.text,
+        readBy,
+        askedMs,
+        ...(isStill && { isStill }),
+      };
     });
     if (this.hasKeys && this.#power.isDue && sources.some(({ reading }) => isUsable(reading)))
       void this.#power.read(this.askable());
@@ -119,10 +129,12 @@ export class ChainReader {
     const judged = this.sources.map((source) => ({ source, reading: this.#judged(source) }));
     const unknown = judged.filter(({ reading }) => reading.state === 'unknown');
     const usable = all ? judged.flatMap((each) => speakers([each])) : speakers(judged);
-    // Those without a problem first.
-    const sorted = usable.toSorted(
-      (a, b) => Number(a.reading.problem !== undefined) - Number(b.reading.problem !== undefined),
-    );
+    // The most current first, and of those the ones without a problem.
+    const rank = (reading: Reading): number =>
+      this.#ledger.objection(reading) === undefined
+        ? 2 * this.#ledger.lagOf(reading) + Number(reading.problem !== undefined)
+        : Number.MAX_VALUE;
+    const sorted = usable.toSorted((a, b) => rank(a.reading) - rank(b.reading));
     return (sorted.length > 0 ? sorted : unknown).map(({ source }) => ({
       name: source.endpoint.name,
       reader: source.reader,

@@ -14,6 +14,8 @@ export interface Endpoint {
   /** Replaces the system's CAs. */
   readonly caPem: string | undefined;
   readonly headers: Readonly<Record<string, string>>;
+  /** The URL of an HTTP proxy. It may hold a password, and is never shown. */
+  readonly proxy?: string | undefined;
 }
 
 export interface WatchedChain {
@@ -40,6 +42,8 @@ export type Inclusion = 'signed' | 'nil' | 'missed' | 'outside';
 export interface Block {
   readonly height: bigint;
   readonly inclusion: Inclusion;
+  /** It was missed, and so many other validators missed it that the cause is hardly ours. */
+  readonly isWithOthers?: boolean | undefined;
 }
 
 /**
@@ -65,6 +69,8 @@ export interface EndpointView {
   readonly problem: string | undefined;
   /** The cosigner that polls it for the cluster; undefined: this one. */
   readonly readBy: string | undefined;
+  /** It is stale because its height stays the same, and not because it lags. */
+  readonly isStill?: boolean | undefined;
 }
 
 export interface ChainView {
@@ -128,11 +134,12 @@ export interface ChainWatch {
    * the latest.
    */
   firstLook(msMax: number): Promise<void>;
-  /** The verdict on any height, from memory or from the endpoints; or why there is none. */
+  /** The verdict on any height, from the endpoints or else from memory; or why there is none. */
   blockAt(chainId: string, height: bigint): Promise<Block | { readonly problem: string }>;
   /**
    * One JSON-RPC call, such as `validators` or `block_results`. The first usable answer of a live
-   * endpoint counts; on a halted chain, that of a stale one. It never rejects, and ends within 10 s.
+   * endpoint counts, and lagging ones are asked last; on a halted chain, that of a stale one.
+   * It never rejects, and ends within 10 s.
    * Members of the result above 128 KiB, such as `txs_results`, are left out.
    */
   request(chainId: string, method: string, params: RpcParams): Promise<RpcAnswer>;

@@ -12,6 +12,7 @@ import {
   type Absence,
   BLOCK_MS_DEFAULT,
   CATCH_UP_MAX,
+  type ClaimedAbsence,
   type Clocks,
   ceiling,
   type Finding,
@@ -30,7 +31,7 @@ const GRACE_MS = 6000;
 
 export interface Witness {
   readonly reading: Reading;
-  readonly absences: ReadonlyMap<bigint, { readonly absence: Absence; readonly atMs: number }>;
+  readonly absences: ReadonlyMap<bigint, ClaimedAbsence>;
 }
 
 export interface LedgerDeps extends Clocks {
@@ -64,6 +65,11 @@ export class Ledger {
 
   constructor(deps: LedgerDeps) {
     this.#deps = deps;
+  }
+
+  /** How far a reading is below the chain. An endpoint gains nothing by claiming a height that it alone has. */
+  lagOf({ height = 0n }: Reading): number {
+    return Math.max(0, Number((this.#middle?.height ?? 0n) - height));
   }
 
   isProven(height: bigint): boolean {
@@ -147,7 +153,10 @@ export class Ledger {
       this.#progressMs = nowMs;
       if (inclusion === 'unknown') continue;
       this.#blockedMs = undefined;
-      this.#deps.block({ height, inclusion }, height <= (this.#firstTip ?? tip));
+      const isWithOthers =
+        inclusion === 'missed' &&
+        heard.flatMap(({ absences }) => absences.get(height) ?? []).every((each) => each.lacksMany);
+      this.#deps.block({ height, inclusion, ...(isWithOthers && { isWithOthers }) }, height <= (this.#firstTip ?? tip));
     }
   }
 

@@ -8,6 +8,7 @@ export const CAUSES = [
   'slow',
   'tls',
   'rate-limit',
+  'unavailable',
   'redirect',
   'http-status',
   'no-json',
@@ -47,7 +48,15 @@ export class EndpointError extends Error {
 
   /** Whether the same request may well succeed later. */
   get isPassing(): boolean {
-    return ['down', 'slow', 'tls', 'rate-limit'].includes(this.problem.cause);
+    return ['down', 'slow', 'tls'].includes(this.problem.cause) || this.mayBeRateLimit;
+  }
+
+  get mayBeRateLimit(): boolean {
+    return this.problem.cause === 'rate-limit' || this.problem.cause === 'unavailable';
+  }
+
+  withRetryIn(ms: number): EndpointError {
+    return new EndpointError(this.problem.cause, this.problem.text, ms);
   }
 }
 

@@ -69,7 +69,7 @@ export async function readBlock(
 }
 
 async function readInclusion(reader: EndpointReader, height: bigint): Promise<Inclusion | undefined> {
-  const commit = await reader.commit(height);
+  const commit = await reader.pastCommit(height);
   if (!commit.isCanonical) throw new EndpointError('stale', 'the next block is not there yet, and its commit counts');
   if (commit.precommits.length === 0) return await reader.absenceIn(commit);
   return commit.precommits.every(({ isNil }) => isNil) ? 'nil' : 'signed';

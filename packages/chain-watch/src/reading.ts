@@ -41,6 +41,14 @@ export interface Finding {
   readonly precommits: readonly VerifiedPrecommit[];
   /** Only of a canonical commit without a precommit, and only if the validator set is known. */
   readonly absence: Absence | undefined;
+  /** Far more of the other validators are absent than usual. */
+  readonly lacksMany?: boolean | undefined;
+}
+
+/** An endpoint's word that a commit lacks the validator. */
+export interface ClaimedAbsence extends Pick<Finding, 'lacksMany'> {
+  readonly absence: Absence;
+  readonly atMs: number;
 }
 
 export interface Reading {

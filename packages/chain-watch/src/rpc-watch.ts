@@ -21,6 +21,7 @@ import { WatchThread, type WatchThreadDeps } from './thread/watch-thread.js';
 import { Views } from './views.js';
 
 const CALL_MS_MAX = 10_000;
+const RECHECK_MS_MAX = 3000;
 /** A peer waits for a second, and has only two questions open. */
 const ANSWER_MS_MAX = 900;
 const AGAIN_MS_MIN = 1000;
@@ -99,8 +100,10 @@ export class RpcWatch implements ChainWatch {
   }
 
   async blockAt(chainId: string, height: bigint): Promise<Block | { readonly problem: string }> {
-    const known = this.view(chainId)?.blocks.find((each) => each.height === height);
-    return known ?? (await this.#call<Block>({ name: 'read-block', chainId, height }));
+    const known = rememberedBlock(this.view(chainId), height);
+    const read = await this.#call<Block>({ name: 'read-block', chainId, height }, known && RECHECK_MS_MAX);
+    // After a rollback the chain has other blocks at the heights in memory.
+    return known !== undefined && ('problem' in read || read.inclusion === known.inclusion) ? known : read;
   }
 
   request(chainId: string, method: string, params: RpcParams): Promise<RpcAnswer> {
@@ -122,9 +125,12 @@ export class RpcWatch implements ChainWatch {
     await this.#stopping;
   }
 
-  async #call<T>(call: Extract<Call, { chainId: string }>): Promise<T | { readonly problem: string }> {
+  async #call<T>(
+    call: Extract<Call, { chainId: string }>,
+    msMax: number = CALL_MS_MAX,
+  ): Promise<T | { readonly problem: string }> {
     if (this.view(call.chainId) === undefined) return { problem: `${call.chainId} has no rpc in quorumsign.yaml` };
-    return (await this.#thread?.call<T>(call, CALL_MS_MAX)) ?? { problem: 'the RPC endpoints do not answer in time' };
+    return (await this.#thread?.call<T>(call, msMax)) ?? { problem: 'the RPC endpoints do not answer in time' };
   }
 
   #apply(): void {
@@ -171,4 +177,10 @@ export class RpcWatch implements ChainWatch {
   #wakeLookers(): void {
     if (this.#lookers.size > 0 && this.#views.haveLooked) for (const end of this.#lookers) end();
   }
+}
+
+/** Undefined also if no endpoint is past that height any more. */
+function rememberedBlock(view: ChainView | undefined, height: bigint): Block | undefined {
+  const isPassed = view?.endpoints.some((each) => (each.height ?? 0n) > height);
+  return isPassed ? view?.blocks.find((each) => each.height === height) : undefined;
 }

@@ -10,9 +10,9 @@ import type { Endpoint } from './chain-watch.js';
 import { Pace, SLEEP_MS_MAX } from './polling/pace.js';
 import { Poller } from './polling/poller.js';
 import {
-  type Absence,
   BLOCK_MS_DEFAULT,
   CATCH_UP_MAX,
+  type ClaimedAbsence,
   type Clocks,
   ceiling,
   type Finding,
@@ -22,6 +22,7 @@ import {
 } from './reading.js';
 import { Recent } from './recent.js';
 import { EndpointReader } from './rpc/endpoint-reader.js';
+import { PacedClient } from './rpc/paced-client.js';
 import type { RpcClient } from './rpc/rpc-client.js';
 import { Journal } from './sharing/journal.js';
 import { type ReportedFinding, sharedId } from './sharing/messages.js';
@@ -49,7 +50,7 @@ export interface SourceDeps extends Clocks {
 export class Source {
   readonly endpoint: Endpoint;
   readonly reader: EndpointReader;
-  readonly absences = new Recent<bigint, { readonly absence: Absence; readonly atMs: number }>(ABSENCES_MAX);
+  readonly absences = new Recent<bigint, ClaimedAbsence>(ABSENCES_MAX);
   id: string;
   journal: Journal;
   hasLooked = false;
@@ -66,7 +67,7 @@ export class Source {
 
   constructor(endpoint: Endpoint, keys: ValidatorKeys, deps: SourceDeps) {
     this.endpoint = endpoint;
-    this.reader = new EndpointReader(endpoint, deps.connect(endpoint), keys, deps.wallMs);
+    this.reader = new EndpointReader(endpoint, new PacedClient(deps.connect(endpoint), deps.clock), keys, deps.wallMs);
     this.id = sharedId(endpoint.url, keys);
     this.journal = new Journal(this.id, deps.nextNumber);
     this.#deps = deps;
@@ -99,7 +100,7 @@ export class Source {
     this.#poll();
   }
 
-  takeFinding(peer: string, { height, isCanonical, precommits: claimed, absence }: ReportedFinding): void {
+  takeFinding(peer: string, { height, isCanonical, precommits: claimed, absence, lacksMany }: ReportedFinding): void {
     if (!this.#trusts(peer)) return;
     const precommits = claimed.flatMap((each) => this.#keys.verify(height, each) ?? []);
     if (precommits.length < claimed.length) {
@@ -110,7 +111,7 @@ export class Source {
     const { readTo } = this.#reading;
     const isNext = readTo === undefined || (height > readTo && height <= readTo + CATCH_UP_MAX);
     const counts = peer === this.readBy || (isNext && !this.absences.has(height));
-    this.#found({ height, isCanonical, precommits, absence: counts && isCanonical ? absence : undefined });
+    this.#found({ height, isCanonical, precommits, lacksMany, absence: counts && isCanonical ? absence : undefined });
   }
 
   /** @param report - undefined: the peer does not poll it, or fails to */
@@ -160,10 +161,13 @@ export class Source {
       this.journal.addFinding(finding);
       this.#found(finding);
     };
-    const read = (reading: Reading): void => {
+    let firstTip: bigint | undefined;
+    const read = (reading: Reading, hasMore: boolean): void => {
       this.#reading = reading;
       this.#isOwn = true;
-      this.hasLooked = true;
+      firstTip ??= reading.height;
+      // An endpoint that is slower than its chain always has more.
+      this.hasLooked ||= !hasMore || (reading.readTo ?? 0n) + 1n >= (firstTip ?? 0n);
       this.journal.setReading(reading);
       changed();
     };
@@ -187,8 +191,8 @@ export class Source {
   }
 
   #found(finding: Finding): void {
-    const { height, absence } = finding;
-    if (absence !== undefined) this.absences.set(height, { absence, atMs: this.#deps.clock.nowMs() });
+    const { height, absence, lacksMany } = finding;
+    if (absence !== undefined) this.absences.set(height, { absence, lacksMany, atMs: this.#deps.clock.nowMs() });
     this.#deps.found(finding, this.endpoint.name);
   }
 

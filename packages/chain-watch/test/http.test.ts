@@ -1,9 +1,13 @@
 /** The client against real servers on loopback, and the watch with its real thread. The thread is the built one. */
 
-import type { ServerResponse } from 'node:http';
+import { once } from 'node:events';
+import { createServer, type ServerResponse } from 'node:http';
+import { connect } from 'node:net';
+import { pipeline } from 'node:stream';
 import type { Worker } from 'node:worker_threads';
+import { gzipSync } from 'node:zlib';
 import { createAddressBook } from '@quorumsign/dial';
-import { systemClock } from '@quorumsign/runtime';
+import { silentLogger, systemClock } from '@quorumsign/runtime';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { MockChain, MockEndpoint } from '../../../test/support/mock-rpc.mjs';
 import { freePort } from '../../../test/support/ports.js';
@@ -56,6 +60,7 @@ describe('the client', () => {
     (response: ServerResponse) =>
       response.writeHead(code, headers).end('SECRET');
   const body = (text: string) => (response: ServerResponse) => response.end(text);
+  const gzip = (bytes) => (response: ServerResponse) => response.setHeader('content-encoding', 'gzip').end(bytes);
   it.each([
     ['429', status(429, { 'retry-after': '7' }), { cause: 'rate-limit', retryMs: 7000 }],
     ['429 for a year', status(429, { 'retry-after': 'Fri, 01 Jan 2100 00:00:00 GMT' }), { retryMs: 3_600_000 }],
@@ -63,6 +68,11 @@ describe('the client', () => {
     ['a redirect', status(308, { location: '/SECRET/next' }), { cause: 'redirect' }],
     ['401', status(401), { text: expect.stringContaining('denies access') }],
     ['502', status(502), { cause: 'down' }],
+    ['503', status(503, { 'retry-after': '2' }), { cause: 'unavailable', retryMs: 2000 }],
+    ['a limit inside a 200', body('{"error":{"code":-32005,"message":"SECRET"}}'), { cause: 'rate-limit' }],
+    ['a limit in words', body('{"message":"Too Many Requests for SECRET"}'), { cause: 'rate-limit' }],
+    ['gzip that unpacks to too much', gzip(gzipSync(Buffer.alloc(3 << 20, ' '))), { cause: 'too-large' }],
+    ['broken gzip', gzip('SECRET'), { text: expect.stringContaining('broken gzip') }],
     ['HTML', body('<html>SECRET</html>'), { text: expect.stringContaining('HTML') }],
     ['null', body('null'), { text: expect.stringContaining('null') }],
     ['a result of null', body('{"result":null}'), { text: expect.stringContaining('null') }],
@@ -79,6 +89,50 @@ describe('the client', () => {
     };
     expect(await failureOf(clientOf(endpointOf(mock.url)))).toMatchObject(expected);
     expect(requests).toBe(1);
+  });
+
+  it('asks for gzip, and reads it', async () => {
+    const mock = await serve();
+    mock.faults.respond = ({ headers }, response) =>
+      Boolean(gzip(gzipSync(JSON.stringify({ result: headers['accept-encoding'] })))(response));
+    expect(await clientOf(endpointOf(mock.url)).call('status', {})).toBe('gzip');
+  });
+
+  it('names a space at the end of a password that is refused', async () => {
+    const mock = await serve();
+    mock.faults.respond = (_, response) => Boolean(status(401)(response));
+    const client = clientOf(endpointOf(mock.url, { headers: { authorization: `Basic ${btoa('me:SECRET ')}` } }));
+    expect((await failureOf(client)).text).toContain('ends with a space');
+  });
+
+  it("goes through a proxy, checks the endpoint's certificate there, and keeps each password from the other", async () => {
+    const now = new Date();
+    const authority = await createNodeAuthority({ now });
+    const server = await issueNodeCertificate({ authority, role: 'signer', subjectAltNames: ['far.test'], now });
+    const mock = await serve({ tls: { cert: server.certificatePem, key: server.keyPem } });
+    const seen: unknown[] = [];
+    mock.faults.respond = ({ headers }) => seen.push(headers['proxy-authorization']) < 0;
+    const front = createServer(({ url }, response) => response.end(JSON.stringify({ result: url })));
+    front.on('connect', ({ url, headers }, socket) => {
+      if (headers['proxy-authorization'] !== `Basic ${btoa('p:w')}`) return void socket.end('HTTP/1.1 407 No\r\n\r\n');
+      seen.push(url, headers.authorization);
+      socket.write('HTTP/1.1 200 OK\r\n\r\n');
+      pipeline(socket, connect(Number(new URL(mock.url).port), '127.0.0.1'), socket, () => {});
+    });
+    await once(front.listen(0, '127.0.0.1'), 'listening');
+    ends.push(() => front.close());
+    const through = (origin, user = 'p:w') =>
+      clientOf(
+        endpointOf(origin, {
+          caPem: authority.certificatePem,
+          proxy: `http://${user}@127.0.0.1:${front.address().port}`,
+        }),
+      );
+    expect(await through('https://far.test').call('status', {})).toHaveProperty('sync_info');
+    expect(seen).toEqual(['far.test:443', undefined, undefined]);
+    expect((await failureOf(through('https://wrong.test'))).text).toContain('ALTNAME');
+    expect((await failureOf(through('https://far.test', 'p:SECRET'))).text).toContain('its proxy answers HTTP 407');
+    expect(await through('http://far.test:26657').call('status', {})).toBe('http://far.test:26657/SECRET?key=SECRET');
   });
 
   it('hangs up on a gigabyte', async () => {
@@ -181,6 +235,20 @@ describe('the watch', () => {
     expect(shown).not.toMatch(/SECRET|user/);
     await watch.stop();
     expect(workers.map(({ threadId }) => threadId)).toEqual([-1, -1]);
+  });
+
+  it('follows a chain that was rolled back, and remembers a block that is only pruned', async () => {
+    const mock = await serve();
+    const { chainId, publicKey } = mock.chain;
+    const watch = new RpcWatch({ clock: systemClock, addressBook, logger: silentLogger, events: {} });
+    ends.push(() => watch.stop());
+    watch.set([{ chainId, endpoints: [endpointOf(mock.url)], publicKeys: [publicKey] }]);
+    await watch.firstLook(60_000);
+    mock.chain.height = 25;
+    mock.chain.addPast(5, 200, 'missed');
+    mock.faults.earliest = 22;
+    expect(await watch.blockAt(chainId, 27n)).toEqual({ height: 27n, inclusion: 'missed' });
+    expect(await watch.blockAt(chainId, 20n)).toEqual({ height: 20n, inclusion: 'signed' });
   });
 
   it('can look once', async () => {

@@ -44,7 +44,7 @@ it('cluster create --rpc writes the setting into the homes and the values, and r
   expect(helm.err).toContain('a URL of --rpc goes into values.yaml');
   const values = parse(await readFile(join(cluster.folder, 'helm', 'values.yaml'), 'utf8'));
   expect(values.config.chains[0].rpc).toEqual([secretUrl, downUrl]);
-  const wrong = await cluster.command('alpha', ...flags, '--rpc', 'tcp://127.0.0.1/SECRET');
+  const wrong = await cluster.command('alpha', ...flags, '--rpc', 'ws://127.0.0.1/SECRET');
   expect(wrong.err).toContain('--rpc number 4: the URL must begin with http://');
   expect(helm.err + helm.out + wrong.err).not.toContain('SECRET');
 });

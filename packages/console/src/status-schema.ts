@@ -113,6 +113,8 @@ export const onChain = z.object({
       height,
       /** The validator has a third of the power or more, so it may be the cause. Null: not known. */
       needsUs: z.boolean().nullable(),
+      /** How many endpoints stay at that height. One alone may just be a node that is stuck. */
+      endpoints: count.optional(),
     })
     .optional(),
 });

@@ -15,7 +15,10 @@ import { homePaths } from './home-paths.js';
  * The settings that the previous release does not know, each with the places where it is set. A
  * test compares the names with the settings of that release.
  */
-export const NEW_SETTINGS: Readonly<Record<string, (config: Config) => readonly string[]>> = {};
+export const NEW_SETTINGS: Readonly<Record<string, (config: Config) => readonly string[]>> = {
+  'chains.rpc.proxy': ({ chains }) =>
+    chains.some(({ rpc }) => rpc?.some(({ proxy }) => proxy)) ? ['rpc[].proxy'] : [],
+};
 
 /** A fresh install gets these notes too, and has nothing to do about them. */
 const IF_DOWNGRADING: string = 'This matters only if you downgrade';
@@ -34,16 +37,16 @@ export function chainCountNotes(chains: number, before = 0): string[] {
 }
 
 /**
- * One sentence for each new setting in use.
+ * One sentence for all new settings in use, however many chains have them.
  *
  * @param before - a configuration whose settings the operator was told of already
  */
 export function newSettingNotes(config: Config, before?: Config): string[] {
   const inUse = (of: Config) => Object.values(NEW_SETTINGS).flatMap((places) => places(of));
   const told = before === undefined ? [] : inUse(before);
-  const notes = inUse(config)
-    .filter((place) => !told.includes(place))
-    .map((place) => `${IF_DOWNGRADING}: release ${PREVIOUS_RELEASE} does not start with ${place} in quorumsign.yaml`);
+  const places = inUse(config).filter((place) => !told.includes(place));
+  const note = `${IF_DOWNGRADING}: release ${PREVIOUS_RELEASE} does not start with ${places.join(', ')} in quorumsign.yaml`;
+  const notes = places.length === 0 ? [] : [note];
   return [...notes, ...chainCountNotes(config.chains.length, before?.chains.length)];
 }
 

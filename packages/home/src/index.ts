@@ -51,7 +51,7 @@ export {
 export { parseConfig, parseUsableConfig, type UsableConfig } from './config/parse-config.js';
 export { peerListenOf } from './config/peer-listen.js';
 export type { RedisConfig } from './config/redis-entry.js';
-export { ENDPOINTS_MAX, isPlainEndpoint, type RpcConfig, rpcUrlProblem } from './config/rpc-entry.js';
+export { asHttp, ENDPOINTS_MAX, isPlainEndpoint, type RpcConfig, rpcUrlProblem } from './config/rpc-entry.js';
 export { isSameSocket } from './config/same-socket.js';
 export {
   CHAINS_MAX,
@@ -94,6 +94,7 @@ export { changePassphrase, type InitHomeKeyRequest, initHomeKey, readHomeRecipie
 export { type ListedKey, listKeys } from './keys/list-keys.js';
 export { assertNoOldKey } from './keys/new-chains.js';
 export { dealAgain } from './keys/old-shares.js';
+export { chainsWithKey } from './keys/other-holders.js';
 export { type PublicKeyForms, publicKeyForms } from './keys/public-key.js';
 export { type RemovalRequest, removeOldKey } from './keys/remove-old-key.js';
 export { findRescuedKey, planRescue, type RescuePlan, rescueInPlace } from './keys/rescue-key.js';

@@ -24,17 +24,19 @@ export async function readEndpoints(
 ): Promise<Endpoint[]> {
   const names = endpointNames(rpc.map(({ url }) => url));
   const endpoints: Endpoint[] = [];
-  for (const [index, { url, caFile, headersFile, passwordFile }] of rpc.entries()) {
+  for (const [index, { url, caFile, headersFile, passwordFile, proxy }] of rpc.entries()) {
     const headers = headersFile === undefined ? {} : await readHeaders(resolve(home, headersFile));
-    if (passwordFile !== undefined) {
-      const remedy = 'write the password of the RPC endpoint into it, mode 600';
-      const password = String(await readSavedFile(resolve(home, passwordFile), true, remedy)).replace(/[\r\n]+$/, '');
-      headers.authorization = basicAuthorization(new URL(url), password);
-    }
+    if (passwordFile !== undefined)
+      headers.authorization = basicAuthorization(new URL(url), await readPassword(resolve(home, passwordFile)));
     const caPem = caFile === undefined ? undefined : await readCa(resolve(home, caFile));
-    endpoints.push({ url, name: names[index] ?? '', caPem, headers });
+    endpoints.push({ url, name: names[index] ?? '', caPem, headers, ...(proxy !== undefined && { proxy }) });
   }
   return endpoints;
+}
+
+async function readPassword(path: string): Promise<string> {
+  const remedy = 'write the password of the RPC endpoint into it, mode 600';
+  return String(await readSavedFile(path, true, remedy)).replace(/[\r\n]+$/, '');
 }
 
 async function readHeaders(path: string): Promise<Record<string, string>> {

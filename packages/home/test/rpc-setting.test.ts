@@ -33,6 +33,12 @@ describe('chains[].rpc', () => {
     expect(endpoints.map(({ name }) => name)).toEqual(['https://127.0.0.1', 'https://127.0.0.1#2', urls[2]]);
   });
 
+  it("takes a node's own tcp:// address, and a proxy", async () => {
+    expect(await endpointsOf('[{ url: "tcp://127.0.0.1:26657", proxy: "http://127.0.0.1:3128" }]')).toMatchObject([
+      { url: 'http://127.0.0.1:26657', proxy: 'http://127.0.0.1:3128' },
+    ]);
+  });
+
   it('takes a header and a password from a file', async () => {
     await write('headers', '# of the provider\nX-Api-Key: a: b \r\n\n');
     await write('password', 'p:w \n');
@@ -44,7 +50,9 @@ describe('chains[].rpc', () => {
 
   it.each([
     ['"http://127.0.0.1/SECRET"', 'give a list of URLs'],
-    ['["tcp://u:SECRET@127.0.0.1:26657"]', 'must begin with http://'],
+    ['["ws://u:SECRET@127.0.0.1:26657"]', 'must begin with http://'],
+    ['["tcp://127.0.0.1/SECRET", "http://127.0.0.1/SECRET"]', 'in the list twice'],
+    ['[{ url: "http://127.0.0.1", proxy: "socks5://u:SECRET@127.0.0.1" }]', 'HTTP proxy'],
     ['["http://u:SECRET@127.0.0.1:99999"]', 'no valid URL'],
     ['["http://u:1#SECRET@127.0.0.1"]', 'no valid URL'],
     ['["http://127.0.0.1/SECRET", { url: "http://127.0.0.1/SECRET" }]', 'in the list twice'],

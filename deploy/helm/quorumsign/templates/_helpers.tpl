@@ -42,7 +42,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | 
 {{- $files := list }}
 {{- range .config.chains }}
 {{- range .nodes }}{{ range omit (.tls | default dict) "mode" "allowed" }}{{ $files = append $files (base .) }}{{ end }}{{ end }}
-{{- range .rpc }}{{ if kindIs "map" . }}{{ $paths = concat $paths (omit . "url" | values) }}{{ end }}{{ end }}
+{{- range .rpc }}{{ if kindIs "map" . }}{{ $paths = concat $paths (omit . "url" "proxy" | values) }}{{ end }}{{ end }}
 {{- end }}
 {{- range $key, $path := (.config.audit | default dict).redis }}{{ if and (hasSuffix "File" $key) (not (isAbs $path)) }}{{ $paths = append $paths $path }}{{ end }}{{ end }}
 {{- range sortAlpha $paths }}

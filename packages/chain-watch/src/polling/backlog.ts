@@ -14,6 +14,11 @@ export interface BacklogEvents {
   lacks(problem: Problem): void;
 }
 
+export interface Turn {
+  isWanted(): boolean;
+  hasTime(): boolean;
+}
+
 export class Backlog {
   /** Undefined: the next call reads back from the tip. */
   readTo: bigint | undefined;
@@ -29,12 +34,12 @@ export class Backlog {
   }
 
   /**
-   * Reads at most {@link READ_BACK} commits, so that the tip does not wait for a long gap.
+   * Reads at most {@link READ_BACK} commits, and stops when the time is up, so that the tip does not wait.
    *
-   * @returns whether more are left
+   * @returns whether more are left, and can be read at once
    * @throws EndpointError; what was read until then counts
    */
-  async read(tip: bigint, earliest: bigint, isWanted: () => boolean): Promise<boolean> {
+  async read(tip: bigint, earliest: bigint, { isWanted, hasTime }: Turn): Promise<boolean> {
     if (tip === this.#waitsAt) return false;
     const wanted = highest(1n, this.readTo === undefined ? tip - READ_BACK : this.readTo + 1n, tip - CATCH_UP_MAX);
     const first = earliest <= tip ? highest(wanted, earliest) : wanted;
@@ -47,13 +52,14 @@ export class Backlog {
       const errors = await Promise.all(heights.map((height) => this.#readOne(height, isWanted)));
       if (!isWanted()) return false;
       for (const [index, height] of heights.entries()) if (!this.#goesOn(height, tip, errors[index])) return false;
+      if (!hasTime()) return from + AT_ONCE < tip;
     }
     return end < tip;
   }
 
   async #readOne(height: bigint, isWanted: () => boolean): Promise<EndpointError | undefined> {
     try {
-      const commit = await this.#reader.commit(height);
+      const commit = await this.#reader.pastCommit(height);
       const absence = commit.isCanonical ? await this.#absenceIn(commit) : undefined;
       if (isWanted()) this.#events.found({ ...commit, absence });
       return commit.isCanonical ? undefined : new EndpointError('no-result', 'it has only its seen commit');
@@ -74,9 +80,13 @@ export class Backlog {
     }
   }
 
-  /** @throws the error, unless it only says that this commit is missing */
+  /** @throws the error, unless it only says that this commit is missing, or cannot be had now */
   #goesOn(height: bigint, tip: bigint, error: EndpointError | undefined): boolean {
-    if (error?.isPassing) throw error;
+    // The tip has come, so the endpoint stays live.
+    if (error?.isPassing) {
+      this.#events.lacks(error.problem);
+      return false;
+    }
     const isMissing = error?.problem.cause === 'no-result' || error?.problem.cause === 'http-status';
     if (isMissing && tip - height <= LAG_MAX) {
       this.#waitsAt = tip;

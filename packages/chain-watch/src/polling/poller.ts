@@ -19,6 +19,8 @@ const LIMITED_MS_MIN = 2000;
 const LIMITED_MS_MAX = 60_000;
 /** For a node that is about to have the newest block. */
 const SOON_MS_MAX = 3000;
+/** After this time a poll reports its tip, and leaves further commits to the next one. */
+const BACKLOG_MS_MAX = 1500;
 const STATUS_MS = 10_000;
 /** A missing commit is shown this long. */
 const LACK_MS = 30_000;
@@ -29,7 +31,8 @@ export interface PollerDeps extends Clocks {
   readonly reader: EndpointReader;
   readonly pace: Pace;
   found(finding: Finding): void;
-  read(reading: Reading): void;
+  /** @param hasMore - commits below the tip are still to come */
+  read(reading: Reading, hasMore: boolean): void;
 }
 
 export class Poller {
@@ -39,6 +42,7 @@ export class Poller {
   #cancelTimer: () => void = () => {};
   #isStopped = false;
   #failures = 0;
+  #hasMore = false;
   /** When `/status` was last in order; undefined: it is due. */
   #statusMs: number | undefined;
   #earliest = 0n;
@@ -71,6 +75,7 @@ export class Poller {
   async #poll(): Promise<void> {
     const { clock } = this.#deps;
     let dueMs: number;
+    this.#hasMore = false;
     try {
       dueMs = await this.#look();
       this.#failures = 0;
@@ -79,7 +84,7 @@ export class Poller {
     }
     if (this.#isStopped) return;
     this.#cancelTimer = clock.setTimer(Math.max(0, dueMs - clock.nowMs()), () => void this.#poll());
-    this.#deps.read({ ...this.#reading, readTo: this.#backlog.readTo });
+    this.#deps.read({ ...this.#reading, readTo: this.#backlog.readTo }, this.#hasMore);
   }
 
   /** @returns when the next poll is due */
@@ -95,7 +100,8 @@ export class Poller {
     const before = this.#heightBefore(tip, askedMs);
     const hasAdvanced = before === undefined || tip.height > before;
     pace.sample(tip);
-    const hasMore = await this.#backlog.read(tip.height, this.#earliest, () => !this.#isStopped);
+    const turn = { isWanted: () => !this.#isStopped, hasTime: () => clock.nowMs() - askedMs < BACKLOG_MS_MAX };
+    this.#hasMore = await this.#backlog.read(tip.height, this.#earliest, turn);
     if (hasAdvanced && before !== undefined) this.#advancedMs = askedMs;
     // At the first look, only the header says when the chain last advanced.
     this.#advancedMs ??= askedMs - Math.max(0, this.#deps.wallMs() - tip.timeMs - 2 * (pace.blockMs ?? 0));
@@ -104,7 +110,7 @@ export class Poller {
     if (judged.state === 'live') this.#anchor = { height, timeMs };
     this.#reading = { ...this.#reading, ...judged, height, timeMs, askedMs, blockMs: pace.blockMs };
     const delayMs = pace.delayMs(askedMs, hasAdvanced);
-    return hasMore ? askedMs : askedMs + delayMs;
+    return this.#hasMore ? askedMs : askedMs + delayMs;
   }
 
   async #checkStatus(): Promise<void> {

@@ -5,13 +5,22 @@ import { isIP, type Socket } from 'node:net';
 import { connect, createSecureContext, type SecureContext } from 'node:tls';
 import { type DialDeps, type DialFailure, dial } from '@quorumsign/dial';
 import { EndpointError } from '../problem.js';
+import { openTunnel } from './proxy.js';
 
 const SOCKETS_MAX = 8;
 const CONNECT_MS_MAX = 4000;
 /** A refusal costs the other side nothing, and a node that restarts should be seen soon. */
 const REFUSED_RETRY_MS = 1000;
 
+export interface Route {
+  readonly url: URL;
+  readonly caPem: string | undefined;
+  readonly proxy: URL | undefined;
+}
+
 export class DialAgent extends Agent {
+  readonly #route: Route;
+  /** The host that is dialled, which may be the proxy. */
   readonly host: string;
   readonly #port: number;
   readonly #secureContext: SecureContext | undefined;
@@ -20,11 +29,14 @@ export class DialAgent extends Agent {
   #address: string | undefined;
   #useless: string | undefined;
 
-  constructor(url: URL, caPem: string | undefined, deps: DialDeps) {
+  constructor(route: Route, deps: DialDeps) {
     super({ keepAlive: true, maxSockets: SOCKETS_MAX });
+    const { url, caPem, proxy } = route;
+    const dialled = proxy ?? url;
     const isSecure = url.protocol === 'https:';
-    this.host = url.hostname.replace(/^\[|\]$/g, '');
-    this.#port = Number(url.port || (isSecure ? 443 : 80));
+    this.host = hostOf(dialled);
+    this.#port = Number(dialled.port || (dialled.protocol === 'https:' ? 443 : 80));
+    this.#route = route;
     // Cosigners require TLS 1.3 of each other. Many proxies before a node offer only 1.2.
     const tls = { minVersion: 'TLSv1.2', ...(caPem === undefined ? {} : { ca: caPem }) } as const;
     this.#secureContext = isSecure ? createSecureContext(tls) : undefined;
@@ -40,11 +52,11 @@ export class DialAgent extends Agent {
       connected: (socket, address) => {
         this.#dials.delete(cancel);
         this.#address = address;
-        answer(null, this.#secured(socket));
+        this.#secured(socket).then((ready) => answer(null, ready), answer);
       },
       failed: (failure) => {
         this.#dials.delete(cancel);
-        answer(unreachable(failure));
+        answer(unreachable(failure, this.#route.proxy === undefined ? 'it' : 'its proxy'));
       },
     });
     this.#dials.add(cancel);
@@ -62,16 +74,35 @@ export class DialAgent extends Agent {
     super.destroy();
   }
 
-  #secured(socket: Socket): Socket {
+  async #tunnel(socket: Socket, proxy: URL): Promise<void> {
+    const cancel = (): void => void socket.destroy();
+    this.#dials.add(cancel);
+    try {
+      await openTunnel(socket, proxy, this.#route.url);
+    } catch (error) {
+      cancel();
+      throw error;
+    } finally {
+      this.#dials.delete(cancel);
+    }
+  }
+
+  async #secured(socket: Socket): Promise<Socket> {
     const secureContext = this.#secureContext;
     if (secureContext === undefined) return socket;
-    const name = isIP(this.host) === 0 ? { servername: this.host } : {};
-    const secure = connect({ socket, secureContext, host: this.host, rejectUnauthorized: true, ...name });
+    if (this.#route.proxy !== undefined) await this.#tunnel(socket, this.#route.proxy);
+    const host = hostOf(this.#route.url);
+    const name = isIP(host) === 0 ? { servername: host } : {};
+    const secure = connect({ socket, secureContext, host, rejectUnauthorized: true, ...name });
     // Its request may have timed out during the dial. Then nobody else listens for a failed handshake.
     return secure.on('error', () => secure.destroy());
   }
 }
 
-function unreachable({ reason, refused }: DialFailure): EndpointError {
-  return new EndpointError('down', `it cannot be reached: ${reason}`, refused ? REFUSED_RETRY_MS : undefined);
+function hostOf({ hostname }: URL): string {
+  return hostname.replace(/^\[|\]$/g, '');
+}
+
+function unreachable({ reason, refused }: DialFailure, who: string): EndpointError {
+  return new EndpointError('down', `${who} cannot be reached: ${reason}`, refused ? REFUSED_RETRY_MS : undefined);
 }

@@ -5,8 +5,10 @@ import { EndpointError } from '../problem.js';
 import type { Absence, Finding } from '../reading.js';
 import { Recent } from '../recent.js';
 import type { ValidatorKeys } from '../validator-keys.js';
+import { askAgain } from './ask-again.js';
 import { commitResult, parseResult, powersResult, precommitsIn, statusResult, validatorsResult } from './results.js';
 import type { RpcClient } from './rpc-client.js';
+import { Turnout } from './turnout.js';
 
 /** CometBFT gives no more on one page. */
 const PAGE_SIZE = 100;
@@ -32,6 +34,7 @@ export class EndpointReader {
   readonly client: RpcClient;
   readonly #endpoint: Endpoint;
   readonly #wallMs: () => number;
+  readonly #turnout = new Turnout();
   #keys: ValidatorKeys;
   /** By `validators_hash`: whether the validator is in that set. */
   readonly #isMember = new Recent<string, Promise<boolean>>(SETS_MAX);
@@ -81,11 +84,20 @@ export class EndpointReader {
       isCanonical,
       precommits,
       absence: undefined,
+      lacksMany: isCanonical && this.#turnout.take(height, signed.commit.signatures, precommits.length > 0),
       headerMs,
       timeMs,
       isAhead: timeMs < headerMs,
       validatorsHash,
     };
+  }
+
+  /** The commit of a height that the chain has passed. It is canonical, unless no node there has the next block. */
+  pastCommit(height: bigint): Promise<Commit> {
+    return askAgain(
+      () => this.commit(height),
+      ({ isCanonical }) => isCanonical,
+    );
   }
 
   /** Asks for the validator set only if the commit does not tell, and that set is not known. */
@@ -129,7 +141,7 @@ export class EndpointReader {
       const { total, validators } = parseResult(
         validatorsResult,
         'validators',
-        await this.client.call('validators', params),
+        await askAgain(() => this.client.call('validators', params)),
       );
       const isThere = validators.some(({ address }) => byAddress.has(address));
       // A set with a hole would put the validator outside.

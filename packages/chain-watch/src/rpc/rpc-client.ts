@@ -3,13 +3,14 @@
  * and a limit on its size. No redirect is followed, so the secrets go nowhere else.
  */
 
-import { type ClientRequest, request } from 'node:http';
+import { type ClientRequest, type IncomingHttpHeaders, request } from 'node:http';
 import type { DialDeps } from '@quorumsign/dial';
 import type { Endpoint, RpcParams } from '../chain-watch.js';
 import { basicAuthorization } from '../endpoint-url.js';
 import { EndpointError } from '../problem.js';
 import { DialAgent } from './dial-agent.js';
-import { assertStatus, resultOf, tooLarge } from './response.js';
+import { proxyHeaders } from './proxy.js';
+import { assertStatus, resultOf, tooLarge, unpacked } from './response.js';
 
 export const CALL_MS_MAX = 5000;
 /** A commit takes about 300 bytes for each validator. */
@@ -23,6 +24,7 @@ export interface RpcClient {
 
 interface Response {
   readonly status: number;
+  readonly headers: IncomingHttpHeaders;
   readonly body: Buffer;
 }
 
@@ -34,16 +36,21 @@ export class HttpRpcClient implements RpcClient {
   readonly #calls = new Set<(error: EndpointError) => void>();
   #isClosed = false;
 
-  constructor({ url: text, caPem, headers }: Endpoint, deps: DialDeps) {
+  constructor({ url: text, caPem, headers, proxy: proxyText }: Endpoint, deps: DialDeps) {
     const url = new URL(text);
     const user = url.username === '' && url.password === '' ? {} : { authorization: basicAuthorization(url) };
-    this.#agent = new DialAgent(url, caPem, deps);
-    this.#path = url.pathname + url.search;
+    const proxy = proxyText === undefined ? undefined : new URL(proxyText);
+    // A proxy forwards plain HTTP itself. Many allow a tunnel only to port 443.
+    const isForwarded = proxy !== undefined && url.protocol === 'http:';
+    this.#agent = new DialAgent({ url, caPem, proxy }, deps);
+    this.#path = (isForwarded ? url.origin : '') + url.pathname + url.search;
     this.#headers = {
       host: url.host,
       'user-agent': 'quorumsign',
       ...user,
       ...headers,
+      ...(isForwarded ? proxyHeaders(proxy) : {}),
+      'accept-encoding': 'gzip',
       'content-type': 'application/json',
     };
     this.#deps = deps;
@@ -52,8 +59,11 @@ export class HttpRpcClient implements RpcClient {
   async call(method: string, params: RpcParams, bytesMax: number = BODY_BYTES_MAX): Promise<unknown> {
     if (this.#isClosed) throw closed();
     try {
-      const { status, body } = await this.#post(JSON.stringify({ jsonrpc: '2.0', id: 1, method, params }), bytesMax);
-      return resultOf(method, status, body);
+      const { status, headers, body } = await this.#post(
+        JSON.stringify({ jsonrpc: '2.0', id: 1, method, params }),
+        bytesMax,
+      );
+      return resultOf(method, status, unpacked(body, headers, bytesMax));
     } catch (error) {
       this.#agent.avoidLastAddress();
       throw error;
@@ -94,7 +104,7 @@ export class HttpRpcClient implements RpcClient {
           let bytes = 0;
           response.on('error', fail);
           try {
-            assertStatus(status, headers);
+            assertStatus(status, headers, this.#headers.authorization);
           } catch (error) {
             return fail(error);
           }
@@ -103,7 +113,7 @@ export class HttpRpcClient implements RpcClient {
             if (bytes > bytesMax) fail(tooLarge(bytesMax));
             else chunks.push(chunk);
           });
-          response.on('end', () => end() && resolve({ status, body: Buffer.concat(chunks) }));
+          response.on('end', () => end() && resolve({ status, headers, body: Buffer.concat(chunks) }));
         });
         own.end(body);
       };

@@ -31,6 +31,7 @@ const finding = z.object({
   isCanonical: z.boolean(),
   precommits: z.array(z.object({ publicKey: bytes, signBytes: bytes, signature: bytes })).max(4),
   absence: z.enum(['missed', 'outside']).optional(),
+  lacksMany: z.boolean().optional(),
 });
 const text = z.string().transform((found) => found.replace(/\p{C}/gu, ' ').slice(0, TEXT_CHARACTERS_MAX));
 const reading = z.object({
@@ -80,14 +81,17 @@ export function decodeQuestion(content: Uint8Array): Cursor | undefined {
   return question.safeParse(parse(content)).data?.readings;
 }
 
-export function encodeFinding(id: string, { height, isCanonical, precommits, absence }: Finding): string {
+export function encodeFinding(id: string, { height, isCanonical, precommits, absence, lacksMany }: Finding): string {
   const base64 = (each: Uint8Array): string => Buffer.from(each).toString('base64');
   const signed = precommits.map(({ publicKey, signBytes, signature }) => ({
     publicKey: base64(publicKey),
     signBytes: base64(signBytes),
     signature: base64(signature),
   }));
-  return JSON.stringify({ id, finding: { height: String(height), isCanonical, precommits: signed, absence } });
+  return JSON.stringify({
+    id,
+    finding: { height: String(height), isCanonical, precommits: signed, absence, ...(lacksMany && { lacksMany }) },
+  });
 }
 
 export function encodeReading(id: string, own: Reading | undefined, nowMs: number): string {

@@ -1,10 +1,11 @@
 /** `cluster create --rpc`. A URL may hold a token, so no message repeats it. */
 
-import { ENDPOINTS_MAX, isPlainEndpoint, rpcUrlProblem } from '@quorumsign/home';
+import { asHttp, ENDPOINTS_MAX, isPlainEndpoint, rpcUrlProblem } from '@quorumsign/home';
 import { usageError } from '../errors.js';
 
 /** @returns each URL once. @throws CliError `USAGE` */
-export function planRpc(urls: readonly string[]): string[] {
+export function planRpc(given: readonly string[]): string[] {
+  const urls = given.map(asHttp);
   for (const [index, url] of urls.entries()) {
     const problem = rpcUrlProblem(url);
     if (problem !== undefined) throw usageError(`--rpc number ${index + 1}: ${problem}`);

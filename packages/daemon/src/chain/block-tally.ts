@@ -36,17 +36,22 @@ export class BlockTally implements Pick<ChainWatchEvents, 'block'> {
     });
   }
 
-  #onChain({ chainId, blocks, isActive, endpoints }: ChainView): OnChain {
+  #onChain(view: ChainView): OnChain {
+    const { chainId, blocks, isActive, endpoints } = view;
     const { counts, run } = this.#tallyOf(chainId);
     // The view goes first, because a late signature corrects it.
     const inView = blocks.length - 1 - blocks.findLastIndex(({ inclusion }) => inclusion !== 'missed');
     const isLonger = inView > 0 && inView === blocks.length;
+    const missedWithOthers = blocks.filter(({ isWithOthers }) => isWithOthers).length;
+    const halt = haltOf(view);
     return {
       active: isActive ?? null,
       ...encodeStrip(blocks),
       missedInARow: isLonger ? Math.max(inView, run?.length ?? 0) : inView,
       counts: { ...counts },
       endpoints: endpoints.map(endpointJson),
+      ...(missedWithOthers > 0 && { missedWithOthers }),
+      ...(halt && { halt }),
     };
   }
 
@@ -58,6 +63,15 @@ export class BlockTally implements Pick<ChainWatchEvents, 'block'> {
     this.#tallies.set(chainId, tally);
     return tally;
   }
+}
+
+/** One endpoint that advances, or that has been further, shows that the others are only stuck. */
+export function haltOf({ endpoints, isNeeded }: ChainView): OnChain['halt'] {
+  if (endpoints.some(({ state, isStill }) => state === 'live' || (state === 'stale' && !isStill))) return undefined;
+  const ofChain = endpoints.filter(({ state }) => state !== 'other-chain');
+  const tip = ofChain.reduce((max, { height = 0n }) => (height > max ? height : max), 0n);
+  const still = ofChain.filter(({ state, height }) => state === 'stale' && height === tip);
+  return still.length === 0 ? undefined : { height: String(tip), needsUs: isNeeded ?? null, endpoints: still.length };
 }
 
 function endpointJson({ name, state, height, problem, readBy }: EndpointView): EndpointJson {

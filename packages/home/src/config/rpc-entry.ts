@@ -13,6 +13,7 @@ export interface RpcConfig {
   readonly caFile?: string | undefined;
   readonly headersFile?: string | undefined;
   readonly passwordFile?: string | undefined;
+  readonly proxy?: string | undefined;
 }
 
 const path = z.string().min(1, 'expected a path').max(CHARACTERS_MAX);
@@ -21,13 +22,15 @@ const withFiles = z.strictObject({
   caFile: path.optional(),
   headersFile: path.optional(),
   passwordFile: path.optional(),
+  proxy: z.string().max(CHARACTERS_MAX).optional(),
 });
 
 const endpoint = z
-  .union([z.string(), withFiles], 'give a URL, or { url: URL } with any of caFile, headersFile and passwordFile')
+  .union([z.string(), withFiles], 'give a URL, or { url: URL } with any of caFile, headersFile, passwordFile and proxy')
   .transform((found, context): RpcConfig => {
-    const entry = typeof found === 'string' ? { url: found } : found;
-    const message = rpcUrlProblem(entry.url) ?? filesProblem(entry);
+    const given = typeof found === 'string' ? { url: found } : found;
+    const entry = { ...given, url: asHttp(given.url) };
+    const message = rpcUrlProblem(entry.url) ?? filesProblem(entry) ?? proxyProblem(entry);
     if (message === undefined) return entry;
     context.addIssue({ code: 'custom', message });
     return z.NEVER;
@@ -45,10 +48,16 @@ export const rpcEntry = z
   })
   .optional();
 
+/** A node's config.toml and client.toml write their RPC address with tcp://. */
+export function asHttp(url: string): string {
+  return url.replace(/^tcp:\/\//i, 'http://');
+}
+
 /** @returns undefined for the URL of an endpoint; otherwise the problem, without the URL */
 export function rpcUrlProblem(text: string): string | undefined {
   if (text.length > CHARACTERS_MAX) return `the URL is longer than ${CHARACTERS_MAX} characters`;
-  if (!/^https?:\/\//i.test(text)) return 'the URL must begin with http:// or https://, as in "http://10.0.1.9:26657"';
+  if (!/^https?:\/\//i.test(asHttp(text)))
+    return 'the URL must begin with http://, https:// or tcp://, as in "http://10.0.1.9:26657"';
   if (!URL.canParse(text) || /[\s#]/.test(text))
     return 'this is no valid URL. Check the host and the port, and percent-encode special characters in a password or token';
   return new URL(text).port === '0' ? 'the port must be from 1 to 65535' : undefined;
@@ -62,8 +71,14 @@ function filesProblem({ url, caFile, passwordFile }: RpcConfig): string | undefi
   return password === '' ? undefined : 'the URL has a password already. Take it out, or remove passwordFile';
 }
 
+function proxyProblem({ proxy }: RpcConfig): string | undefined {
+  if (proxy === undefined || (/^http:\/\/[^/?]+\/?$/i.test(proxy) && rpcUrlProblem(proxy) === undefined))
+    return undefined;
+  return 'proxy must be the URL of an HTTP proxy without a path, as in "http://10.0.1.2:3128"';
+}
+
 /** Whether it is only a scheme, a host and a port, and so has no secret and needs no file. */
 export function isPlainEndpoint({ url, ...files }: RpcConfig): boolean {
-  const { href, origin } = new URL(url);
+  const { href, origin } = new URL(asHttp(url));
   return href === `${origin}/` && Object.values(files).every((path) => path === undefined);
 }
