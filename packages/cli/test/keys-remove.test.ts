@@ -11,9 +11,10 @@ import { makeLab } from './backup-lab.js';
 import { KEY } from './validator-key.js';
 
 /** alpha has a next key, and `old` is a copy of its home. */
-async function twoKeys() {
+async function twoKeys(prepare = async (_cluster) => {}) {
   const lab = await makeLab();
   const { cluster, path } = lab;
+  await prepare(cluster);
   await writeFile(path('key.json'), JSON.stringify(KEY), { mode: 0o600 });
   const main = ['--chain-id', 'main-1'];
   await cluster.must(
@@ -47,6 +48,19 @@ async function twoKeys() {
     },
   };
 }
+
+it('calls no key destroyed that another chain keeps', async () => {
+  const { old, remove } = await twoKeys(async (cluster) => {
+    await cluster.listSide(['alpha'], 'keyOf: main-1, floor: "0",');
+    cluster.launch('alpha');
+    await cluster.logs('alpha', '"msg":"started"');
+    await cluster.stop();
+    await cluster.configure('alpha', (text) => text.replace('keyOf: main-1,', ''));
+  });
+  const { out } = await remove(old, '--stopped');
+  expect(out).toContain(`${old} still exists: this home keeps a share of it for side-1`);
+  expect(out).not.toContain('destroyed');
+});
 
 it('a backup made then has the new key', async () => {
   const { cluster, old, remove, copyIn, backUp, pass } = await twoKeys();

@@ -8,9 +8,10 @@ import { encodeVoteSignBytes } from '@quorumsign/sign-state';
 import { describe, expect, it } from 'vitest';
 import { PUBLIC_KEY, sampleStatus } from '../../console/test/sample-status.js';
 import { askForBlock, type BlockReport, readBlock } from '../src/chain/block-question.js';
-import { BlockTally } from '../src/chain/block-tally.js';
+import { BlockTally, haltOf } from '../src/chain/block-tally.js';
 import { answerOther } from '../src/cluster/others.js';
 import { concludeHeight } from '../src/explain/conclusion.js';
+import { explanationOf } from '../src/explain/explanation.js';
 
 const NOON = '2026-01-01T12:00:00.000Z';
 const OURS = Buffer.alloc(64, 1).toString('base64');
@@ -98,6 +99,56 @@ it.each<[BlockReport, HistoryEntry[], string | null, string]>([
     fault,
     text: expect.stringContaining(words),
   });
+});
+
+describe('explain does not guess', () => {
+  const explain = (block: BlockReport, entries: HistoryEntry[], more = {}) =>
+    explanationOf(
+      { chain: 'one', height: '12' },
+      { block, told: [{ cosigner: 'alpha', entries, ...more }] },
+      new Date(NOON),
+    );
+
+  it('judges a height by the key of that time', () => {
+    const verdict = (signatures: string[]) =>
+      explain({ inclusion: 'outside', signatures }, [asked('signed')]).facts.onChain;
+    expect(verdict(['other', OURS])).toMatchObject({
+      inclusion: 'signed',
+      text: expect.stringContaining('by this cluster'),
+    });
+    expect(verdict(['other'])).toMatchObject({ inclusion: 'missed' });
+  });
+
+  it('blames no node when the history is younger than the block, or is missing', () => {
+    const { text } = explain(decidedAt('11:00:00'), [], { since: NOON });
+    expect(text).toContain(`not known. The history of alpha begins at ${NOON}`);
+    expect(text).not.toMatch(/no node asked|node was down|its own log/);
+    expect(explain(decidedAt('13:00:00'), [], { since: NOON }).text).toContain('no node asked');
+    expect(explain(missed, [asked('signed', { step: 'prevote' })], { problem: 'cut' }).facts.onChain?.fault).toBeNull();
+  });
+
+  it.each([[[]], [[asked('signed')]]])('blames no node at a halt height', (entries) => {
+    const { text } = explain({ inclusion: null, problem: 'none', haltedAt: '11', upgrade: 'v2' }, entries);
+    expect(text.split('\n')[1]).toContain('stay at height 11. The chain stops there for the upgrade "v2"');
+    expect(text).not.toMatch(/look at the node|its own log/);
+  });
+
+  it('blames no node for a block that many missed, but still names a refusal', () => {
+    const faultOf = (kind: string) => explain({ ...missed, withOthers: true }, [asked(kind)]).facts.onChain?.fault;
+    expect([faultOf('signed'), faultOf('refused')]).toEqual([null, 'cluster']);
+  });
+});
+
+it('a chain counts as halted only if no endpoint advances, or has been further', () => {
+  const still = { state: 'stale', isStill: true, height: 9n };
+  const beside = (other) => haltOf({ endpoints: [still, other], isNeeded: false });
+  expect(beside(still)).toEqual({ height: '9', needsUs: false, endpoints: 2 });
+  for (const other of [
+    { state: 'live', height: 8n },
+    { state: 'stale', height: 5n },
+    { state: 'failing', height: 12n },
+  ])
+    expect(beside(other)).toBeUndefined();
 });
 
 it('a node that asks late is not blamed if the cluster was down', () => {

@@ -4,8 +4,9 @@ import { switchHeightOf } from '@quorumsign/home';
 import { addressOf } from '@quorumsign/keystore';
 import { describe, expect, it } from 'vitest';
 import { PAGES_MAX } from '../src/rotation/read-validators.js';
-import { SwitchFinder, WAIT_MS_MAX } from '../src/rotation/switch-finder.js';
+import { NEEDED_WAIT_MS_MAX, SwitchFinder, WAIT_MS_MAX } from '../src/rotation/switch-finder.js';
 import { foundAt, givenAt, merged, newRecord, SERIALS_AHEAD_MAX } from '../src/rotation/switch-words.js';
+import { judgeTrials } from '../src/rotation/try-endpoints.js';
 
 const CHAIN = 'chain-1';
 const [oldKey, nextKey] = [new Uint8Array(32).fill(1), new Uint8Array(32).fill(2)];
@@ -161,6 +162,28 @@ it('a node waits only briefly for an endpoint that hangs, and not for one that h
   watch.showEndpoint(CHAIN, { name: 'e', state: 'failing' });
   await finder.look(CHAIN, 100n);
   expect(chain.timers).toEqual([]);
+});
+
+it('a node waits longer if the wrong key would halt the chain', () => {
+  const { watch, chain, finder, commit } = setUp();
+  commit(99n);
+  watch.showNeeded(CHAIN, true);
+  watch.request = () => new Promise(() => {});
+  void finder.look(CHAIN, 100n);
+  expect(chain.timers.map(({ atMs }) => atMs - chain.nowMs)).toEqual([NEEDED_WAIT_MS_MAX]);
+});
+
+it('the trial before a rotation names each unfit endpoint, and advises to wait only if none is fit', () => {
+  const good = { endpoint: 'good', height: 100n, ms: 900, hasResults: true };
+  const unfit = [
+    { ...good, endpoint: 'lags', height: 95n },
+    { ...good, endpoint: 'slow', ms: 1500, hasResults: false },
+    { endpoint: 'down', problem: 'it cannot be reached' },
+  ];
+  const judge = (trials) => judgeTrials(trials, { isNeeded: true, endpoints: [] }, 100n);
+  expect(judge([good, { ...good, ms: 5, hasResults: false }])).toEqual([]);
+  expect(judge([good, ...unfit]).map((each) => each.split(' ')[0])).toEqual(['lags', 'slow', 'down']);
+  expect(judge(unfit).at(-1)).toContain('could halt the chain');
 });
 
 it('many requests for the key are one request to the endpoint', async () => {

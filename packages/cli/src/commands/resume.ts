@@ -56,24 +56,28 @@ export async function resume(
     floor,
     exact = `height ${floor}`,
     wasPaused,
+    noVotes,
     missing = [],
     stillPaused = [],
     warnings = [],
   } = resumedSchema.parse(answer);
   for (const warning of warnings) context.stderr.write(`warning: ${warning}\n`);
   const away = missing.filter((name) => !stillPaused.includes(name));
+  const signed = wasPaused
+    ? `${chainId} is signed again, above ${exact}`
+    : `${chainId} was not paused here. It is signed above height ${floor}, also by any cosigner that stood by alone`;
   const lines = [
     ...(flags.replaces === undefined ? [] : [`Floor ${flags.replaces} of ${chainId} does not count any more`]),
-    wasPaused
-      ? `${chainId} is signed again, above ${exact}`
-      : `${chainId} was not paused here. It is signed above height ${floor}`,
+    noVotes === undefined
+      ? signed
+      : `${chainId} is not paused, and may be signed above ${exact}. But no vote follows now. ${noVotes}`,
     ...(stillPaused.length === 0 ? [] : [`${stillPaused.join(' and ')} did not follow. Run the same command there`]),
     ...(away.length === 0
       ? []
       : [`Not stored on ${away.join(' and ')} yet. A cosigner that is away follows when it is back`]),
   ];
   printAnswer(context, options, {
-    json: { chainId, floor, wasPaused, stillPaused, missing, warnings },
+    json: { chainId, floor, wasPaused, stillPaused, missing, warnings, noVotes },
     text: lines.join('\n'),
   });
 }

@@ -17,7 +17,7 @@ export interface SwitchLookout {
   tip(chainId: string): bigint | undefined;
   /** A node asks for a signature at this height. */
   voting(chainId: string, height: bigint): void;
-  /** A node waits to be told the key of this height. Resolves within a fraction of a second. */
+  /** A node waits to be told the key of this height. Resolves before the node gives up. */
   look(chainId: string, height: bigint): Promise<void>;
 }
 

@@ -1,11 +1,13 @@
 /** `POST /resume`: ends the hold of a chain, with a floor from the operator or the chain. The gate decides. */
 
 import type { ChainView } from '@quorumsign/chain-watch';
+import type { ConsoleStatus } from '@quorumsign/console';
 import { type ChainEvidence, type Claim, warningText } from '@quorumsign/cosigner';
 import { addressOf } from '@quorumsign/keystore';
 import { decodeMarkRecord, floorMark, formatHrs, isFloor, parseSignBytes } from '@quorumsign/sign-state';
 import { z } from 'zod';
 import { awaitQuiet, type QuietDeps } from '../chain/await-quiet.js';
+import { whyNoVotesAreDue } from '../chain/standing.js';
 import type { Other } from '../cluster/others.js';
 import { carryOut, type OrderDeps } from './carry-out.js';
 
@@ -31,6 +33,8 @@ export const resumedSchema = z.object({
   /** With its round and step, if later steps of that height can be signed. */
   exact: z.string().optional(),
   wasPaused: z.boolean(),
+  /** Why no vote follows soon all the same, as a sentence. */
+  noVotes: z.string().optional(),
   /** Members that have not stored it, and those of them that are there and hold the chain. */
   missing: z.array(z.string()).optional(),
   stillPaused: z.array(z.string()).optional(),
@@ -38,6 +42,7 @@ export const resumedSchema = z.object({
 });
 
 export interface ResumeDeps extends OrderDeps, Pick<QuietDeps, 'watch' | 'clock' | 'now'> {
+  status(): Pick<ConsoleStatus, 'chains'>;
   /** What the other cosigners say of themselves. */
   others(): Promise<readonly Other[]>;
   /** The operator has ended the command, and may start the other signer again. */
@@ -69,7 +74,12 @@ export async function resume(body: unknown, deps: ResumeDeps): Promise<z.output<
   const wasPaused = wasHeld || statusOf(chainId, deps)?.pause !== undefined;
   const done = await carryOut({ kind: 'resume', chainId, hold, claim, chain, key }, deps);
   const above = done.mark?.height ?? 0n;
-  if (chain.tip !== undefined && done.mark?.signBytes === undefined && above > chain.tip + AHEAD_USUAL)
+  const isAhead = chain.tip !== undefined && done.mark?.signBytes === undefined && above > chain.tip + AHEAD_USUAL;
+  const noVotes =
+    whyNoVotesAreDue(deps.status().chains.find((each) => each.chainId === chainId)?.validator) ??
+    (chain.isActive === false ? 'The key is not in the active set' : undefined) ??
+    (isAhead ? 'The chain has not reached that height' : undefined);
+  if (isAhead)
     warnings.push(
       `the endpoints last showed height ${chain.tip}, and every block up to ${above} will be missed. Endpoints can lag, so never take a floor from their height. Only if the other signer's own file shows that this floor is a mistake, run this again with that file and --replaces ${above}`,
     );
@@ -77,6 +87,7 @@ export async function resume(body: unknown, deps: ResumeDeps): Promise<z.output<
     floor: String(above),
     ...(done.mark !== undefined && !isFloor(done.mark) && { exact: formatHrs(done.mark) }),
     wasPaused,
+    ...(noVotes !== undefined && { noVotes }),
     missing: [...done.missing],
     stillPaused: [...done.stillHeld],
     warnings: [...warnings, ...done.warnings.map((each) => warningText(chainId, each))],

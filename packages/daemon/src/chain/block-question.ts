@@ -3,19 +3,27 @@
  * Only a precommit in the commit is proven. The rest is the word of an endpoint.
  */
 
-import type { ChainWatch } from '@quorumsign/chain-watch';
-import { type Answered, type ConsoleStatus, INCLUSIONS, validatorAddress } from '@quorumsign/console';
+import type { Block, ChainWatch } from '@quorumsign/chain-watch';
+import {
+  type Answered,
+  type ConsoleChain,
+  type ConsoleStatus,
+  INCLUSIONS,
+  validatorAddress,
+} from '@quorumsign/console';
 import type { Cosigner } from '@quorumsign/cosigner';
 import { type Clock, NewerFormatError } from '@quorumsign/runtime';
 import { z } from 'zod';
 import { decodeMessage, encodeMessage } from '../cluster/question-format.js';
 import { type Height, heightSchema } from '../history/questions.js';
+import { whyNoVotesAreDue } from './standing.js';
 
 /** `explain` waits 15 s for everything. */
 const READ_MS_MAX = 6000;
 const ANSWER_MS_MAX = READ_MS_MAX + 1000;
 const PROBLEM_CHARACTERS_MAX = 2000;
 const SIGNATURE_CHARACTERS = 88;
+const SIGNATURES_MAX = 1000;
 
 export const blockQuestionSchema = z.object({ block: heightSchema });
 
@@ -34,6 +42,16 @@ export const blockReportSchema = z.object({
   lastPrecommitAt: z.iso.datetime().optional(),
   /** The chain is paused or stands by, and the cluster has not signed this far. */
   heldBack: z.boolean().optional(),
+  /** All signatures of the commit, if today's key was outside the set. One may be of an earlier key. */
+  signatures: z.array(z.string().max(SIGNATURE_CHARACTERS)).max(SIGNATURES_MAX).optional().catch(undefined),
+  /** The endpoints stay at this height, which is not above the one in question. */
+  haltedAt: heightSchema.shape.height.optional(),
+  /** The name of the upgrade that is planned for the height of that halt. */
+  upgrade: z.string().max(PROBLEM_CHARACTERS_MAX).optional(),
+  /** Many other validators missed it too. */
+  withOthers: z.boolean().optional(),
+  /** Why the validator is outside the set today, as a sentence. */
+  standing: z.string().max(PROBLEM_CHARACTERS_MAX).optional(),
   /** The cosigner that asked its endpoints. Absent: this one. */
   readBy: z.string().optional(),
 });
@@ -86,24 +104,40 @@ export async function readBlock({ chain, height }: Height, { watch, clock, statu
     Promise.race([watch.blockAt(chain, BigInt(height)), late]),
     Promise.race([watch.request(chain, 'commit', { height }), late]),
   ]).finally(() => cancel());
-  if ('problem' in block) return { inclusion: null, problem: block.problem };
   const own = status().chains.find(({ chainId }) => chainId === chain);
+  if ('problem' in block) return { inclusion: null, problem: block.problem, ...haltBefore(BigInt(height), own) };
+  const standing = block.inclusion === 'outside' ? whyNoVotesAreDue(own?.validator) : undefined;
   return {
     inclusion: block.inclusion,
-    ...('result' in commit ? detailsOf(commit.result, height, own?.publicKey) : {}),
+    ...('result' in commit ? detailsOf(commit.result, block, own) : {}),
+    ...(block.isWithOthers && { withOthers: true }),
+    ...(standing !== undefined && { standing }),
     heldBack: own?.pause !== undefined && BigInt(height) > (own.mark?.height ?? 0n),
   };
 }
 
-function detailsOf(result: unknown, height: string, publicKey: Uint8Array | undefined): Partial<BlockReport> {
+function haltBefore(height: bigint, own: ConsoleChain | undefined): Partial<BlockReport> {
+  const upgrade = own?.validator?.upgrade;
+  const tip = (own?.onChain?.endpoints ?? [])
+    .map((each) => BigInt(each.height ?? 0))
+    .reduce((a, b) => (a > b ? a : b), 0n);
+  if (height < tip) return {};
+  // A node that stops for an upgrade may take its endpoint with it, before or after that block is stored.
+  if (upgrade && [tip, tip + 1n].includes(BigInt(upgrade.height))) return { haltedAt: `${tip}`, upgrade: upgrade.name };
+  return own?.onChain?.halt === undefined ? {} : { haltedAt: own.onChain.halt.height };
+}
+
+function detailsOf(result: unknown, { height, inclusion }: Block, own: ConsoleChain | undefined): Partial<BlockReport> {
   const commit = commitSchema.safeParse(result).data?.signed_header.commit;
-  if (commit?.height !== BigInt(height).toString()) return {};
+  if (commit?.height !== height.toString()) return {};
   const precommits = commit.signatures.filter(({ signature }) => signature);
-  const address = publicKey && validatorAddress(publicKey);
+  const keys = own?.rotation === undefined ? [own?.publicKey] : [own.rotation.oldKey, own.rotation.nextKey];
+  const addresses = keys.flatMap((key) => (key === undefined ? [] : validatorAddress(key)));
   const lastMs = precommits.reduce((max, { timestamp }) => Math.max(max, Date.parse(timestamp) || 0), 0);
   const details = {
     round: commit.round,
-    signature: precommits.find((each) => each.validator_address === address)?.signature ?? undefined,
+    signature: precommits.find((each) => addresses.includes(each.validator_address))?.signature ?? undefined,
+    ...(inclusion === 'outside' && { signatures: precommits.map(({ signature }) => signature) }),
     lastPrecommitAt: lastMs > 0 ? new Date(lastMs).toISOString() : undefined,
   };
   return blockReportSchema.omit({ inclusion: true }).safeParse(details).data ?? {};

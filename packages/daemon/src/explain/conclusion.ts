@@ -5,7 +5,7 @@ import { tryParseSignBytes } from '@quorumsign/sign-state';
 import type { BlockReport } from '../chain/block-question.js';
 import type { HeightReport } from '../history/questions.js';
 import { LATE_MS } from './story.js';
-import { outageBefore } from './unasked.js';
+import { type Known, lostHistories, outageBefore } from './unasked.js';
 
 type Request = HistoryEntry & RequestEvent;
 type Signed = Request & { readonly kind: 'signed' };
@@ -22,16 +22,46 @@ export function concludeHeight(
   block: BlockReport,
   now?: Date,
 ): Conclusion {
-  const asked = reports
+  const asked = requestsAt(height, reports);
+  const isWhole = reports.every(({ problem }) => problem === undefined);
+  const isUnasked = asked.length === 0 && block.inclusion === 'missed';
+  const { fault, text } =
+    (isUnasked ? beforeRequests(height, reports, { block, now }) : undefined) ??
+    outageOf(asked, reports, block) ??
+    conclude(asked, block, isWhole);
+  const others = block.withOthers ? '. Many other validators missed this block too' : '';
+  return {
+    fault: block.withOthers && fault === 'node' ? null : fault,
+    text: `${text}${others}${block.readBy === undefined ? '' : ` (read by ${block.readBy})`}`,
+  };
+}
+
+/**
+ * The endpoints are asked only about today's keys. If the cluster signed at a height whose set has none
+ * of them, it had another key then, and its signatures tell whether that one is in the commit.
+ */
+export function byKeyOfThen(height: bigint, reports: readonly HeightReport[], block: BlockReport): BlockReport {
+  const { signatures, inclusion } = block;
+  const signed = requestsAt(height, reports).filter((each): each is Signed => each.kind === 'signed');
+  if (inclusion !== 'outside' || signatures === undefined || signed.length === 0) return block;
+  const ours = signed.find(({ signature }) => signatures.includes(signature));
+  if (ours !== undefined) return { ...block, inclusion: isForNil(ours) ? 'nil' : 'signed', signature: ours.signature };
+  return reports.every(({ problem }) => problem === undefined) ? { ...block, inclusion: 'missed' } : block;
+}
+
+function requestsAt(height: bigint, reports: readonly HeightReport[]): Request[] {
+  return reports
     .flatMap(({ entries }) => entries)
     .filter((entry): entry is Request => isRequest(entry) && BigInt(entry.height) === height)
     .sort((a, b) => Date.parse(a.at) - Date.parse(b.at));
-  const isWhole = reports.every(({ problem }) => problem === undefined);
-  const waiting = asked.length === 0 && block.inclusion === 'missed' && outageBefore(height, reports, { block, now });
-  const { fault, text }: Conclusion = waiting
-    ? { fault: 'cluster', text: `not in the commit: ${waiting}` }
-    : (outageOf(asked, reports, block) ?? conclude(asked, block, isWhole));
-  return { fault, text: block.readBy === undefined ? text : `${text} (read by ${block.readBy})` };
+}
+
+/** Why the histories have no request, if the cause is not the node. */
+function beforeRequests(height: bigint, reports: readonly HeightReport[], known: Known): Conclusion | undefined {
+  const waiting = outageBefore(height, reports, known);
+  const why = waiting ?? lostHistories(reports, known);
+  if (why === undefined) return undefined;
+  return { fault: waiting === undefined ? null : 'cluster', text: `not in the commit: ${why}` };
 }
 
 /** A node that has waited for its signer asks late, or not at all. That is not its fault. */
@@ -62,7 +92,7 @@ function outageOf(
 function conclude(asked: readonly Request[], block: BlockReport, isWhole: boolean): Conclusion {
   switch (block.inclusion) {
     case null:
-      return { fault: null, text: `not known, because no RPC endpoint gave the commit: ${block.problem}` };
+      return { fault: null, text: whyNoCommit(block) };
     case 'outside':
       // Nodes ask only for the votes of a validator, and a removed key is no longer looked for.
       if (asked.some(({ kind }) => kind === 'signed'))
@@ -70,7 +100,10 @@ function conclude(asked: readonly Request[], block: BlockReport, isWhole: boolea
           fault: null,
           text: "today's key was not in the active set. The cluster may have had another key then",
         };
-      return { fault: null, text: 'not in the active set, so no vote was due. See whether the validator is jailed' };
+      return {
+        fault: null,
+        text: `today's key was not in the active set, so no vote of it was due${block.standing === undefined ? '' : `. ${block.standing}`}`,
+      };
     case 'missed': {
       const why = whyMissed(asked, block, isWhole);
       return why.fault === 'node' ? (keptWaiting(asked, block) ?? why) : why;
@@ -79,6 +112,15 @@ function conclude(asked: readonly Request[], block: BlockReport, isWhole: boolea
     case 'nil':
       return whoSigned(asked, block, isWhole);
   }
+}
+
+function whyNoCommit({ haltedAt, upgrade, problem }: BlockReport): string {
+  if (haltedAt === undefined) return `not known, because no RPC endpoint gave the commit: ${problem}`;
+  const why =
+    upgrade === undefined
+      ? 'The chain has halted or was rolled back, or these nodes are stuck'
+      : `The chain stops there for the upgrade ${JSON.stringify(upgrade)}`;
+  return `not decided yet, because the RPC endpoints stay at height ${haltedAt}. ${why}`;
 }
 
 function whoSigned(asked: readonly Request[], block: BlockReport, isWhole: boolean): Conclusion {
@@ -123,6 +165,11 @@ function whyMissed(asked: readonly Request[], block: BlockReport, isWhole: boole
     const rounds = `that precommit is of round ${other.round}, and the block was decided in round ${block.round}`;
     return { fault: 'node', text: `${what}, but not in the commit: ${rounds}. Look at the node and its peers` };
   }
+  if (last !== undefined && !isWhole)
+    return {
+      fault: null,
+      text: 'not in the commit: whether a node asked for the precommit is not known, because a history is missing',
+    };
   if (last !== undefined)
     return { fault: 'node', text: 'not in the commit: no node asked for the precommit. See the log of the node' };
   return { fault: null, text: `not in the commit: no node asked. ${whyUnasked(block, isWhole)}` };

@@ -4,7 +4,7 @@ import type { Span } from '@quorumsign/history';
 import { homePaths } from '@quorumsign/home';
 import type { BlockReport } from '../chain/block-question.js';
 import { findOwn, type Height, type HeightReport, spanOf } from '../history/questions.js';
-import { type Conclusion, concludeHeight } from './conclusion.js';
+import { byKeyOfThen, type Conclusion, concludeHeight } from './conclusion.js';
 import { storyOf } from './story.js';
 
 export interface HeightReports {
@@ -22,7 +22,9 @@ export interface Explanation {
 }
 
 /** The text begins with the chain's verdict if there is one, and ends with the events. */
-export function explanationOf({ chain, height }: Height, { told, block }: HeightReports, now: Date): Explanation {
+export function explanationOf({ chain, height }: Height, reports: HeightReports, now: Date): Explanation {
+  const { told } = reports;
+  const block = reports.block && byKeyOfThen(BigInt(height), told, reports.block);
   const { verdicts, lines } = storyOf(BigInt(height), told, { block, now });
   const onChain = block && {
     inclusion: block.inclusion,
@@ -31,7 +33,7 @@ export function explanationOf({ chain, height }: Height, { told, block }: Height
   };
   const ofChain = onChain === undefined ? [] : [`On the chain: ${onChain.text}`];
   const details = verdicts.filter((each) => !onChain?.text.includes(each)).map((each) => `- ${each}`);
-  const summary = onChain?.inclusion ? [...ofChain, ...details] : [...details, ...ofChain];
+  const summary = (block?.inclusion ?? block?.haltedAt) ? [...ofChain, ...details] : [...details, ...ofChain];
   return {
     facts: { chain, height, verdicts, told, ...(onChain === undefined ? {} : { onChain }) },
     text: [`${chain}, height ${height}`, ...summary, '', ...lines].join('\n').trimEnd(),

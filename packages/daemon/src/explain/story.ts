@@ -27,7 +27,7 @@ export interface Story {
 
 export function storyOf(height: bigint, reports: readonly HeightReport[], known: Known = {}): Story {
   // The chain has said whether the vote is in the block, so there is no need to guess.
-  const isDecided = Boolean(known.block?.inclusion);
+  const isDecided = Boolean(known.block?.inclusion ?? known.block?.haltedAt);
   const seen = reports
     .flatMap(({ cosigner, entries }) => entries.map((entry): Seen => ({ ...entry, cosigner })))
     .sort((a, b) => Date.parse(a.at) - Date.parse(b.at));

@@ -27,13 +27,25 @@ export function unaskedVerdict(height: bigint, reports: readonly HeightReport[],
   const next = requests.find((each) => BigInt(each.height) > height);
   const near = [last ?? [], next ?? []].flat().map(requestWords).join(', and ');
   const inclusion = known.block?.inclusion ?? undefined;
-  const mayBeAhead = inclusion === undefined && next === undefined;
+  const lost = lostHistories(reports, known);
+  if (lost !== undefined) return lost;
+  const isHalted = known.block?.haltedAt !== undefined;
+  const mayBeAhead = inclusion === undefined && next === undefined && !isHalted;
   return [
     `no node asked for height ${height}${near === '' ? ' or its neighbours' : `, but ${near}`}`,
     ...(mayBeAhead ? ['Perhaps the chain is not there yet'] : []),
     ...(last === undefined ? ['The history may not reach back so far (quorumsign history)'] : []),
-    ...(mayBeMissed(known) ? [SEE_LOGS] : []),
+    ...(mayBeMissed(known) && !isHalted ? [SEE_LOGS] : []),
   ].join('. ');
+}
+
+/** A history that began after the block cannot show that no node asked. @returns undefined if none did */
+export function lostHistories(reports: readonly HeightReport[], { block }: Known): string | undefined {
+  const decidedMs = Date.parse(block?.lastPrecommitAt ?? '');
+  const late = reports.filter(({ since }) => Date.parse(since ?? '') > decidedMs);
+  if (late.length === 0) return undefined;
+  const begins = late.map(({ cosigner, since }) => `${cosigner} begins at ${since}`).join(', and that of ');
+  return `whether a node asked is not known. The history of ${begins}, after that block`;
 }
 
 /**

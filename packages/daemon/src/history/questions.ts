@@ -8,6 +8,7 @@ import {
   findBefore,
   findHeight,
   type HistoryEntry,
+  historyBegin,
   historyEntrySchema,
   isRequest,
   type Span,
@@ -41,6 +42,7 @@ const questionSchema = z.object({ history: heightQuestionSchema });
 const answerSchema = z.object({
   entries: z.array(historyEntrySchema),
   problem: z.string().max(PROBLEM_CHARS_MAX).optional(),
+  since: z.iso.datetime().optional(),
 });
 
 /** One cosigner's history entries for a height. */
@@ -51,6 +53,8 @@ export const heightReportSchema = z.object({
   problem: z.string().optional(),
   /** It has left the cluster, so no answer was due. `problem` says what may be missing without it. */
   former: z.boolean().optional(),
+  /** When its history begins. It is told only if no node asked for the height. */
+  since: z.iso.datetime().optional(),
 });
 export type HeightReport = z.output<typeof heightReportSchema>;
 
@@ -91,7 +95,9 @@ export async function findOwn(
     entries.push(...(await findBefore(directory, wanted, leftOut)));
     entries.sort((a, b) => a.n - b.n);
   }
-  return problem === undefined ? { entries } : { entries, problem };
+  // `findHeight` has reported a history that cannot be read.
+  const begin = before ? await historyBegin(directory).catch(() => undefined) : undefined;
+  return { entries, ...(problem !== undefined && { problem }), ...(begin && { since: begin.at.toISOString() }) };
 }
 
 /**

@@ -1,15 +1,18 @@
 /** What the admin socket answers to `keys next`, `keys switch` and `keys remove`. */
 
+import type { ChainWatch } from '@quorumsign/chain-watch';
 import type { Cosigner, Rotation, Rotations } from '@quorumsign/cosigner';
 import { type HomeShares, loadUsableConfig, shellWord } from '@quorumsign/home';
 import { addressOf } from '@quorumsign/keystore';
-import type { Logger } from '@quorumsign/runtime';
+import { type Logger, systemClock } from '@quorumsign/runtime';
 import { z } from 'zod';
 import type { DaemonContext } from '../context.js';
 import { DaemonError } from '../errors.js';
 import { askForSets } from './ask-for-sets.js';
 import { checkRemoval } from './check-removal.js';
+import { askEachEndpoint } from './each-endpoint.js';
 import type { SwitchHeights } from './switch-heights.js';
+import { judgeTrials, tryEndpoint } from './try-endpoints.js';
 
 const chainSchema = z.strictObject({ chainId: z.string() });
 const switchSchema = chainSchema.extend({
@@ -29,6 +32,7 @@ export interface RotationCommandsDeps {
   readonly home: string;
   readonly cosigner: Pick<Cosigner, 'rotations' | 'status'>;
   readonly heights: SwitchHeights;
+  readonly watch: Pick<ChainWatch, 'view'>;
   readonly shares: Pick<HomeShares, 'removeKey'>;
   readonly context: Pick<DaemonContext, 'environment' | 'now'>;
   readonly logger: Pick<Logger, 'info'>;
@@ -36,14 +40,20 @@ export interface RotationCommandsDeps {
 
 export function rotationCommands(deps: RotationCommandsDeps): Record<string, (body: unknown) => Promise<object>> {
   return {
-    '/keys/next': async (body) => ({
-      publicKey: Buffer.from(await generateNext(chainSchema.parse(body).chainId, deps)).toString('base64'),
-    }),
+    '/keys/next': async (body) => {
+      const { chainId } = chainSchema.parse(body);
+      const publicKey = Buffer.from(await generateNext(chainId, deps)).toString('base64');
+      // The key exists now, so the operator must hear of it whatever else fails.
+      const warnings = await tryEndpoints(chainId, deps).catch((error: unknown) => [
+        `the RPC endpoints were not tried: ${error instanceof Error ? error.message : error}`,
+      ]);
+      return { publicKey, warnings };
+    },
     '/keys/switch': async (body) => {
       const { chainId, height } = switchSchema.parse(body);
       const { nextKey } = rotationOf(chainId, deps);
       const unconfirmed = await deps.heights.give(chainId, height === null ? undefined : BigInt(height));
-      return { address: addressOf(nextKey), unconfirmed };
+      return { address: addressOf(nextKey), unconfirmed, isNeeded: deps.watch.view(chainId)?.isNeeded };
     },
     '/keys/remove': (body) => remove(removeSchema.parse(body), deps),
   };
@@ -75,6 +85,16 @@ async function generateNext(chainId: string, deps: RotationCommandsDeps): Promis
       `${behind.map(({ name }) => name).join(', ')} still has the key from before the last rotation. Run quorumsign keys remove there first`,
     );
   return await rotations.generate(chainId);
+}
+
+async function tryEndpoints(chainId: string, deps: RotationCommandsDeps): Promise<string[]> {
+  const { home, watch, context } = deps;
+  const { config } = await loadUsableConfig(home);
+  const signedHeight = deps.heights.rotationOf(chainId)?.signedHeight ?? 0n;
+  const trials = await askEachEndpoint({ home, config, chainId }, context, (one) =>
+    tryEndpoint(one, chainId, systemClock),
+  );
+  return judgeTrials(trials, watch.view(chainId), signedHeight);
 }
 
 async function remove(asked: z.output<typeof removeSchema>, deps: RotationCommandsDeps): Promise<object> {

@@ -20,6 +20,11 @@ import { UPDATE_DELAY } from './switch-words.js';
 
 /** The node asks while it waits out `timeout_commit`, which is 1 s by default. */
 export const WAIT_MS_MAX = 400;
+/**
+ * A node asks once for each height. So the wrong key halts a chain that needs the validator, until the
+ * node restarts. There the answer may take this long. The node itself gives up after 3 s.
+ */
+export const NEEDED_WAIT_MS_MAX = 2000;
 /** The endpoint may not have stored the node's last block yet. */
 const AGAIN_MS = 120;
 const SET_TRIES_MAX = 3;
@@ -93,7 +98,7 @@ export class SwitchFinder implements SwitchLookout {
       search.last = { atMs: this.#deps.clock.nowMs(), height: found };
       search.reading = undefined;
     });
-    await this.#wait(WAIT_MS_MAX, search.reading);
+    await this.#wait(waitMsMax(this.#deps.watch.view(chainId)?.isNeeded), search.reading);
   }
 
   /** @returns the height of the last set that was read */
@@ -144,6 +149,10 @@ export class SwitchFinder implements SwitchLookout {
       void until?.then(cancel).then(resolve);
     });
   }
+}
+
+export function waitMsMax(isNeeded: boolean | undefined): number {
+  return isNeeded === true ? NEEDED_WAIT_MS_MAX : WAIT_MS_MAX;
 }
 
 function hasSwitched(record: SwitchRecord, height: bigint): boolean {

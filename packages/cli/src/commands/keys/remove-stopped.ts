@@ -4,6 +4,7 @@ import { removeStoppedKey } from '@quorumsign/daemon';
 import { type CommandContext, type GlobalOptions, printAnswer, warnOn } from '../../context.js';
 import { confirm } from '../confirm.js';
 import { loadCommandConfig } from '../usable-config.js';
+import { describeRemoval } from './removed-text.js';
 
 /** @throws DaemonError `REFUSED`; HomeError, KeystoreError; StoreError `STORE_LOCKED` while the cosigner runs */
 export async function removeStopped(
@@ -28,13 +29,14 @@ export async function removeStopped(
     approve: ({ old, next }) =>
       confirm(
         chainId,
-        `This home's share of the old key ${old} is destroyed. Go on only if the chain has your votes with ${next}.`,
+        `This home's share of the old key ${old} is destroyed for ${chainId}. Go on only if the chain has your votes with ${next}.`,
         options,
         context,
       ),
   });
+  const { json, text } = await describeRemoval(home, chainId, address);
   printAnswer(context, options, {
-    json: { chainId, address, removed: 'old' },
-    text: `the share of ${address} is destroyed here, and ${chainId} has one key`,
+    json: { chainId, address, removed: 'old', ...json },
+    text,
   });
 }

@@ -7,9 +7,10 @@ import { usageError } from '../../errors.js';
 import { ask } from '../admin.js';
 import { confirm } from '../confirm.js';
 import { removeStopped } from './remove-stopped.js';
+import { describeRemoval } from './removed-text.js';
 
-/** A run that does not come to its end gives up before. */
-const GENERATE_MS_MAX = 60_000;
+/** A run that does not come to its end gives up within a minute. The endpoints then get 20 s. */
+const GENERATE_MS_MAX = 80_000;
 /** The cosigner first asks the RPC endpoints, for up to 20 s. */
 const REMOVE_MS_MAX = 40_000;
 /** Heights are 64-bit integers with a sign. */
@@ -23,12 +24,16 @@ export async function keysNext(chainId: string, options: GlobalOptions, context:
     body: { chainId },
     timeoutMs: GENERATE_MS_MAX,
   });
-  const { json, text } = describeNextKey(
-    chainId,
-    Buffer.from(z.object({ publicKey: z.string() }).parse(body).publicKey, 'base64'),
-  );
+  const { publicKey, warnings } = z
+    .object({ publicKey: z.string(), warnings: z.array(z.string()).default([]) })
+    .parse(body);
+  const { json, text } = describeNextKey(chainId, Buffer.from(publicKey, 'base64'));
   const backUp = 'Back up every home before you send the transaction: the key exists nowhere else';
-  printAnswer(context, options, { json, text: `all cosigners have the next key of ${chainId}\n${text}\n${backUp}` });
+  printAnswer(context, options, {
+    json: { ...json, warnings },
+    text: `all cosigners have the next key of ${chainId}\n${text}\n${backUp}`,
+  });
+  for (const warning of warnings) context.stderr.write(`!! ${withoutControls(warning)}\n`);
 }
 
 /** The key in the forms that a rotation takes, and what comes next. */
@@ -57,10 +62,14 @@ export async function keysSwitch(
   if (height !== null && !(/^[1-9][0-9]{0,18}$/.test(height) && BigInt(height) <= HEIGHT_MAX))
     throw usageError(`--height takes the first height of the next key, now or auto, and not ${JSON.stringify(given)}`);
   const body = await ask(options, { method: 'POST', path: '/keys/switch', body: { chainId, height } });
-  const { address, unconfirmed } = z.object({ address: z.string(), unconfirmed: z.array(z.string()) }).parse(body);
+  const { address, unconfirmed, isNeeded } = z
+    .object({ address: z.string(), isNeeded: z.boolean().optional(), unconfirmed: z.array(z.string()) })
+    .parse(body);
   const when =
     height === null ? 'when an RPC endpoint shows it' : given === 'now' ? 'from now on' : `from height ${height}`;
   const lines = [`${chainId} signs with ${address} ${when}`];
+  if (isNeeded !== false)
+    lines.push('If the chain has halted at the switch, restart the node too: it asks for the key once at each height');
   if (unconfirmed.length > 0)
     lines.push(
       `Not confirmed by ${unconfirmed.join(', ')}. A cosigner that has the key hears of it when it is connected: see quorumsign status`,
@@ -102,13 +111,14 @@ export async function keysRemove(flags: RemoveFlags, options: GlobalOptions, con
     removed === 'old' ? 'that the chain has your votes with the new key' : 'that no transaction has named it';
   await confirm(
     chainId,
-    `This cosigner's share of the ${removed} key ${address} is destroyed. Check first ${check}.`,
+    `This cosigner's share of the ${removed} key ${address} is destroyed for ${chainId}. Check first ${check}.`,
     options,
     context,
   );
   await request(false);
+  const { json, text } = await describeRemoval(options.home, chainId, address);
   printAnswer(context, options, {
-    json: { chainId, address, removed },
-    text: `the share of ${address} is destroyed here, and ${chainId} has one key\nDo the same on every cosigner, and take nextKey out of quorumsign.yaml. Then back up again: older backups still have that key`,
+    json: { chainId, address, removed, ...json },
+    text: `${text}\nDo the same on every cosigner, and take nextKey out of quorumsign.yaml. Then back up again: older backups still have that key`,
   });
 }

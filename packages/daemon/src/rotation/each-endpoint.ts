@@ -1,0 +1,49 @@
+/**
+ * Puts a question to every endpoint of a chain. The chain watch would give only the first answer, and a
+ * stopped cosigner has none.
+ */
+
+import { type ChainWatch, HttpRpcClient } from '@quorumsign/chain-watch';
+import { type ConfiguredHome, readEndpoints } from '@quorumsign/home';
+import { systemClock as clock } from '@quorumsign/runtime';
+import type { DaemonContext } from '../context.js';
+import { openNames } from '../names.js';
+
+const ASK_MS_MAX = 20_000;
+
+/** Unlike the watch's `request`, this one rejects. */
+export interface OneEndpoint extends Pick<ChainWatch, 'request'> {
+  readonly endpoint: string;
+}
+
+export interface Unanswered {
+  readonly endpoint: string;
+  readonly problem: string;
+}
+
+/** Ends within about 20 s. @throws KeystoreError, HomeError `FILE` for the files that `rpc` names */
+export async function askEachEndpoint<T>(
+  { home, config, chainId }: ConfiguredHome & { readonly chainId: string },
+  context: Pick<DaemonContext, 'environment'>,
+  ask: (one: OneEndpoint) => Promise<T>,
+): Promise<(T | Unanswered)[]> {
+  const endpoints = await readEndpoints(home, config.chains.find((each) => each.chainId === chainId) ?? {});
+  if (endpoints.length === 0) return [];
+  const { addressBook, close } = openNames(context);
+  const asked = endpoints.map(async (each): Promise<T | Unanswered> => {
+    const endpoint = each.name;
+    const client = new HttpRpcClient(each, { clock, addressBook });
+    AbortSignal.timeout(ASK_MS_MAX).addEventListener('abort', () => client.close());
+    try {
+      return await ask({
+        endpoint,
+        request: async (_, method, params) => ({ endpoint, result: await client.call(method, params) }),
+      });
+    } catch (error) {
+      return { endpoint, problem: error instanceof Error ? error.message : String(error) };
+    } finally {
+      client.close();
+    }
+  });
+  return await Promise.all(asked).finally(close);
+}
