@@ -51,6 +51,11 @@ function check() {
   console.log(`ok   ${RENDERINGS} renderings are the same`);
   checkObjects(documents(stdout));
 
+  const sets = (text) => documents(text).filter(({ kind }) => kind === 'StatefulSet');
+  more.config.chains.push({ chainId: 'further-1', floor: '0', nodes: [] });
+  deepEqual(sets(render(more).stdout), sets(stdout));
+  console.log('ok   a further chain replaces no pod');
+
   more.config.audit.redis.passwordFile = '/run/secrets/redis';
   match(render(more).stdout, /\/run\/secrets\/redis/);
   more.config.audit.redis.passwordFile = 'redis.password';
@@ -61,7 +66,9 @@ function check() {
 /** Values that name every kind of file. */
 function withFiles(chain) {
   const tls = { mode: 'mutual', certificate: 'tls/node.pem', key: 'tls/node-key.pem', clientCa: 'tls/node-ca.pem' };
-  const rpc = [{ url: 'https://rpc.test', caFile: 'tls/rpc.pem', headersFile: 'tls/rpc.headers' }];
+  const rpc = [
+    { url: 'https://rpc.test', caFile: 'tls/rpc.pem', headersFile: 'tls/rpc.headers', proxy: 'http://proxy.test' },
+  ];
   const files = { passwordFile: 'tls/redis.password', sentinelPasswordFile: 'tls/sentinel.password' };
   const redis = { url: 'rediss://redis.test', sentinel: 'master', caFile: 'tls/redis.pem', ...files };
   const chains = [{ ...chain, rpc, nodes: [{ listen: 'grpc://[::]:26659', tls }] }];
@@ -84,7 +91,7 @@ function checkObjects(objects) {
   const { sources } = ofKind('StatefulSet')[0].spec.template.spec.volumes.find(
     ({ name }) => name === 'files',
   ).projected;
-  const paths = sources.flatMap(({ secret }) => secret?.items.map(({ path }) => path) ?? []);
+  const paths = sources.flatMap(({ secret }) => secret?.items?.map(({ path }) => path) ?? []);
   for (const named of text.match(/tls\/[\w.-]+/g)) ok(paths.includes(named), `${named} is not mounted`);
   console.log('ok   every file that the configuration names is mounted');
 

@@ -3,11 +3,13 @@
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { parseConfig } from '@quorumsign/home';
+import { copyAddedShares, copyMountedFiles, FIRST_EPOCH, loadConfig, parseConfig } from '@quorumsign/home';
 import { afterAll, expect, it } from 'vitest';
 import { parseAllDocuments, parse as parseYaml, stringify } from 'yaml';
+import { beginMountedHome } from '../../home/src/mounted-home.js';
 import { run } from '../src/index.js';
 import { testContext } from './context.js';
+import { KEY } from './validator-key.js';
 
 const folder = await mkdtemp(join(tmpdir(), 'quorumsign-helm-'));
 afterAll(() => rm(folder, { recursive: true }));
@@ -52,6 +54,36 @@ it('values and Secrets together are the home of each cosigner', async () => {
     const check = testContext(folder);
     expect(await run(['config', 'check', '--home', home], check), check.out + check.err).toBe(0);
   }
+});
+
+it('a pod takes its first shares, and later a next key, from the keys of its Secret as they are', async () => {
+  const made = await create('rotated', '--never-signed');
+  const [from, home, next] = ['mounted', 'volume', 'next'].map((name) => join(folder, name));
+  const applySecret = async (directory) => {
+    const { data } = parseAllDocuments(await readFile(join(directory, 'alpha.yaml'), 'utf8'))
+      .at(-1)
+      .toJS();
+    for (const [key, content] of Object.entries<string>(data)) {
+      expect(key).toMatch(/^[\w.-]+$/);
+      await writeFile(join(from, key), Buffer.from(content, 'base64'), { mode: 0o600 });
+    }
+  };
+  await mount(made, 'alpha', from);
+  await rm(join(from, 'shares'), { recursive: true });
+  await applySecret(made);
+  await copyMountedFiles(from, home);
+  const context = testContext(folder);
+  const mounted = { from, home, config: await loadConfig(home) };
+  await beginMountedHome(mounted, context.now());
+  expect(await readdir(join(home, 'shares'))).toEqual(['one.json', 'one.share']);
+  await writeFile(join(folder, 'next.json'), JSON.stringify(KEY), { mode: 0o600 });
+  const flags = ['--key', join(folder, 'next.json'), '--never-signed', '--plaintext-shares', '--helm', next];
+  expect(await run(['keys', 'next', '--home', home, '--chain-id', 'one', ...flags], context), context.err).toBe(0);
+  await applySecret(next);
+  await copyAddedShares(mounted, FIRST_EPOCH);
+  const shown = testContext(folder);
+  await run(['keys', 'show', '--home', home], shown);
+  expect(shown.out).toContain(KEY.address);
 });
 
 it('the values of a key that never signed say so, and have no secret', async () => {

@@ -48,7 +48,7 @@ export {
   parseGrpcListen,
   TLS_MODES,
 } from './config/node-entry.js';
-export { parseConfig, parseUsableConfig, type UsableConfig } from './config/parse-config.js';
+export { offsetOf, parseConfig, parseUsableConfig, type UsableConfig } from './config/parse-config.js';
 export { peerListenOf } from './config/peer-listen.js';
 export type { RedisConfig } from './config/redis-entry.js';
 export { asHttp, ENDPOINTS_MAX, isPlainEndpoint, type RpcConfig, rpcUrlProblem } from './config/rpc-entry.js';
@@ -109,6 +109,7 @@ export { dealToMembers, planSplit, type SplitTarget, writeSplit } from './keys/s
 export { loadHome } from './load-home.js';
 export { admitNewcomers, isNewName, planAdmission } from './members/admit.js';
 export { planProposalFile, writeProposalFile } from './members/proposal-file.js';
+export { findMountedShares } from './mounted-files.js';
 export {
   copyAddedShares,
   copyFirstShares,
@@ -121,7 +122,7 @@ export { readNodeIdentity } from './node-identity.js';
 export { openHome } from './open-home.js';
 export { findPassphrase, passphraseCommandOf } from './passphrase.js';
 export type { PassphraseCommand } from './passphrase-command.js';
-export { readYaml } from './read-yaml.js';
+export { readYaml, type YamlProblem } from './read-yaml.js';
 export { type RecoveringHome, readKnowledge } from './recovery/read-knowledge.js';
 export { writePlan } from './recovery/write-plan.js';
 export { assertNotRetired, readRetirement, writeRetirement } from './retired.js';

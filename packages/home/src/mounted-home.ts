@@ -6,7 +6,7 @@
  * store are made once, for an empty home. Later the cosigner writes newer ones itself.
  */
 
-import { mkdir, readdir, rm, stat } from 'node:fs/promises';
+import { mkdir, rm } from 'node:fs/promises';
 import { basename, extname, join, relative } from 'node:path';
 import { newcomerRecords } from '@quorumsign/cosigner';
 import {
@@ -18,7 +18,6 @@ import {
   KeystoreError,
   listDiskShares,
   listShares,
-  readGroup,
   readKeyFile,
   removePrivate,
   replacePrivateFile,
@@ -32,11 +31,19 @@ import { type BadChains, forChain } from './bad-chains.js';
 import type { Config } from './config/schema.js';
 import { HomeError } from './errors.js';
 import { homePaths } from './home-paths.js';
+import {
+  FIRST_START_FILE,
+  filesIn,
+  findMountedShares,
+  isThere,
+  type MountedShares,
+  mountedAddress,
+  readMounted,
+  readMountedKey,
+} from './mounted-files.js';
 import { assertFirstEpoch, firstRecords } from './store/first-store.js';
 import { createHomeStore } from './store/offline-store.js';
 
-/** Beside the mounted shares: until when they may begin a store. */
-export const FIRST_START_FILE = 'first-start.json';
 const firstStart = z.object({ until: z.iso.datetime() });
 /** How the names of the files of one share end. */
 const SHARE_FILES = ['json', 'share', 'age'];
@@ -109,23 +116,22 @@ export async function beginMountedHome(
  */
 export async function copyFirstShares(from: string, home: string): Promise<boolean> {
   const { shares } = homePaths(home);
-  // A copy of a home that has run has its spares too. The start makes them again.
-  const mounted = (await filesIn(homePaths(from).shares)).filter((file) => !basename(file).startsWith('@'));
+  const mounted = await findMountedShares(from);
   const present = (await filesIn(shares)).map((file) => basename(file));
-  const missing = mounted.filter((file) => !present.includes(basename(file)));
-  if (present.length + missing.length > mounted.length) return false; // An operator has put others there.
+  if (present.some((name) => !mounted.has(name))) return false; // An operator has put others there.
   await mkdir(shares, { recursive: true, mode: 0o700 });
-  for (const file of missing) await copy(file, from, home, true);
+  for (const [name, file] of mounted)
+    if (!present.includes(name)) await replacePrivateFile(join(shares, name), await readMounted(file));
   return present.length === 0;
 }
 
 /** @throws HomeError `HOME` */
 async function assertFirstStart(from: string, { cosigner }: Config, now: Date): Promise<void> {
-  if (!(await filesIn(homePaths(from).shares)).some(isShare))
+  if (!(await hasMountedShares(from)))
     throw new HomeError({
       code: 'HOME',
       problem:
-        `${cosigner} has no store, and ${from}/shares has no share to begin with. If ${cosigner} never ran, give it its shares ` +
+        `${cosigner} has no store, and ${from} has no share to begin with. If ${cosigner} never ran, give it its shares ` +
         `(Kubernetes: the Secret ${cosigner}-shares). If it did, its volume is lost, and it needs a new home; on another cosigner: ` +
         `quorumsign members change --renew ${cosigner} --out FILE. If too few others are left for that: quorumsign recover`,
     });
@@ -137,7 +143,7 @@ async function assertFirstStart(from: string, { cosigner }: Config, now: Date): 
   throw new HomeError({
     code: 'HOME',
     problem:
-      `${cosigner} has no store, and ${from}/shares ${until === '' ? 'is not for a first start' : `was for a first start until ${until}`}: ` +
+      `${cosigner} has no store, and what is in ${from} ${until === '' ? 'is not for a first start' : `was for a first start until ${until}`}: ` +
       `the cluster may have signed since. If it did, this volume is lost; on another cosigner: quorumsign members change --renew ${cosigner} --out FILE. ` +
       `If no cosigner of the cluster ever signed: start --paused, and there quorumsign store init`,
   });
@@ -156,18 +162,19 @@ export async function copyAddedShares(
   bad?: BadChains,
 ): Promise<UndoIfLocked> {
   const copied: { readonly chainId: string; readonly files: readonly string[] }[] = [];
-  const mounted = homePaths(from).shares;
+  const mounted = await findMountedShares(from);
   const folder = shareSetFolder(homePaths(home).shares, epoch);
   const present = (await listShares(folder)).map(({ chainId }) => chainId);
   for (const { chainId } of config.chains)
     for (const keyId of [chainId, nextKeyId(chainId)]) {
-      if (present.includes(keyId) || !(await isThere(join(mounted, `${chainFileName(keyId)}.json`)))) continue;
-      // A next key may still be mounted when it has become the chain's key.
-      if (keyId !== chainId && (await addressIn(mounted, keyId)) === (await addressIn(folder, chainId))) continue;
-      if (await isKeyRemoved(homePaths(home).shares, chainId, await addressIn(mounted, keyId))) continue;
+      if (present.includes(keyId)) continue;
       await forChain(bad, chainId, async () => {
-        if ((await readGroup(mounted, keyId)).epoch === epoch.number)
-          copied.push({ chainId, files: await copyShare(mounted, folder, keyId) });
+        const key = await readMountedKey(mounted, keyId);
+        if (key?.epoch !== epoch.number) return;
+        // A next key may still be mounted when it has become the chain's key.
+        if (keyId !== chainId && key.address === (await addressIn(folder, chainId))) return;
+        if (await isKeyRemoved(homePaths(home).shares, chainId, key.address)) return;
+        copied.push({ chainId, files: await copyShare(mounted, folder, keyId) });
       });
     }
   return async (error, only) => {
@@ -181,17 +188,17 @@ export async function copyAddedShares(
  * them.
  */
 export async function hasMountedShares(from: string): Promise<boolean> {
-  return (await filesIn(homePaths(from).shares)).some(isShare);
+  return [...(await findMountedShares(from)).keys()].some(isShare);
 }
 
 /** The mounted shares whose keys the home does not have. They may be the last of those keys. */
 export async function sharesOnlyMounted(from: string, home: string): Promise<string[]> {
-  const mounted = homePaths(from).shares;
+  const mounted = await findMountedShares(from);
   const known = (await listDiskShares(homePaths(home).shares)).map(({ address }) => address);
   const only: string[] = [];
-  for (const file of (await filesIn(mounted)).filter(isShare)) {
+  for (const file of [...mounted.keys()].filter(isShare)) {
     const chainId = chainIdOf(basename(file, extname(file)));
-    const address = chainId === undefined ? undefined : await addressIn(mounted, chainId);
+    const address = chainId === undefined ? undefined : await mountedAddress(mounted, chainId);
     if (chainId !== undefined && (await isKeyRemoved(homePaths(home).shares, chainOfKeyId(chainId), address))) continue;
     if (address === undefined || !known.includes(address)) only.push(chainId ?? basename(file));
   }
@@ -203,13 +210,14 @@ function isShare(file: string): boolean {
 }
 
 /** @returns the files that are new in `to` */
-async function copyShare(from: string, to: string, chainId: string): Promise<string[]> {
+async function copyShare(from: MountedShares, to: string, chainId: string): Promise<string[]> {
   const added: string[] = [];
   for (const end of SHARE_FILES) {
     const name = `${chainFileName(chainId)}.${end}`;
-    if (!(await isThere(join(from, name)))) continue;
+    const file = from.get(name);
+    if (file === undefined) continue;
     if (!(await isThere(join(to, name)))) added.push(join(to, name));
-    await replacePrivateFile(join(to, name), await readMounted(join(from, name)));
+    await replacePrivateFile(join(to, name), await readMounted(file));
   }
   return added;
 }
@@ -221,35 +229,4 @@ async function copy(file: string, from: string, home: string, isSecret: boolean)
   if ((await isThere(target)) && content.equals(await readKeyFile(target, isSecret))) return false;
   await replacePrivateFile(target, content);
   return true;
-}
-
-async function readMounted(file: string, isSecret = true): Promise<Buffer> {
-  return await readKeyFile(file, isSecret, 'check what is mounted there');
-}
-
-/** The files in a folder; none if there is no such folder. */
-async function filesIn(folder: string): Promise<string[]> {
-  const names = await readdir(folder).catch((error: unknown): string[] => {
-    if (isMissing(error)) return [];
-    throw new HomeError({ code: 'FILE', path: folder, problem: `this directory cannot be read` }, { cause: error });
-  });
-  // Kubernetes has links of its own there, such as `..data`.
-  return names
-    .filter((name) => !name.startsWith('..'))
-    .sort()
-    .map((name) => join(folder, name));
-}
-
-async function isThere(path: string): Promise<boolean> {
-  return await stat(path).then(
-    () => true,
-    (error: unknown) => {
-      if (isMissing(error)) return false;
-      throw new HomeError({ code: 'FILE', path, problem: 'cannot tell whether it exists' }, { cause: error });
-    },
-  );
-}
-
-function isMissing(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && error.code === 'ENOENT';
 }

@@ -128,17 +128,10 @@ spec:
                     {{- range $files | uniq | sortAlpha }}
                     - { key: {{ toJson . }}, path: {{ printf "tls/%s" . | toJson }} }
                     {{- end }}
-              # Only the first start needs it. It is deleted afterwards.
+              # For a first start, a further chain or a next key. It names no file, so these replace no pod.
               - secret:
                   name: {{ $name }}-shares
                   optional: true
-                  items:
-                    - { key: first-start.json, path: first-start.json }
-                    - { key: admission.json, path: admission.json }
-                    - { key: home.key, path: shares/home.key }
-                    {{- range $config.chains }}{{ $chain := .chainId }}{{ range list "json" "share" "age" }}
-                    - { key: {{ printf "%s.%s" $chain . | toJson }}, path: {{ printf "shares/%s.%s" $chain . | toJson }} }
-                    {{- end }}{{ end }}
         {{- with $own.passphraseVolume }}
         - {{ merge (dict "name" "passphrase") . | toJson }}
         {{- else }}

@@ -5,6 +5,7 @@ import {
   type Config,
   copyAddedShares,
   copyMountedFiles,
+  findMountedShares,
   hasMountedShares,
   loadUsableConfig,
   sharesOnlyMounted,
@@ -37,6 +38,7 @@ export function createReloader(options: ReloaderOptions, context: DaemonContext)
   const { home, from } = options;
   const running = new RunningConfig(options, context);
   let lastTurn: Promise<unknown> = Promise.resolve();
+  let lastShares: readonly string[] = [];
   let lastAdvice: string | undefined;
   // One reload after the other. Two at once would start the same node twice.
   const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
@@ -49,7 +51,11 @@ export function createReloader(options: ReloaderOptions, context: DaemonContext)
     reloadMounted: () =>
       inTurn(async () => {
         if (from === undefined) return;
-        if ((await copyMountedFiles(from, home)) || running.isWaiting) await reload(running, options);
+        // Kubernetes brings a Secret and the configuration in any order.
+        const shares = [...(await findMountedShares(from)).keys()];
+        const hasNewShare = shares.some((name) => !lastShares.includes(name));
+        lastShares = shares;
+        if ((await copyMountedFiles(from, home)) || hasNewShare || running.isWaiting) await reload(running, options);
         if (!(await hasMountedShares(from))) return;
         const advice = await mountedSharesAdvice(from, options);
         if (advice !== lastAdvice) options.logger.warn({}, advice);
@@ -90,6 +96,6 @@ async function mountedSharesAdvice(mounted: string, { home, started }: ReloaderO
   const only = (await sharesOnlyMounted(mounted, home)).join(', ');
   const name = started.cosigner;
   return only === ''
-    ? `${mounted}/shares is not needed any more, and enough of such shares are the key: back it up, and delete the Secret ${name}-shares`
+    ? `the key shares in ${mounted} are not needed any more, and enough of such shares are the key: back them up, and delete the Secret ${name}-shares`
     : `keep the Secret ${name}-shares: it has key shares of ${only}, and this home does not. Add the chain to the configuration. If the epoch has changed since those shares were made, use quorumsign keys rescue --from`;
 }

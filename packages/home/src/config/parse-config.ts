@@ -221,7 +221,7 @@ function hasAt(document: Document, path: readonly (string | number)[]): boolean 
  * The position of a value, or of a key in the map. If it is missing, the position of its nearest
  * ancestor.
  */
-function offsetOf(document: Document, path: readonly (string | number)[], key?: string): number {
+export function offsetOf(document: Document, path: readonly PropertyKey[], key?: string): number {
   for (let length = path.length; length >= 0; length--) {
     const node: unknown = length === 0 ? document.contents : document.getIn(path.slice(0, length), true);
     if (key !== undefined && isMap(node)) {

@@ -9,7 +9,7 @@ import { writePrivateFile } from '@quorumsign/keystore';
 import { FORMATS } from '@quorumsign/runtime';
 import { usageError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
-import { FIRST_START_FILE } from '../mounted-home.js';
+import { FIRST_START_FILE, secretKeyOf } from '../mounted-files.js';
 import { helmDocument, helmYaml } from './helm-yaml.js';
 
 /** Longest name: Kubernetes adds a dash and a hash to it, and has 63 characters for all of that. */
@@ -94,9 +94,9 @@ async function contentOf(folder: string): Promise<Record<string, string>> {
   const content: Record<string, string> = {};
   for (const name of (await readdir(folder)).sort()) {
     // The file of a chain has the chain's id in its name.
-    if (!SECRET_KEY.test(name))
+    if (!SECRET_KEY.test(secretKeyOf(name)))
       throw usageError(`--helm: expected a chain id of letters, digits, dots, dashes and underscores, found ${name}`);
-    content[name] = await readFile(join(folder, name), 'base64');
+    content[secretKeyOf(name)] = await readFile(join(folder, name), 'base64');
   }
   return content;
 }

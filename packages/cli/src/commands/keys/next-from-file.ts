@@ -47,7 +47,9 @@ function readme(chainId: string, helm: boolean): string {
     helm
       ? 'Apply the Secret of each cosigner: kubectl apply --server-side --force-conflicts -n NAMESPACE -f NAME.yaml'
       : 'Copy NAME/shares/* into shares/ of the home of cosigner NAME, with the directory in it if there is one. The share files are secret.',
-    `On every cosigner${helm ? ', two minutes later' : ''}: quorumsign config reload. It answers that ${chainId} has a next key.`,
+    helm
+      ? `Within two minutes, each pod logs that ${chainId} has a next key.`
+      : `On every cosigner: quorumsign config reload. It answers that ${chainId} has a next key.`,
     'Back up every home: quorumsign backup',
     'When quorumsign status shows the next key, and names no cosigner that lacks it, send the transaction.',
     'Destroy the key file and every copy of it: a person who holds one can still sign twice.',

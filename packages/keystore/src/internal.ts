@@ -1,0 +1,1 @@
+export { parsePublicPart } from './share-files.js';
