@@ -20,6 +20,7 @@ import { addMembers } from './commands/members/define.js';
 import { pause } from './commands/pause.js';
 import { addRecover } from './commands/recover/define.js';
 import { assertNotRemoved } from './commands/removed.js';
+import { watchRepeatedFlags } from './commands/repeated-flags.js';
 import { type ResumeFlags, resume } from './commands/resume.js';
 import { type RolloutFlags, rollout } from './commands/rollout.js';
 import { type StartFlags, start } from './commands/start.js';
@@ -29,7 +30,7 @@ import { type ResetFlags, stateReset } from './commands/state-reset.js';
 import { stateShow } from './commands/state-show.js';
 import { storeInit } from './commands/store-init.js';
 import { version } from './commands/version.js';
-import { type CommandContext, type GlobalOptions, withoutControls } from './context.js';
+import { type CommandContext, type GlobalOptions, warnOn, withoutControls } from './context.js';
 import type { CreateFlags } from './create/create-options.js';
 import { exitCodeOf, usageError } from './errors.js';
 import { EXIT_OK, EXIT_USAGE, type ExitCode } from './exit-code.js';
@@ -44,6 +45,7 @@ export async function run(args: readonly string[], context: CommandContext): Pro
   const program = build(context, (code) => {
     exitCode = code;
   });
+  watchRepeatedFlags(program, warnOn(context));
   try {
     context.assertUnexposed?.();
     await program.parseAsync([...args], { from: 'user' });
@@ -277,7 +279,8 @@ function nameOf(command: Command): string {
 function addClusterCreate(command: Command, option: (flags: string, description: string) => Option): Command {
   return command
     .addOption(option('--chain-id <id>', 'chain to sign for'))
-    .option('--chains <file>', 'instead: many chains, as a list in YAML or a tmkms.toml')
+    .addOption(listOption('--chains <file>', 'instead: many chains, as a list in YAML or a tmkms.toml; repeatable'))
+    .option('--tmkms-dir <dir>', 'the working directory of tmkms, where relative paths in a tmkms.toml start')
     .addOption(option('--cluster <name>', 'name in every certificate and handshake; default the chain id'))
     .addOption(option('--threshold <t>', 'cosigners needed for a signature; above half'))
     .addOption(
@@ -286,7 +289,7 @@ function addClusterCreate(command: Command, option: (flags: string, description:
     .addOption(
       listOption('--node <url>', 'node to dial: tcp://, unix:// or noise://; NAME=URL for one cosigner; repeatable'),
     )
-    .addOption(listOption('--rpc <url>', 'RPC endpoint of the chain, http:// or https://; repeatable'))
+    .addOption(listOption('--rpc <url>', 'RPC endpoint of the chain, http://, https:// or tcp://; repeatable'))
     .addOption(listOption('--listen <url>', 'grpc://HOST:PORT where nodes dial; NAME=URL for one cosigner; repeatable'))
     .addOption(option('--tls <mode>', 'for --listen: one-way or mutual; without it plain text, on loopback only'))
     .addOption(option('--tls-certificate <file>', 'certificate shown to nodes that dial, with its intermediates'))
@@ -326,7 +329,8 @@ function createFlags(flags: Record<string, unknown>): CreateFlags {
   const list = (name: string): string[] => (Array.isArray(flags[name]) ? flags[name].map(String) : []);
   return {
     chainId: text('chainId'),
-    chains: text('chains'),
+    chains: list('chains').length === 0 ? undefined : list('chains'),
+    tmkmsDir: text('tmkmsDir'),
     cluster: text('cluster'),
     threshold: text('threshold'),
     cosigner: list('cosigner'),

@@ -1,9 +1,10 @@
-import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdtemp, readdir, readFile, rm, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { chainCountNotes, loadConfig, openFilesWarnings } from '@quorumsign/home';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { tmkmsFiles } from '../src/commands/keys/tmkms-lines.js';
 import { run } from '../src/program.js';
 import { testContext } from './context.js';
 import { ADDRESS, CHAIN, horcrux, writeHorcruxHome } from './horcrux-homes.js';
@@ -33,6 +34,26 @@ async function list(...entries: string[]): Promise<string[]> {
   return ['--chains', at('chains.yaml')];
 }
 
+it('no repeated flag loses a value silently, and no floor is lost at all', async () => {
+  expect((await quorumsign('version', '-o', 'json', '-o', 'text')).err).toContain('--output is given more than once');
+  expect((await quorumsign('version', '-o', 'json', '-o', 'json')).err).toBe('');
+  expect(await quorumsign('resume', 'one', '--floor', '900', '--floor', '5')).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('--floor is given twice'),
+  });
+});
+
+it('an export has one tmkms.toml for each key', () => {
+  const chains = ['A', 'B', 'A'].map((address, index) => ({ chainId: `c${index}`, address, key: 'k', state: 's' }));
+  const files = tmkmsFiles(chains)
+    .split(/^# tmkms-.*$/m)
+    .slice(1);
+  expect(files.map((each) => each.match(/^chain_ids.*/gm))).toEqual([
+    ['chain_ids = ["c0", "c2"]'],
+    ['chain_ids = ["c1"]'],
+  ]);
+});
+
 describe('--chains', () => {
   it('makes one cluster of a whole tmkms, with the floor or the standby of each chain', async () => {
     await writeFile(at('hub.json'), '{ "height": "70", "round": "0", "step": 2, "block_id": null }');
@@ -55,6 +76,29 @@ describe('--chains', () => {
       { chainId: 'hub-4', floor: '71', nodes: [{ address: 'tcp://127.0.0.1:1' }] },
       { chainId: 'zone-1', standBy: true, nodes: [{ address: 'tcp://127.0.0.1:2' }] },
     ]);
+  });
+
+  it('takes several files, knows each by its content, and names a limit that it drops', async () => {
+    const toml = (await readFile(at('tmkms.toml'), 'utf8')).replace('addr =', 'max_height = "90"\naddr =');
+    await writeFile(at('kms.conf'), toml);
+    const yaml = await list('chainId: third, key: key.json, floor: "5"');
+    const flags = ['--chains', at('kms.conf'), ...yaml, '--rpc', 'zone-1=http://127.0.0.1:3', '--plaintext-shares'];
+    const { out, err } = await quorumsign(...CREATE, ...flags, '--out', at('both'), '-o', 'json');
+    expect(JSON.parse(out).chains.map(({ chainId }) => chainId)).toEqual(['hub-4', 'zone-1', 'third']);
+    expect(err).toContain('max_height 90');
+  });
+
+  it('takes an old state beside a tmkms.toml only if tmkms ran there', async () => {
+    await utimes(at('hub.json'), 1e9, 1e9);
+    const flags = [...CREATE, '--chains', at('tmkms.toml'), '--rpc', 'zone-1=http://127.0.0.1:3', '--plaintext-shares'];
+    expect((await quorumsign(...flags, '--out', at('old'))).err).toMatch(/may be a stale copy.*--tmkms-dir/);
+    await must(...flags, '--out', at('old'), '--tmkms-dir', folder);
+  });
+
+  it('names the line of at most ten problems, and lets no escape code through', async () => {
+    const { err } = await quorumsign(...CREATE, ...(await list('chainId: a', ...Array(30).fill('chainId: 7'))));
+    expect(err).toMatch(/chains.yaml:2: chainId: [\s\S]*chains.yaml:11: .*\nand 20 more/);
+    expect((await quorumsign(...CREATE, ...(await list('chainId: "a\\e[2J"')))).err).not.toContain('\u001b');
   });
 
   const split = ['keys', 'split', ...ALPHA, '--plaintext-shares', '--out', at('more')];

@@ -3,15 +3,20 @@
  * say of one chain, and is checked by the same code.
  */
 
+import { stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { CHAINS_MAX, chainIdText, readTextFile, readYaml } from '@quorumsign/home';
+import { CHAINS_MAX, chainIdText, offsetOf, readTextFile, readYaml, type YamlProblem } from '@quorumsign/home';
 import { z } from 'zod';
-import type { CommandContext } from '../context.js';
+import { type CommandContext, withoutControls } from '../context.js';
 import { usageError } from '../errors.js';
 import type { CreateFlags, ListedChain } from './create-options.js';
 import { readTmkmsChains } from './tmkms-chains.js';
 
 const LIST_BYTES_MAX = 1024 * 1024;
+const PROBLEMS_MAX = 10;
+const MESSAGE_CHARACTERS_MAX = 200;
+/** A table or an assignment. No list of chains in YAML has such a line. */
+const TOML_LINE = /^[ \t]*(\[\[|\w+[ \t]*=)/m;
 
 const entrySchema = z.strictObject({
   chainId: chainIdText,
@@ -25,27 +30,36 @@ const entrySchema = z.strictObject({
 });
 
 type ChainFlags = Partial<
-  Pick<CreateFlags, 'chainId' | 'key' | 'noKey' | 'state' | 'floor' | 'neverSigned' | 'node' | 'listen' | 'rpc'>
+  Pick<
+    CreateFlags,
+    'chainId' | 'key' | 'noKey' | 'state' | 'floor' | 'neverSigned' | 'node' | 'listen' | 'rpc' | 'tmkmsDir'
+  >
 >;
 
 /**
- * @param file - a list in YAML, or the configuration of tmkms. Paths in it start at its directory
+ * @param files - each a list in YAML, or the configuration of tmkms. A pipe has no name that tells which
  * @throws CliError `USAGE`; HomeError `FILE`
  */
-export async function readChainList(file: string, flags: ChainFlags): Promise<ListedChain[]> {
+export async function readChainList(
+  files: readonly string[],
+  flags: ChainFlags,
+  context: Pick<CommandContext, 'stderr' | 'now'>,
+): Promise<ListedChain[]> {
   refuseFlagsOfOne(flags);
-  const text = await readTextFile(file, LIST_BYTES_MAX);
-  const isTmkms = file.endsWith('.toml');
-  const listed = isTmkms ? readTmkmsChains(text, file) : readYamlList(text, file);
-  assertDistinct(listed, file);
+  const listed: ListedChain[] = [];
+  const hasRpc = (chainId: string): boolean => flags.rpc?.some((given) => given.startsWith(`${chainId}=`)) === true;
+  for (const file of files) {
+    const text = await readTextFile(file, LIST_BYTES_MAX);
+    const directory = (await stat(file)).isFile() && !file.startsWith('/dev/') ? dirname(file) : '.';
+    const source = { file, directory, workingDirectory: flags.tmkmsDir, hasRpc };
+    listed.push(...(TOML_LINE.test(text) ? await readTmkmsChains(text, source, context) : readYamlList(text, source)));
+  }
+  assertDistinct(listed, files.join(' with '));
   const endpoints = (flags.rpc ?? []).map((given) => endpointOf(given, listed));
-  const beside = (path: string | undefined): string | undefined => path && resolve(dirname(file), path);
-  return listed.map((chain) => {
-    const rpc = [...chain.rpc, ...endpoints.flatMap(({ chainId, url }) => (chainId === chain.chainId ? url : []))];
-    // With an endpoint the chain stands by, and tmkms goes on. So its state of now is no floor.
-    const state = isTmkms && rpc.length > 0 ? undefined : beside(chain.state);
-    return { ...chain, key: beside(chain.key), state, rpc };
-  });
+  return listed.map((chain) => ({
+    ...chain,
+    rpc: [...chain.rpc, ...endpoints.flatMap(({ chainId, url }) => (chainId === chain.chainId ? url : []))],
+  }));
 }
 
 /** Does the work for each chain in turn. The message of an error names flags, so a line before it names the entry. */
@@ -67,7 +81,7 @@ export async function forEachListed<T>(
 }
 
 export function blameEntry(chainId: string, { stderr }: Pick<CommandContext, 'stderr'>): void {
-  stderr.write(`The entry of ${chainId} in --chains cannot be used. Nothing was written.\n`);
+  stderr.write(`The entry of ${withoutControls(chainId)} in --chains cannot be used. Nothing was written.\n`);
 }
 
 function refuseFlagsOfOne({ chainId, key, noKey, state, floor, neverSigned, node, listen }: ChainFlags): void {
@@ -85,16 +99,31 @@ function refuseFlagsOfOne({ chainId, key, noKey, state, floor, neverSigned, node
   if (flag !== undefined) throw usageError(`${flag} is for one chain. Leave it out beside --chains`);
 }
 
-function readYamlList(text: string, file: string): ListedChain[] {
+function readYamlList(
+  text: string,
+  { file, directory }: { readonly file: string; readonly directory: string },
+): ListedChain[] {
+  const refuse = (problems: readonly YamlProblem[]): Error => {
+    const lineOf = (offset: number): number => text.slice(0, offset).split(/\r\n?|\n/).length;
+    const lines = problems
+      .slice(0, PROBLEMS_MAX)
+      .map(({ offset, message }) => `${file}:${lineOf(offset)}: ${message.slice(0, MESSAGE_CHARACTERS_MAX)}`);
+    const more = problems.length > PROBLEMS_MAX ? [`and ${problems.length - PROBLEMS_MAX} more`] : [];
+    return usageError([...lines, ...more].join('\n'));
+  };
   const document = readYaml(text);
-  if (Array.isArray(document)) throw usageError(`${file} is no YAML: ${document[0]?.message}`);
+  if (Array.isArray(document)) throw refuse(document);
   const found = z.array(entrySchema, 'expected a list of chains').safeParse(document.toJS());
   if (!found.success)
-    throw usageError(
-      found.error.issues.map(({ path, message }) => `${file}: ${path.join('.')}: ${message}`).join('\n'),
+    throw refuse(
+      found.error.issues.map(({ path, message }) => ({
+        offset: offsetOf(document, path),
+        message: path.length > 1 ? `${path.slice(1).join('.')}: ${message}` : message,
+      })),
     );
+  const beside = (path: string | undefined): string | undefined => path && resolve(directory, path);
   return found.data.map(({ chainId, key, state, floor, neverSigned, nodes: node, rpc }) => {
-    return { chainId, key, state, floor, neverSigned, node, rpc };
+    return { chainId, key: beside(key), state: beside(state), floor, neverSigned, node, rpc };
   });
 }
 

@@ -3,7 +3,8 @@
 export interface CreateFlags {
   readonly chainId: string | undefined;
   /** A file with many chains, instead of the flags for one. */
-  readonly chains?: string | undefined;
+  readonly chains?: readonly string[] | undefined;
+  readonly tmkmsDir?: string | undefined;
   readonly cluster: string | undefined;
   readonly threshold: string | undefined;
   /** NAME=HOST:PORT */

@@ -22,17 +22,17 @@ export async function planChain(flags: CreateFlags, context: CommandContext): Pr
 
 /** @throws CliError `USAGE`, `FLOOR_MISSING`; HomeError, KeystoreError */
 export async function planListedChains(
-  file: string,
+  files: readonly string[],
   flags: CreateFlags,
   context: CommandContext,
 ): Promise<PlannedChain[]> {
   if (flags.cluster === undefined) throw usageError('--chains needs --cluster NAME, which can never be changed');
-  const listed = await readChainList(file, flags);
+  const listed = await readChainList(files, flags, context);
   const shards = await shardFilesByChain(flags.shards);
   const forgotten = [...shards.keys()].filter((chainId) => !listed.some((chain) => chain.chainId === chainId));
   if (forgotten.length > 0)
     throw usageError(
-      `--shards has ${forgotten.join(', ')}, and ${file} has not. List each chain there, or delete the files of one that is over`,
+      `--shards has ${forgotten.join(', ')}, and --chains has not. List each chain there, or delete the files of one that is over`,
     );
   return await forEachListed(listed, context, (chain) => {
     // A new key in place of a forgotten one would be found out only when the old signer is gone.

@@ -1,7 +1,10 @@
 /** Reads the chains of a tmkms.toml: `[[chain]]`, `[[validator]]` and `[[providers.softsign]]`. */
 
+import { stat } from 'node:fs/promises';
+import { isAbsolute, resolve } from 'node:path';
 import { parse, TomlError } from 'smol-toml';
 import { z } from 'zod';
+import { type CommandContext, warnOn } from '../context.js';
 import { usageError } from '../errors.js';
 import type { ListedChain } from './create-options.js';
 
@@ -9,19 +12,40 @@ const softsign = z.object({ chain_ids: z.array(z.string()), key_type: z.string()
 
 const schema = z.object({
   chain: z.array(z.object({ id: z.string(), state_file: z.string().optional() })),
-  validator: z.array(z.object({ chain_id: z.string(), addr: z.string() })).default([]),
+  validator: z
+    .array(z.object({ chain_id: z.string(), addr: z.string(), max_height: z.unknown().optional() }))
+    .default([]),
   providers: z.object({ softsign: z.array(softsign).default([]) }).prefault({}),
 });
 
+/** tmkms writes its state at every vote. An older file is hardly the one that it has used until now. */
+const FRESH_MS = 3_600_000;
+
+export interface TmkmsSource {
+  readonly file: string;
+  /** Stands in for `workingDirectory` if that is not given. */
+  readonly directory: string;
+  /** Where tmkms runs, and so where its relative paths start. */
+  readonly workingDirectory: string | undefined;
+  hasRpc(chainId: string): boolean;
+}
+
+type Context = Pick<CommandContext, 'stderr' | 'now'>;
+
 /** @throws CliError `USAGE` */
-export function readTmkmsChains(text: string, file: string): ListedChain[] {
+export async function readTmkmsChains(text: string, source: TmkmsSource, context: Context): Promise<ListedChain[]> {
+  const { file, directory, workingDirectory = directory } = source;
   const found = schema.safeParse(parseToml(text, file));
   if (!found.success) {
     const [{ path = [], message = '' } = {}] = found.error.issues;
     throw usageError(`${file} is no configuration of tmkms: ${path.join('.')}: ${message}`);
   }
   const { chain: chains, validator, providers } = found.data;
-  return chains.map(({ id: chainId, state_file }) => {
+  for (const { chain_id, max_height } of validator.filter((each) => each.max_height !== undefined))
+    warnOn(context)(
+      `${file} stops ${chain_id} at max_height ${max_height}. Quorumsign has no such limit, and signs on. Set halt-height in the node's app.toml instead`,
+    );
+  const listed = chains.map(async ({ id: chainId, state_file }) => {
     const keys = providers.softsign.filter((each) => each.chain_ids.includes(chainId) && each.key_type !== 'account');
     if (keys.length !== 1)
       throw usageError(
@@ -29,15 +53,43 @@ export function readTmkmsChains(text: string, file: string): ListedChain[] {
       );
     return {
       chainId,
-      key: keys[0]?.path,
-      // The default of tmkms.
-      state: state_file ?? `${chainId}_priv_validator_state.json`,
+      key: resolve(workingDirectory, keys[0]?.path ?? ''),
+      // With an endpoint the chain stands by, and tmkms goes on. So its state of now is no floor.
+      state: source.hasRpc(chainId) ? undefined : await findState(chainId, state_file, source, context),
       floor: undefined,
       neverSigned: false,
       node: validator.flatMap(({ chain_id, addr }) => (chain_id === chainId ? addr : [])),
       rpc: [],
     };
   });
+  return await Promise.all(listed);
+}
+
+/** A stale state gives a floor that is too low. So a path that is only guessed must look right. */
+async function findState(
+  chainId: string,
+  configured: string | undefined,
+  { directory, workingDirectory }: TmkmsSource,
+  context: Context,
+): Promise<string> {
+  // The default of tmkms.
+  const named = configured ?? `${chainId}_priv_validator_state.json`;
+  const path = resolve(workingDirectory ?? directory, named);
+  const refuse = (problem: string): Error =>
+    usageError(
+      `${problem}. tmkms starts a relative path at its working directory: give that with --tmkms-dir DIR. Or give --rpc ${chainId}=URL, so that the chain stands by and needs no state`,
+    );
+  const found = await stat(path).catch(() => undefined);
+  if (found === undefined) throw refuse(`The state of ${chainId} is not at ${path}`);
+  if (isAbsolute(named) || workingDirectory !== undefined) return path;
+  const here = await stat(named).catch(() => found);
+  if (here.ino !== found.ino) throw refuse(`The state of ${chainId} may be ${path} or ${resolve(named)}`);
+  if (context.now().getTime() - found.mtimeMs > FRESH_MS)
+    throw refuse(`${path} was last written at ${found.mtime.toISOString()}, so it may be a stale copy`);
+  warnOn(context)(
+    `the floor of ${chainId} is from ${path}. If tmkms ran in another directory, that file is stale: delete what is written now, and give --tmkms-dir DIR`,
+  );
+  return path;
 }
 
 function parseToml(text: string, file: string): unknown {

@@ -92,14 +92,15 @@ export function addKeys(keys: Command, { verb, option, globals }: CommandMaker, 
       await keysGenerate(chainId, globals(command), context);
     });
   addSplit(verb(keys, 'split', 'shares of existing keys, for more chains of this cluster'), option, false)
-    .option('--chains <file>', 'many chains, as a list in YAML or a tmkms.toml')
+    .addOption(listOption('--chains <file>', 'many chains, as a list in YAML or a tmkms.toml; repeatable'))
+    .option('--tmkms-dir <dir>', 'the working directory of tmkms, where relative paths in a tmkms.toml start')
     .addOption(option('--out <dir>', 'where the shares are written').default('shares'))
     .addOption(option('--key <file>', 'priv_validator_key.json, or a softsign key of tmkms'))
     .addOption(option('--state <file>', 'priv_validator_state.json of that key'))
     .addOption(option('--never-signed', 'the key has never signed anything'))
     .addOption(listOption('--rpc <url>', 'RPC endpoint; without a state or floor the chain stands by; repeatable'))
     .action(async (flags: Partial<SplitFlags>, command: Command) => {
-      if (flags.chains === undefined && (flags.chainId === undefined || flags.key === undefined))
+      if (!flags.chains?.length && (flags.chainId === undefined || flags.key === undefined))
         throw usageError('Give --chain-id ID and --key FILE, or --chains FILE');
       await keysSplit(splitFlags(flags), globals(command), context);
     });
@@ -209,10 +210,12 @@ function addSplit(command: Command, option: CommandMaker['option'], needsId = tr
 
 function splitFlags(flags: Partial<SplitFlags>): SplitFlags {
   const { chainId, key, state, floor, neverSigned = false, passphraseFile, plaintextShares = false, helm } = flags;
-  const { out = 'shares', rpc = [], homeKey = [], chains } = flags;
+  const { out = 'shares', rpc = [], homeKey = [], tmkmsDir } = flags;
+  const chains = flags.chains?.length ? flags.chains : undefined;
   return {
     chainId,
     chains,
+    tmkmsDir,
     key,
     state,
     floor,

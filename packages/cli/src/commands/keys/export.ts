@@ -3,7 +3,7 @@
 import { type ExportRequest, exportKeys } from '@quorumsign/home';
 import { type CommandContext, type GlobalOptions, printAnswer, warnOn } from '../../context.js';
 import { confirm } from '../confirm.js';
-import { tmkmsLines } from './tmkms-lines.js';
+import { tmkmsFiles } from './tmkms-lines.js';
 
 export type ExportFlags = Pick<ExportRequest, 'out' | 'chainId' | 'passphraseFile'>;
 
@@ -30,7 +30,7 @@ export async function keysExport(flags: ExportFlags, options: GlobalOptions, con
         ({ chainId, address }) => `${chainId}: the key of ${address}, and what it has signed, are in ${out}`,
       ),
       'The shares of these keys are destroyed, and this home never signs again',
-      `Add to tmkms.toml, with the prefixes of your chain and the address of your node:\n\n${tmkmsLines(chains)}`,
+      tmkmsFiles(chains),
     ].join('\n'),
   });
 }

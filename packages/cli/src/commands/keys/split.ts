@@ -24,6 +24,7 @@ export type SplitFlags = Pick<
   CreateFlags,
   | 'chainId'
   | 'chains'
+  | 'tmkmsDir'
   | 'key'
   | 'state'
   | 'floor'
@@ -47,7 +48,7 @@ export async function keysSplit(
   context: CommandContext,
   rescue?: (target: SplitTarget) => Promise<DealtKey>,
 ): Promise<void> {
-  const listed = flags.chains === undefined ? undefined : await readChainList(flags.chains, flags);
+  const listed = flags.chains === undefined ? undefined : await readChainList(flags.chains, flags, context);
   const wanted = listed ?? [{ ...flags, chainId: flags.chainId ?? '', node: [], rpc: flags.rpc ?? [] }];
   const { config } = await loadCommandConfig(
     options.home,
