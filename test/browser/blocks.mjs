@@ -28,7 +28,7 @@ export async function lookAtBlocks(browser, { widths, picture }) {
   const shows = async (name, expected) => {
     for (const width of widths) {
       await browser.open(`http://127.0.0.1:${cluster.httpPorts.get('beta')}/`, width);
-      const text = () => browser.evaluate('document.body?.innerText');
+      const text = () => browser.wholeText();
       await cluster.until(async () => expected.test(await text()), `the page to show ${expected}`);
       const overflow = await browser.evaluate('document.documentElement.scrollWidth - innerWidth');
       if (overflow > 0) problems.push(`${name}, ${width} pixels: the page is ${overflow} pixels too wide`);
@@ -44,7 +44,7 @@ export async function lookAtBlocks(browser, { widths, picture }) {
 
     endpoints[1].faults = { respond: (_request, response) => Boolean(response.writeHead(502).end('<h1>token</h1>')) };
     next = ['nil', 'signed', 'outside', 'outside', 'signed', 'signed', 'missed'];
-    await shows('missing', /the last \d+ blocks of page-2 lack[\s\S]*Warnings[\s\S]*fails[\s\S]*1 nil/);
+    await shows('missing', /the last \d+ blocks of page-2 lack[\s\S]*Findings[\s\S]*fails[\s\S]*1 nil/);
     const signs = await browser.evaluate(
       "new Set([...document.querySelectorAll('.strip i')].map((i) => i.innerText)).size",
     );
@@ -52,7 +52,10 @@ export async function lookAtBlocks(browser, { widths, picture }) {
 
     await cluster.must('alpha', 'resume', CHAIN_ID, '--yes');
     next = ['signed'];
-    await shows('second-signer', /^Cluster \S+\s+PAUSED for page-2: .*second signer.*quorumsign resume page-2/);
+    await shows(
+      'second-signer',
+      /^Cluster \S+\s+PAUSED for page-2: a second signer.*\s+Next: .*quorumsign resume page-2/,
+    );
     return problems;
   } finally {
     clearInterval(blocks);

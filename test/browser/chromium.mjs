@@ -81,6 +81,13 @@ export class Chromium {
     return result.value;
   }
 
+  /** Opens all details, as a reader would. @returns the text of the page */
+  wholeText() {
+    return this.evaluate(
+      "document.querySelectorAll('details:not([open]) summary').forEach((each) => each.click()), document.body?.innerText",
+    );
+  }
+
   async screenshot(file) {
     const { data } = await this.#ask('Page.captureScreenshot', { captureBeyondViewport: true });
     writeFileSync(file, Buffer.from(data, 'base64'));

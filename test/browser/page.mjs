@@ -60,7 +60,7 @@ async function look(chromium) {
     const leader = await cluster.untilLeader();
     const [shown] = cluster.names.filter((name) => name !== leader);
     const url = `http://127.0.0.1:${cluster.httpPorts.get(shown)}/`;
-    const text = () => browser.evaluate('document.body.innerText');
+    const text = () => browser.wholeText();
     const shows = (expected, what) =>
       cluster.until(async () => expected.test(await text()), `the page to show ${what}`);
     const picture = async (name) => {

@@ -59,7 +59,7 @@ tests:
       - eval_time: 2m
         alertname: QuorumsignVotesLost
         exp_alerts:
-          - exp_labels: { severity: critical, job: q, instance: alpha, chain: c, result: failed }
+          - exp_labels: { severity: critical, job: q, chain: c, result: failed }
             exp_annotations:
               summary: "Requests of a node got no signature in time: quorumsign explain HEIGHT"
               runbook: docs/operation/runbook.md#voteslost
@@ -271,9 +271,9 @@ tests:
       - eval_time: 1m
         alertname: QuorumsignChainNotServed
         exp_alerts:
-          - exp_labels: { severity: critical, job: q, instance: alpha, chain: c }
+          - exp_labels: { severity: critical, job: q, chain: c }
             exp_annotations:
-              summary: "The cosigner at alpha does not serve c: quorumsign status says why"
+              summary: "A cosigner does not serve c: quorumsign status says which, and why"
               runbook: docs/operation/runbook.md#chainnotserved
 
   - name: a second signer, which two cosigners report
@@ -303,7 +303,7 @@ tests:
       - { series: 'quorumsign_rpc_live{job="q", instance="gamma", chain="c", validator="A", endpoint="e"}', values: '1x2 0x20' }
     alert_rule_test:
       - { eval_time: 90s, alertname: QuorumsignMissingBlocks }
-      - eval_time: 150s
+      - eval_time: 165s
         alertname: QuorumsignMissingBlocks
         exp_alerts:
           - exp_labels: { severity: critical, chain: c, validator: A }
@@ -346,7 +346,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, chain: c, validator: A }
             exp_annotations:
-              summary: "The validator is not in the active set of c. See whether it is jailed"
+              summary: "The validator is not in the active set of c: quorumsign status says why, if the chain tells"
               runbook: docs/operation/runbook.md#notinactiveset
       - { eval_time: 9m, alertname: QuorumsignNoLiveEndpoint }
       - { eval_time: 12m, alertname: QuorumsignNotInActiveSet }

@@ -157,6 +157,9 @@ export async function runScenarios(program) {
     problems.push(
       ...(await fired(prometheus, 'a rolling restart', [`validator="${healthy.address}"`, 'job=~"healthy-.*"'])),
     );
+    const pages = await prometheus.query('count_over_time(ALERTS{alertstate="firing", severity="critical"}[1h])');
+    console.log(`${FAULTS.length} faults: ${pages.length} pages`);
+    if (pages.length !== FAULTS.length) problems.push(`not one page for each fault: ${JSON.stringify(pages)}`);
     return [...problems, ...(await prometheus.brokenRules())];
   } finally {
     await Promise.all([prometheus.stop(), ...all.map((voting) => voting.stop())]);
@@ -168,6 +171,8 @@ function until(holds, what) {
 }
 
 function alertOf({ chainId, address }, cause) {
+  // A lost quorum is one page for the cluster, and none for each chain.
+  if (cause === 'no-quorum') return 'ALERTS{alertstate="firing", alertname="QuorumsignCannotSign", job="signers"}';
   return `ALERTS{alertstate="firing", severity="critical", chain="${chainId}", validator="${address}", cause="${cause}"}`;
 }
 

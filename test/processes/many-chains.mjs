@@ -56,7 +56,7 @@ async function startBesideDamage() {
   assert.deepEqual([chains.length, badChains.map(({ chainId }) => chainId)], [CHAINS - 1, ['chain-7']]);
   const doctor = await cluster.runBeside('gamma', 'doctor');
   assert.notEqual(doctor.status, 0);
-  assert.match(doctor.stdout, /ERROR +chain-7 +is not served/);
+  assert.match(doctor.stdout, /ERROR +chain-7 +chain-7 IS NOT SERVED/);
   writeFileSync(file, content);
   assert.match(await cluster.must('gamma', 'config', 'reload'), /chain chain-7 added/);
   await checker.contest(validator.nodes, 'the repair of the share');

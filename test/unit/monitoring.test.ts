@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { createMetrics } from '@quorumsign/console';
+import { CHECKS } from '@quorumsign/daemon';
 import { describe, expect, it } from 'vitest';
 import { sampleStatus } from '../../packages/console/test/sample-status.js';
 
@@ -20,7 +21,9 @@ it('every alert has a case for promtool in which it fires', () => {
   const alerts = [...read(RULES).matchAll(/- alert: (\w+)/g)].map(([, name]) => name);
   expect(alerts.length).toBeGreaterThan(8);
   const cases = read('test/monitoring/rules.test.yaml') + read('test/monitoring/days.test.yaml');
-  expect(alerts.filter((name) => !new RegExp(`alertname: ${name}\\s+exp_alerts:`).test(cases))).toEqual([]);
+  const incidents = read('test/monitoring/incidents.mjs');
+  const unplayed = alerts.filter((name) => !incidents.includes(`'${name?.replace('Quorumsign', '')}`));
+  expect(unplayed.filter((name) => !new RegExp(`alertname: ${name}\\s+exp_alerts:`).test(cases))).toEqual([]);
 });
 
 it('every alert has a row in the runbook, and links to it', () => {
@@ -30,6 +33,26 @@ it('every alert has a row in the runbook, and links to it', () => {
   const links = alerts.map((rule) => `${/^\w+/.exec(rule)?.[0]} ${/^ +runbook: (\S+)$/m.exec(rule)?.[1]}`);
   expect(links.length).toBeGreaterThan(8);
   expect(links.sort()).toEqual(linksOfRows.sort());
+});
+
+it('every code has a cause, a next step and a row in the runbook', () => {
+  const rows =
+    read(RUNBOOK)
+      .split('## Findings, by code')[1]
+      ?.matchAll(/^\| `([a-z-]+)` \| [^|]+ \| [^|]+ \|$/gm) ?? [];
+  expect([...rows].map(([, code]) => code).sort()).toEqual(CHECKS.map(({ code }) => code).sort());
+  expect(CHECKS.filter(({ next }) => next === '')).toEqual([]);
+  expect(CHECKS.filter(({ kind }) => kind && !read(RUNBOOK).includes(`kind \`${kind}\``))).toEqual([]);
+});
+
+it('the rules name only codes that exist, and ask for hiding only where the table hides', () => {
+  const named = (metric: string) =>
+    [...read(RULES).matchAll(new RegExp(`${metric}\\{code=~?"(.*?)"`, 'g'))].flatMap(([, codes = '']) =>
+      codes.split('|'),
+    );
+  expect(CHECKS.map(({ code }) => code)).toEqual(expect.arrayContaining(named('_finding')));
+  expect(CHECKS.flatMap(({ hides = [] }) => hides)).toEqual(expect.arrayContaining(named(':hidden')));
+  expect(named(':hidden')).toContain('no-votes');
 });
 
 it('the chart can put its namespace into every selector of the rules', () => {

@@ -7,6 +7,9 @@
 # Many alerts come once for each chain. Route them in Alertmanager with `group_by: [alertname]`, so that an outage of
 # 256 chains is one page for each kind of alert.
 #
+# One incident pages once, because a cause hides its consequences. The cosigners decide that, and say it in
+# quorumsign_hidden. So a rule names only its own code, and a cosigner of an older release hides nothing.
+#
 # The annotation `runbook` is the alert's row in the manual, as a path in Quorumsign's repository.
 groups:
   - name: quorumsign
@@ -27,37 +30,82 @@ groups:
       - record: quorumsign:cosigner:seeing
         expr: group without (endpoint) (quorumsign_rpc_live{} == 1)
 
+      # A consequence outlasts its cause for a moment: an unjailed validator votes only some blocks later.
+      - record: quorumsign:hidden
+        expr: group without () (quorumsign_hidden{} or last_over_time(quorumsign_hidden{}[30s]))
+      # The warnings that nothing hides.
+      - record: quorumsign:warnings
+        expr: quorumsign_finding{kind!=""} or (quorumsign_warnings{} unless on (job, instance) quorumsign_checked{} == 1)
+
+      - alert: QuorumsignTombstoned
+        expr: group by (chain, validator) (quorumsign_finding{code="tombstoned"})
+        labels: { severity: critical }
+        annotations:
+          summary: "The validator is tombstoned on {{ $labels.chain }} for a double sign. Stop every other signer that has its key"
+          runbook: docs/operation/runbook.md#tombstoned
+      - alert: QuorumsignJailed
+        expr: group by (chain, validator) (quorumsign_finding{code="jailed"})
+        labels: { severity: critical }
+        annotations:
+          summary: "The validator is jailed on {{ $labels.chain }}: quorumsign status says from when unjailing works"
+          runbook: docs/operation/runbook.md#jailed
+      # If the cosigners name different causes, that of the most counts, and a ready one counts twice.
+      - alert: QuorumsignNearJail
+        expr: |
+          topk by (chain, validator) (1, sum by (chain, validator, cause) (
+            (2 * quorumsign_finding{code="near-jail"} and on (job, instance) quorumsign_ready{} == 1)
+            or quorumsign_finding{code="near-jail"}
+          ))
+        labels: { severity: critical }
+        annotations:
+          summary: "The validator will soon be jailed on {{ $labels.chain }} ({{ $labels.cause }}): quorumsign status says when, and what to do"
+          runbook: docs/operation/runbook.md#nearjail
       - alert: QuorumsignSecondSigner
-        expr: group by (chain, validator) (quorumsign_paused{cause="second-signer"} == 1)
+        expr: group by (chain, validator) (quorumsign_paused{cause="second-signer"} == 1 unless on (job, instance, chain) quorumsign:hidden{code="second-signer"})
         labels: { severity: critical }
         annotations:
           summary: "A second signer has the key of {{ $labels.chain }}, so the cluster has paused. Stop that signer: quorumsign status says more"
           runbook: docs/operation/runbook.md#secondsigner
       - alert: QuorumsignChainHeld
-        expr: group by (chain, validator, cause) (quorumsign_paused{cause=~"wrong-key|recovery"} == 1)
+        expr: |
+          group by (chain, validator, cause) (
+            (quorumsign_paused{cause=~"wrong-key|recovery"} == 1 or quorumsign_finding{code="held"})
+            unless on (job, instance, chain) quorumsign:hidden{code="held"}
+          )
         labels: { severity: critical }
         annotations:
           summary: "A cosigner does not sign {{ $labels.chain }} ({{ $labels.cause }}): quorumsign status says what to do"
           runbook: docs/operation/runbook.md#chainheld
       - alert: QuorumsignPaused
-        expr: group by (chain, validator) (quorumsign_paused{cause="operator"} == 1)
+        expr: group by (chain, validator) (quorumsign_paused{cause="operator"} == 1 unless on (job, instance, chain) quorumsign:hidden{code="paused"})
         labels: { severity: warning }
         annotations:
           summary: "An operator has paused {{ $labels.chain }}. The cluster signs nothing until quorumsign resume"
           runbook: docs/operation/runbook.md#paused
       # Every cosigner reports the same blocks. So these take the highest value, and never the sum.
       - alert: QuorumsignMissingBlocks
-        expr: max by (chain, validator) (quorumsign_blocks_missed_in_a_row{} and quorumsign:cosigner:seeing{}) >= 5
+        expr: |
+          max by (chain, validator) (
+            quorumsign_blocks_missed_in_a_row{} and quorumsign:cosigner:seeing{}
+            unless on (job, instance, chain) quorumsign:hidden{code="missing-blocks"}
+          ) >= 5
+        # On a fast chain, five blocks are missed before the cause shows.
+        for: 45s
         labels: { severity: critical }
         annotations:
           summary: "The last {{ $value }} blocks of {{ $labels.chain }} lack the validator's vote: quorumsign explain HEIGHT"
           runbook: docs/operation/runbook.md#missingblocks
-      # At least ten misses, so that a cosigner that has just started does not judge by three blocks.
+      # At least ten misses, so that a cosigner that has just started does not judge by three blocks. The counter
+      # also has the misses of an outage or a jailing that is over, so the cosigner must find new ones.
       - alert: QuorumsignMissRate
         expr: |
           max by (chain, validator) (
             (sum without (verdict) (increase(quorumsign_blocks_total{verdict="missed"}[30m])) >= 10)
             / sum without (verdict) (increase(quorumsign_blocks_total{verdict!="outside"}[30m]))
+            unless on (job, instance, chain) (
+              quorumsign_blocks_total{} and on (job, instance) quorumsign_checked{} == 1
+              unless on (job, instance, chain) last_over_time(quorumsign_finding{code="miss-rate"}[2m])
+            )
           ) > 0.1
         for: 5m
         labels: { severity: critical }
@@ -68,8 +116,10 @@ groups:
       - alert: QuorumsignNoVotes
         expr: |
           max by (chain, validator, cause) (
-            (quorumsign_silence{} == 1 and on (job, instance) quorumsign_ready{} == 1)
-            or (quorumsign_silence{} == 1 unless on (chain, validator) quorumsign:validator:ready{})
+            (
+              (quorumsign_silence{} == 1 and on (job, instance) quorumsign_ready{} == 1)
+              or (quorumsign_silence{} == 1 unless on (chain, validator) quorumsign:validator:ready{})
+            ) unless on (job, instance, chain) quorumsign:hidden{code="no-votes"}
           )
         labels: { severity: critical }
         annotations:
@@ -109,25 +159,31 @@ groups:
           runbook: docs/operation/runbook.md#cannotsign
       # A node asks again after a short stall, and may well get its signature then.
       - alert: QuorumsignVotesLost
-        expr: increase(quorumsign_sign_results_total{result="failed"}[5m]) >= 3
+        expr: |
+          max by (namespace, job, chain, result) (
+            increase(quorumsign_sign_results_total{result="failed"}[5m])
+            unless on (job, instance, chain) last_over_time(quorumsign:hidden{code="votes-lost"}[5m])
+          ) >= 3
+        for: 30s
         labels: { severity: critical }
         annotations:
           summary: "Requests of a node got no signature in time: quorumsign explain HEIGHT"
           runbook: docs/operation/runbook.md#voteslost
       # A node that races ahead gets signatures, and each costs a later vote. So it is no silence.
       - alert: QuorumsignHeights
-        expr: sum by (namespace, job) (quorumsign_warnings{kind="height"}) > 0
+        expr: sum by (namespace, job) (quorumsign:warnings{kind="height"} unless on (job, instance, chain) quorumsign:hidden{code="heights"}) > 0
+        for: 30s
         labels: { severity: critical }
         annotations:
           summary: "A node may be racing ahead of its chain. quorumsign status names the chain and the nodes"
           runbook: docs/operation/runbook.md#heights
       # Such a chain has no other series at this cosigner, so no other alert would tell of it.
       - alert: QuorumsignChainNotServed
-        expr: group by (namespace, job, instance, chain) (quorumsign_bad_chain{served="false"} == 1)
+        expr: group by (namespace, job, chain) (quorumsign_bad_chain{served="false"} == 1)
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: "The cosigner at {{ $labels.instance }} does not serve {{ $labels.chain }}: quorumsign status says why"
+          summary: "A cosigner does not serve {{ $labels.chain }}: quorumsign status says which, and why"
           runbook: docs/operation/runbook.md#chainnotserved
       - alert: QuorumsignCosignerRefused
         expr: max by (namespace, job, peer) (max_over_time(quorumsign_peer_fenced{}[5m])) == 1
@@ -142,16 +198,33 @@ groups:
           summary: "{{ $labels.culprit }} sent a wrong share of a signature. Look whether somebody else controls it"
           runbook: docs/operation/runbook.md#badshares
 
-      # A validator that was jailed gets NoVotes too. A new one may wait long for its stake.
+      - alert: QuorumsignUpgradePlanned
+        expr: group by (chain, validator) (quorumsign_finding{code="upgrade-planned"})
+        labels: { severity: info }
+        annotations:
+          summary: "An upgrade of {{ $labels.chain }} is planned: quorumsign status has its name and height"
+          runbook: docs/operation/runbook.md#upgradeplanned
+      - alert: QuorumsignChainHalted
+        expr: group by (chain, validator, cause) (quorumsign_finding{code=~"upgrade-halt|chain-halted"})
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.chain }} shows no new blocks ({{ $labels.cause }}). Compare the height in quorumsign status with an explorer"
+          runbook: docs/operation/runbook.md#chainhalted
+      # Unless the chain gives the reason, NoVotes fires too. A new validator may wait long for its stake.
       - alert: QuorumsignNotInActiveSet
-        expr: min by (chain, validator) (quorumsign_in_active_set{} and quorumsign:cosigner:seeing{}) == 0
+        expr: |
+          min by (chain, validator) (
+            quorumsign_in_active_set{} and quorumsign:cosigner:seeing{}
+            unless on (job, instance, chain) quorumsign:hidden{code="outside-set"}
+          ) == 0
+          or group by (chain, validator) (quorumsign_finding{code="inactive"})
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "The validator is not in the active set of {{ $labels.chain }}. See whether it is jailed"
+          summary: "The validator is not in the active set of {{ $labels.chain }}: quorumsign status says why, if the chain tells"
           runbook: docs/operation/runbook.md#notinactiveset
       - alert: QuorumsignNoLiveEndpoint
-        expr: max by (chain, validator) (quorumsign_rpc_live{}) == 0
+        expr: max by (chain, validator) (quorumsign_rpc_live{} unless on (job, instance, chain) quorumsign:hidden{code="rpc"}) == 0
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -170,6 +243,7 @@ groups:
           max by (chain, node) (quorumsign_node_connected{}) == 0
           unless on (chain, node) (quorumsign_node_connected{node=~"grpc://.*"} and on (chain) quorumsign_node_connected{} == 1)
           unless on (chain, node) (quorumsign_node_connected{} and on (job, instance, chain) quorumsign_paused{cause=~"standby|operator"} == 1)
+          and on (chain, node) (quorumsign_node_connected{} unless on (job, instance, chain) quorumsign:hidden{code="node-away"})
         for: 2m
         labels: { severity: warning }
         annotations:
@@ -197,7 +271,7 @@ groups:
           summary: "Others have no connection with {{ $labels.peer }}"
           runbook: docs/operation/runbook.md#cosignergone
       - alert: QuorumsignWillHurt
-        expr: sum by (namespace, job, kind) (quorumsign_warnings{kind!~"height|backup"}) > 0
+        expr: sum by (namespace, job, kind) (quorumsign:warnings{kind!~"height|backup"}) > 0
         for: 5m
         labels: { severity: warning }
         annotations:

@@ -71,7 +71,7 @@ describe('one bad entry of chains', () => {
       expect.arrayContaining([...expected, expect.objectContaining({ chainId: 'side-1' })]),
     );
     expect(cluster.log('alpha')).toMatch(/"level":"error".*"chainId":"side-1".*this chain is not served/);
-    expect((await cluster.command('alpha', 'status')).out).toMatch(/setting IS NOT SERVED.*quorumsign config check/);
+    expect((await cluster.command('alpha', 'status')).out).toMatch(/setting IS NOT SERVED.*quorumsign config check/s);
     await list('chainId: side-1');
     expect(await cluster.command('alpha', 'config', 'check')).toMatchObject({
       code: 2,

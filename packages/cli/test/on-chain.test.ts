@@ -4,9 +4,9 @@ import { ManualChainWatch } from '@quorumsign/chain-watch';
 import { type ConsoleChain, createMetrics, renderStatus, viewCluster } from '@quorumsign/console';
 import { reportedSchema } from '@quorumsign/daemon';
 import { describe, expect, it } from 'vitest';
+import { judged } from '../../../test/support/judged-status.mjs';
 import { renderStatusPage } from '../../console/src/status-page.js';
 import { BlockTally } from '../../daemon/src/chain/block-tally.js';
-import { endpointWarnings } from '../../daemon/src/chain/endpoint-warnings.js';
 import { PLAIN, RPC, STANDBY, statusOf, watching } from '../../daemon/test/watched-chain.js';
 import { CHAIN } from '../../daemon/test/watched-cluster.js';
 import { clusterText } from '../src/commands/cluster-text.js';
@@ -19,7 +19,7 @@ function shown(own: ConsoleChain, beta = own, gamma = beta) {
     name,
     status: reportedSchema.parse(JSON.parse(JSON.stringify(renderStatus(statusOf(name, chain))))),
   }));
-  const status = statusOf('alpha', own);
+  const status = judged(statusOf('alpha', own), { others });
   const view = viewCluster(renderStatus(status), others);
   return { view, text: clusterText(view, false), page: renderStatusPage(status, others) };
 }
@@ -37,12 +37,12 @@ describe('recent blocks', () => {
   });
 
   it.each([
-    ['smmm', "the last 3 blocks of one lack the validator's vote"],
+    ['smmm', "signs, with 3 of 3 cosigners, but the last 3 blocks of one lack the validator's vote"],
     ['m'.repeat(250), "the last 250 blocks of one lack the validator's vote"],
     ['sso', 'the validator is not in the active set of one'],
   ])('reach the first line when they are bad: %#', (letters, words) => {
     const { verdict } = shown(watching(letters).chain()).view;
-    expect(verdict).toMatchObject({ isFine: false, words: `signs, with 3 of 3 cosigners, but ${words}` });
+    expect(verdict).toMatchObject({ isFine: false, words });
   });
 
   it('come with the command that explains the last misses', () => {
@@ -92,13 +92,14 @@ describe('recent blocks', () => {
 });
 
 describe('an endpoint', () => {
+  const endpointWarnings = ([chain = PLAIN]: ConsoleChain[]) => statusOf('alpha', chain).warnings;
+
   it('that fails is one warning, and its problem stays text', () => {
     const { watch, chain } = watching('sss');
     watch.showEndpoint(CHAIN, { name: 'https://bad', state: 'failing', problem: `<img>\u001b[2J${'x'.repeat(9999)}` });
     const { view, text, page } = shown(chain());
-    expect(view.warnings).toMatchObject([
-      { name: 'alpha, beta, gamma', words: expect.stringMatching(/^one: RPC endpoint https:\/\/bad fails: <img>/) },
-    ]);
+    expect(view.verdict.words).toMatch(/but one: RPC endpoint https:\/\/bad fails: <img>/);
+    expect([view.warnings, view.judged?.further]).toEqual([[], []]);
     expect(text).not.toContain('\u001b');
     expect(text.length).toBeLessThan(1500);
     expect(page).not.toContain('<img>');
@@ -124,9 +125,9 @@ describe('a pause', () => {
   it('for a second signer is the first line, also if only another cosigner has it', () => {
     const { text, page } = shown(PLAIN, { ...PLAIN, pause: SECOND_SIGNER }, PLAIN);
     expect(text).toMatch(
-      /^Cluster my-validator {2}PAUSED for one: beta says: stop it, then run quorumsign resume one\n/,
+      /^Cluster my-validator {2}PAUSED for one on beta: a second signer has its key\n {2}Next: stop it, then run quorumsign resume one /,
     );
-    expect(page).toMatch(/<\/h1><p class="bad alarm">PAUSED for one/);
+    expect(page).toMatch(/<\/h1><p id="headline" class="bad">PAUSED for one/);
   });
 
   const standing = { pause: STANDBY, mark: undefined, nodes: [{ address: 'tcp://node:1', connected: false }] };

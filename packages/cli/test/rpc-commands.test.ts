@@ -53,7 +53,7 @@ it('doctor asks each endpoint', async () => {
   const { out } = await cluster.command('alpha', 'doctor', '-o', 'json');
   expect(JSON.parse(out).findings.slice(-2)).toEqual([
     { grade: 'fine', what: mock.url, text: 'RPC endpoint of main-1, at height 3' },
-    { grade: 'slow', what: downUrl, text: expect.stringContaining('ECONNREFUSED') },
+    { grade: 'slow', code: 'rpc-answers', what: downUrl, text: expect.stringContaining('ECONNREFUSED') },
   ]);
   expect(out).not.toContain('SECRET');
 });

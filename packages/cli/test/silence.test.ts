@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createAdminServer, createHttpServer, createMetrics, renderStatus } from '@quorumsign/console';
 import { afterAll, describe, expect, it } from 'vitest';
+import { judged } from '../../../test/support/judged-status.mjs';
 import { CHAIN, NAMES, NODES, SECONDS_MAX, voting, type WatchedCluster } from '../../daemon/test/watched-cluster.js';
 import { writeHistory } from '../../daemon/test/write-history.js';
 import { run } from '../src/program.js';
@@ -30,7 +31,11 @@ const home = await createHome('running');
 /** Each running cosigner must say it in `status`, on its page, in `doctor` and in its metrics. */
 async function expectShown(cluster: WatchedCluster, cause: string, reason: RegExp): Promise<void> {
   for (const name of cluster.running.keys()) {
-    const status = () => cluster.status(name);
+    const answers = await cluster.others(name);
+    // Gamma stands for the last release, which has no findings.
+    const isOlder = name === 'gamma' && cluster.running.size > 1;
+    const status = () =>
+      isOlder ? cluster.status(name) : judged(cluster.status(name), { others: answers, nowMs: cluster.nowMs });
     const others = () => cluster.others(name);
     const metrics = createMetrics({ processMetrics: false });
     const http = await createHttpServer({ listen: '127.0.0.1:0', status, others, metrics });
@@ -52,7 +57,7 @@ async function expectShown(cluster: WatchedCluster, cause: string, reason: RegEx
       expect(text.out).toMatch(/^Cluster my-validator {2}(NO VOTES for one|CANNOT SIGN)/);
       expect(text.out).toMatch(/^one {2}.*\n {2}NO VOTES {2}No new signature for \d+ s\./m);
       expect(page).toMatch(/<h2>one<\/h2>.*<b>NO VOTES<\/b><span class="bad">/);
-      expect(doctor.out).toMatch(/^ERROR +one +No new signature/m);
+      expect(doctor.out).toMatch(/^ERROR +one +NO VOTES for one: .*No new signature/m);
       expect(JSON.parse(json.out).chains[0].silence).toMatchObject({ chainId: CHAIN, cause });
       const raised = (await metrics.render(status())).match(/^quorumsign_silence\{.* 1$/gm);
       expect(raised).toEqual([expect.stringMatching(`chain="one",validator="[0-9A-F]{40}",cause="${cause}"`)]);

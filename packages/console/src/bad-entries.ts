@@ -14,6 +14,7 @@ interface Entries {
 /** By chain id. */
 export function badEntryLines(reports: readonly Entries[]): Map<string, Line> {
   const all = badEntriesOf(reports);
+  const isBad = new Set(reports.flatMap(({ badChains = [] }) => badChains.map(({ chainId }) => chainId)));
   const lines = [...groupBy(all, ({ chainId }) => chainId)].map(([chainId, bad]): [string, Line] => {
     const alike = groupBy(bad, ({ served, problem }) => `${served} ${problem}`).values();
     const words = [...alike].map((group) => {
@@ -21,7 +22,7 @@ export function badEntryLines(reports: readonly Entries[]): Map<string, Line> {
       const names = group.map(({ cosigner }) => cosigner).join(', ');
       return `${served ? 'keeps its old settings' : 'NOT SERVED'} on ${names}: ${problem}`;
     });
-    return [chainId, { name: 'bad entry', isFine: false, words: words.join('. ') }];
+    return [chainId, { name: isBad.has(chainId) ? 'bad entry' : 'no entry', isFine: false, words: words.join('. ') }];
   });
   return new Map(lines);
 }
@@ -34,13 +35,18 @@ export function unservedWords(reports: readonly Entries[]): string[] {
   );
 }
 
-function badEntriesOf(reports: readonly Entries[]): (ConsoleBadChain & Pick<Entries, 'cosigner'>)[] {
+type BadEntry = ConsoleBadChain & Pick<Entries, 'cosigner'>;
+
+function badEntriesOf(reports: readonly Entries[]): BadEntry[] {
+  const bad = reports.flatMap(({ cosigner, badChains = [] }) => badChains.map((each) => ({ ...each, cosigner })));
+  return [...bad, ...missingEntries(reports)];
+}
+
+/** The chains that some cosigners have, for each cosigner that has no entry for them. */
+export function missingEntries(reports: readonly Entries[]): BadEntry[] {
   const chainIds = [...new Set(reports.flatMap(({ chains }) => chains.map(({ chainId }) => chainId)))];
   return reports.flatMap((report) =>
-    [...(report.badChains ?? []), ...missingAt(report, chainIds)].map((each) => ({
-      ...each,
-      cosigner: report.cosigner,
-    })),
+    missingAt(report, chainIds).map((each) => ({ ...each, cosigner: report.cosigner })),
   );
 }
 

@@ -4,6 +4,8 @@
  */
 
 import type { ChainView, ClusterView, WarningLine } from './cluster-view.js';
+import type { Finding } from './findings.js';
+import { judge } from './headline.js';
 import type { Line } from './line.js';
 import { groupBy, someOf } from './names.js';
 import type { StripBlock } from './on-chain.js';
@@ -43,8 +45,12 @@ interface Facts {
 }
 
 const isBad = (line: Line | undefined): boolean => line?.isFine === false;
+const WARNED = { words: 'WARNING', isFine: false, holds: ({ isWarned }: Facts): boolean => isWarned };
 
-/** The first that holds is the state of a chain, and this is also the order of the rows. */
+/**
+ * The first that holds is the state of a chain, and this is also the order of the rows. The bad ones
+ * are only for a status without findings.
+ */
 const STATES: readonly (Omit<Line, 'name'> & { readonly holds: (facts: Facts) => boolean })[] = [
   { words: 'PAUSED', isFine: false, holds: ({ chain }) => chain.held === 'paused' },
   { words: 'NO VOTES', isFine: false, holds: ({ chain }) => chain.silence !== undefined },
@@ -57,7 +63,7 @@ const STATES: readonly (Omit<Line, 'name'> & { readonly holds: (facts: Facts) =>
   { words: 'NODE AWAY', isFine: false, holds: ({ chain }) => chain.nodes.some(isBad) },
   { words: 'RPC TROUBLE', isFine: false, holds: ({ chain }) => chain.endpoints?.some(isBad) === true },
   { words: 'SEE BLOCKS', isFine: false, holds: ({ chain }) => isBad(chain.blocks) },
-  { words: 'WARNING', isFine: false, holds: ({ isWarned }) => isWarned },
+  WARNED,
   { words: 'standby', isFine: true, isNeutral: true, holds: ({ chain }) => chain.held === 'standby' },
   { words: 'two keys', isFine: true, isNeutral: true, holds: ({ chain }) => chain.rotation !== undefined },
   { words: 'no nodes', isFine: true, isNeutral: true, holds: ({ chain }) => chain.nodes.length === 0 },
@@ -71,24 +77,45 @@ interface Said {
 }
 
 /** @returns undefined for one chain, which is shown in full */
-export function tabulate({ chains, warnings, canSign = true }: ClusterView): ChainTable | undefined {
-  if (chains.length <= 1) return undefined;
+export function tabulate(view: ClusterView): ChainTable | undefined {
+  return view.chains.length <= 1 ? undefined : tableOf(view);
+}
+
+export function tableOf({ chains, warnings, judged, canSign = true }: ClusterView): ChainTable {
+  const states = judged === undefined ? STATES : statesOf(judged.findings);
   const byId = new Map(chains.map((chain) => [chain.chainId, chain]));
   const warned = warnings.map((line) => ({ chain: chainOf(line, byId), line }));
   const warnedChains = new Set(warned.map(({ chain }) => chain));
   const ranked = chains
     .map((chain) => {
       const facts = { chain, canSign, isWarned: warnedChains.has(chain) };
-      const rank = STATES.findIndex(({ holds }) => holds(facts));
-      return { chain, rank: rank < 0 ? STATES.length : rank };
+      const rank = states.findIndex(({ holds }) => holds(facts));
+      return { chain, rank: rank < 0 ? states.length : rank };
     })
     .sort((a, b) => a.rank - b.rank);
-  const said = ranked.flatMap(({ chain }) => notesOf(chain).map((line) => ({ chain, line })));
+  const said = ranked.flatMap(({ chain }) =>
+    notesOf(chain)
+      .filter(({ isFine }) => isFine || judged === undefined)
+      .map((line) => ({ chain, line })),
+  );
   return {
-    rows: ranked.map(({ chain, rank }) => rowOf(chain, STATES[rank] ?? FINE)),
+    rows: ranked.map(({ chain, rank }) => rowOf(chain, states[rank] ?? FINE)),
     notes: [...groupBy(said, troubleOf).values()].map(noteLine).sort((a, b) => Number(a.isFine) - Number(b.isFine)),
     warnings: [...groupBy(warned, troubleOf).values()].flatMap(warningLines),
   };
+}
+
+/** A chain has the state of its worst finding. */
+function statesOf(findings: readonly Finding[]): typeof STATES {
+  const shown = findings.filter(
+    ({ hiddenBy, severity, chainId, state }) => !hiddenBy && severity !== 'note' && (chainId ?? state) !== undefined,
+  );
+  const bad = [...groupBy(shown, ({ severity, state }) => `${severity} ${state}`).values()].map((alike) => {
+    const ids = new Set(alike.map(({ chainId }) => chainId));
+    const holds = ({ chain }: Facts): boolean => ids.has(chain.chainId) || ids.has(undefined);
+    return { words: alike[0].state ?? 'WARNING', isFine: false, holds };
+  });
+  return [...bad, WARNED, ...STATES.filter(({ isFine }) => isFine)];
 }
 
 /** The notes under each heading. Headings with a trouble stay first. */
@@ -100,17 +127,24 @@ export function notesByHeading(notes: readonly Line[]): [heading: string, notes:
 export function viewChain(view: ClusterView, chainId: string): ClusterView | undefined {
   const byId = new Map(view.chains.map((chain) => [chain.chainId, chain]));
   const chain = byId.get(chainId);
-  return (
-    chain && {
-      ...view,
-      chains: [chain],
-      warnings: view.warnings.filter((line) => (chainOf(line, byId) ?? chain) === chain),
-      signatures: view.signatures.filter((each) => each.chainId === chainId),
-    }
-  );
+  if (chain === undefined) return undefined;
+  const one = {
+    ...view,
+    chains: [chain],
+    warnings: view.warnings.filter((line) => (chainOf(line, byId) ?? chain) === chain),
+    signatures: view.signatures.filter((each) => each.chainId === chainId),
+  };
+  if (view.judged === undefined) return one;
+  const findings = view.judged.findings.filter((each) => (each.chainId ?? chainId) === chainId);
+  return { ...one, ...judge(view.verdict.name, { ...view.judged, findings }, one) };
 }
 
-function chainOf({ kind = '', words }: WarningLine, byId: ReadonlyMap<string, ChainView>): ChainView | undefined {
+function chainOf(
+  { kind = '', words, code, chainId = '' }: WarningLine,
+  byId: ReadonlyMap<string, ChainView>,
+): ChainView | undefined {
+  if (code !== undefined) return byId.get(chainId);
+  // An older release names the chain only in the text.
   if (!CHAIN_WARNINGS.includes(kind)) return undefined;
   return byId.get(words.split(/[,:.]?(?:\s|$)/).find((word) => byId.has(word)) ?? '');
 }

@@ -2,31 +2,22 @@
  * One view of the whole cluster, from what each cosigner says of itself. Pure. Any of them may lie.
  */
 
-import { badEntryLines, unservedWords } from './bad-entries.js';
+import { badEntryLines } from './bad-entries.js';
+import { type Finding, hiderAmong } from './findings.js';
+import { type Judged, judge } from './headline.js';
 import type { Line } from './line.js';
-import { groupBy, someOf } from './names.js';
+import { groupBy } from './names.js';
+import { isServed, nodeLine, type SeenNode } from './node-view.js';
+import { olderVerdict } from './older-verdict.js';
 import { RPC_WARNING } from './on-chain.js';
+import type { Reported, Seen } from './reported.js';
 import { type SightView, viewSight } from './sight-view.js';
-import { headlineOf, SILENCE_WARNING, type Silence } from './silence.js';
-import type { ConsoleRecent, NodeJson, RotationJson, StatusJson } from './status.js';
+import type { ConsoleRecent, StatusJson } from './status.js';
+import { bestValidator, factLines } from './validator-view.js';
 
 const SIGNATURES_MAX = 60;
-/** The verdict has the full words of so many chains. */
-const TOLD_MAX = 2;
-
-/** The part of a cosigner's status that the view needs. */
-export type Reported = Pick<StatusJson, 'cosigner' | 'ready' | 'unready' | 'role' | 'warnings' | 'recent'> & {
-  readonly version?: string;
-  readonly backup?: StatusJson['backup'];
-  readonly badChains?: StatusJson['badChains'];
-  readonly chains: readonly (Pick<StatusJson['chains'][number], 'chainId' | 'address' | 'height' | 'round' | 'step'> & {
-    readonly nodes: readonly NodeJson[];
-    readonly silence?: Silence | null | undefined;
-    readonly pause?: StatusJson['chains'][number]['pause'];
-    readonly onChain?: StatusJson['chains'][number]['onChain'];
-    readonly rotation?: RotationJson | undefined;
-  })[];
-};
+/** All cosigners have these kinds of warnings together. Each is shown once. */
+const SHARED_WARNINGS = [RPC_WARNING, 'reset', 'leader', 'peer', 'height', 'blocks'];
 
 /** Another cosigner's status, or the reason why it gave none. */
 export interface Answered {
@@ -47,6 +38,9 @@ export interface ChainView extends SightView {
   readonly address: string | null;
   /** Without an address: what there is to do. */
   readonly keyWords: string;
+  readonly moniker?: string | undefined;
+  /** What the chain says of the validator, and the reset number. */
+  readonly facts?: readonly Line[];
   /** While the chain has two keys. */
   readonly rotation?: Line | undefined;
   /** The highest message that any cosigner has signed. */
@@ -62,18 +56,22 @@ export interface ChainView extends SightView {
 
 export interface WarningLine extends Line {
   readonly kind?: string;
+  readonly code?: string | undefined;
+  readonly chainId?: string | undefined;
 }
 
 export interface ClusterView {
   /** Whether the cluster signs, in a sentence. */
   readonly verdict: Line;
+  /** Absent for a cosigner of an older release. */
+  readonly judged?: Judged;
   /** Whether any cosigner is ready. */
   readonly canSign?: boolean;
   readonly cosigners: readonly Line[];
   readonly chains: readonly ChainView[];
   /** Set if the heights in `chains` may be lower than what the cluster has signed. */
   readonly signedNote?: string | undefined;
-  /** The warnings of each cosigner. */
+  /** The warnings of each cosigner, without those that the findings tell or hide. */
   readonly warnings: readonly WarningLine[];
   /** Which cosigners lack a backup, where that is no warning. Undefined: none does. */
   readonly backupAdvice?: string | undefined;
@@ -100,8 +98,9 @@ export function viewCluster(own: StatusJson, others: readonly Answered[]): Clust
   const sights = new Map(own.chains.map(({ chainId }) => [chainId, viewSight(seenOf(chainId))]));
   const badEntries = badEntryLines(reports);
   const unserved = [...badEntries.keys()].filter((chainId) => !sights.has(chainId));
-  return {
-    verdict: pauseVerdict(own, sights) ?? verdictOf(own, reports, { present, sights, seenOf }),
+  const { cluster, findings, threshold } = own;
+  const hiderOf = hiderAmong(findings ?? []);
+  const view = {
     canSign: reports.some(({ ready }) => ready),
     cosigners,
     chains: [
@@ -116,9 +115,14 @@ export function viewCluster(own: StatusJson, others: readonly Answered[]): Clust
         ...chainView(seenOf(chainId)[0] ?? { chainId, address: null }, seenOf(chainId), viewSight(seenOf(chainId))),
         keyWords: 'not served',
       })),
-    ].map((chain) => ({ ...chain, badEntry: badEntries.get(chain.chainId) })),
+    ].map((chain) => ({
+      ...chain,
+      badEntry: badEntries.get(chain.chainId),
+      // The text of a silence guesses at what the chain's own finding knows.
+      silence: hiderOf({ code: 'no-votes', chainId: chain.chainId })?.chainId === undefined ? chain.silence : undefined,
+    })),
     signedNote: signedNote(own, others),
-    warnings: warningLines(reports),
+    warnings: warningLines(findings === undefined ? reports : reports.slice(1)).filter(isUntold(findings ?? [])),
     backupAdvice: backupAdvice(own.epoch, reports),
     signatures: reports
       .flatMap(({ recent }) => recent.signatures)
@@ -126,6 +130,8 @@ export function viewCluster(own: StatusJson, others: readonly Answered[]): Clust
       .slice(-SIGNATURES_MAX),
     leaders: own.recent.leaders,
   };
+  if (findings === undefined) return { ...view, verdict: olderVerdict(own, reports, { present, sights, seenOf }) };
+  return { ...view, ...judge(cluster, { findings, threshold }, view) };
 }
 
 /** A cosigner's mark may lag behind signatures in which it took no part. */
@@ -154,13 +160,32 @@ function rotationLine({ rotation }: StatusJson['chains'][number], seen: readonly
   return { name: 'next key', isFine: true, words: `${nextAddress}, ${when}` };
 }
 
-/** Cosigners share their endpoints, so all have the same warning of one. It is shown once. */
+function isUntold(findings: readonly Finding[]): (warning: WarningLine) => boolean {
+  const hiderOf = hiderAmong(findings);
+  const told = new Set(findings.map(({ kind, chainId }) => `${kind} ${chainId}`));
+  return ({ kind = '', code, chainId }) => {
+    // A full disk here says nothing of the disk there.
+    if (!SHARED_WARNINGS.includes(kind)) return true;
+    return !told.has(`${kind} ${chainId}`) && hiderOf({ code, chainId }) === undefined;
+  };
+}
+
 function warningLines(reports: readonly Reported[]): WarningLine[] {
   const all = reports.flatMap(({ cosigner, warnings }) => warnings.map((each) => ({ ...each, cosigner })));
-  const groups = groupBy(all, ({ kind, text, cosigner }) => `${kind === RPC_WARNING ? '' : cosigner} ${kind} ${text}`);
+  const groups = groupBy(
+    all,
+    ({ kind, text, cosigner }) => `${SHARED_WARNINGS.includes(kind) ? '' : cosigner} ${kind} ${text}`,
+  );
   return [...groups.values()].map((same) => {
-    const [{ kind, text }] = same;
-    return { name: [...new Set(same.map(({ cosigner }) => cosigner))].join(', '), isFine: false, words: text, kind };
+    const [{ kind, text, code, chainId }] = same;
+    return {
+      name: [...new Set(same.map(({ cosigner }) => cosigner))].join(', '),
+      isFine: false,
+      words: text,
+      kind,
+      code,
+      chainId,
+    };
   });
 }
 
@@ -172,91 +197,6 @@ function backupAdvice(epoch: number, reports: readonly Reported[]): string | und
   if (names.length === 0) return undefined;
   const waits = reports.some(({ backup }) => backup?.required) ? ' A scheduled refresh waits for it.' : '';
   return `No backup of epoch ${epoch} is known on ${names.join(', ')}.${waits} Run there: quorumsign backup`;
-}
-
-/** By chain id. */
-type Sights = ReadonlyMap<string, SightView>;
-
-/** What one cosigner says of a chain. */
-type Seen = Reported['chains'][number] & { readonly cosigner: string };
-
-interface Found {
-  /** The number of cosigners that are fine. */
-  readonly present: number;
-  readonly sights: Sights;
-  /** This cosigner first. */
-  seenOf(chainId: string): readonly Seen[];
-}
-
-/** A second signer can cost the stake, so it goes before everything else. */
-function pauseVerdict({ cluster: name }: StatusJson, sights: Sights): Line | undefined {
-  const paused = [...sights].filter(([, { held }]) => held === 'paused');
-  const told = paused.slice(0, TOLD_MAX).map(([chainId, { pause }]) => `PAUSED for ${chainId}: ${pause?.words}`);
-  const more = paused.slice(TOLD_MAX).map(([chainId]) => chainId);
-  const words = [...told, ...(more.length === 0 ? [] : [`PAUSED also for ${someOf(more)}`])].join('. ');
-  return paused.length === 0 ? undefined : { name, isFine: false, words };
-}
-
-/**
- * A cosigner is ready when it has a leader and enough others. So the cluster signs if this one is
- * ready. Others may lie about themselves.
- */
-function verdictOf(own: StatusJson, reports: readonly Reported[], { present, sights, seenOf }: Found): Line {
-  const { cluster: name, cosigner, threshold, peers, chains, ready, unready } = own;
-  const elsewhere = reports.filter((each) => each !== own && each.ready).map((each) => each.cosigner);
-  const silences = silenceWords(own, reports);
-  if (silences.length > 0 && (ready || elsewhere.length > 0))
-    return { name, isFine: false, words: silences.join('. ') };
-  if (!ready && elsewhere.length > 0) {
-    const words = `${cosigner} does not take part: ${unready}. The cluster signs, says ${elsewhere.join(' and ')}`;
-    return { name, isFine: false, words };
-  }
-  if (!ready) {
-    const reached = 1 + peers.filter(({ connected }) => connected).length;
-    const why = reached < threshold ? `${reached} of ${threshold} needed cosigners are here` : unready;
-    return { name, isFine: false, words: `CANNOT SIGN: ${why}` };
-  }
-  const badWords = unservedWords(reports);
-  if (chains.length === 0 && badWords[0] !== undefined) return { name, isFine: false, words: badWords[0] };
-  if (chains.every(({ address }) => address === null))
-    return { name, isFine: false, words: 'NO KEY yet, so nothing is signed' };
-  const standing = [...sights].flatMap(([chainId, { held }]) => (held === 'standby' ? chainId : []));
-  const idle = [...sights].flatMap(([id, { held }]) => (held === 'standby' || isServed(seenOf(id)) ? [] : id));
-  if (idle.length > 0) return { name, isFine: false, words: `NO VOTES for ${someOf(idle)}: no node is connected` };
-  const signs = standing.length < chains.length;
-  const does = [...(signs ? ['signs'] : []), ...(standing.length > 0 ? [`stands by for ${someOf(standing)}`] : [])];
-  const words = `${does.join(', and ')}, with ${present} of ${peers.length + 1} cosigners`;
-  const troubles = [...badWords, ...troubleWords(sights)];
-  if (troubles.length > 0) return { name, isFine: false, words: `${words}, but ${troubles.join(', and ')}` };
-  return present > threshold
-    ? { name, isFine: true, ...(signs ? {} : { isNeutral: true }), words }
-    : { name, isFine: false, words: `${words}. If one more is lost, it stops` };
-}
-
-function troubleWords(sights: Sights): string[] {
-  const troubled = [...sights].filter(([, { trouble }]) => trouble !== undefined);
-  if (troubled.length <= TOLD_MAX) return troubled.flatMap(([, { trouble }]) => trouble ?? []);
-  return [`the last blocks of ${someOf(troubled.map(([chainId]) => chainId))} lack the validator's vote`];
-}
-
-/**
- * Each cosigner judges the whole cluster. The verdict of another one counts only if this one has
- * none: it runs an older release, or has no key yet.
- */
-function silenceWords({ chains, epoch }: StatusJson, reports: readonly Reported[]): string[] {
-  const judges = epoch > 0 ? [{ chains }] : reports.filter(({ ready }) => ready).slice(0, 1);
-  const told = reports.flatMap(({ warnings }) => warnings).find(({ kind }) => kind === SILENCE_WARNING);
-  if (told !== undefined && chains.every(({ silence }) => silence === undefined)) return [told.text];
-  const silences = judges.flatMap((each) => each.chains.flatMap(({ silence }) => silence ?? []));
-  return [...groupBy(silences, ({ cause }) => cause).values()].map((alike) =>
-    headlineOf({ ...alike[0], chainId: someOf(alike.map(({ chainId }) => chainId)) }),
-  );
-}
-
-/** Whether any cosigner serves a node of the chain, or has none to serve. */
-function isServed(seen: readonly Seen[]): boolean {
-  const nodes = seen.flatMap((chain) => chain.nodes);
-  return nodes.length === 0 || nodes.some(({ connected }) => connected);
 }
 
 function otherLine({ name, status, problem }: Answered, { peers, version }: StatusJson): Line {
@@ -299,6 +239,8 @@ function chainView(
     ...sight,
     chainId,
     address,
+    moniker: bestValidator(seen)?.moniker ?? undefined,
+    facts: factLines(seen),
     signed: highest,
     nodes: [...nodes].map(([name, each]) => nodeLine(name, each, isUsed, sight.held === 'standby')),
     nodesServed: [...nodes.values()].filter((each) => each.some(({ connected }) => connected)).length,
@@ -310,35 +252,4 @@ function chainView(
 function byHeight(a: Signed, b: Signed): number {
   const difference = BigInt(b.height) - BigInt(a.height) || BigInt(b.round - a.round);
   return difference > 0n ? 1 : difference < 0n ? -1 : 0;
-}
-
-type SeenNode = NodeJson & { readonly cosigner: string };
-
-/**
- * A node talks to one cosigner at a time. The others stand by.
- *
- * @param isUsed - any node of the chain is served. Where nodes dial, they may leave an address
- *   unused
- * @param isBeforeMove - the node still has its old signer
- */
-function nodeLine(name: string, seen: readonly SeenNode[], isUsed: boolean, isBeforeMove: boolean): Line {
-  const who = (list: readonly SeenNode[], between: string) => list.map(({ cosigner }) => cosigner).join(between);
-  const serving = seen.filter(({ connected }) => connected);
-  const standing = seen.filter(({ connected, standby }) => !connected && standby === true);
-  const standby = standing.length === 0 ? '' : ` (standby: ${who(standing, ', ')})`;
-  if (serving.length > 0) return { name, isFine: true, words: `served by ${who(serving, ' and ')}${standby}` };
-  if (isUsed && seen.every((node) => node.standby === undefined))
-    return { name, isFine: true, words: 'no node uses it' };
-  const [last] = seen.flatMap(({ lastFailure }) => lastFailure ?? []).sort((a, b) => a.ageMs - b.ageMs);
-  const failure = last === undefined ? '' : `; ${ageInWords(last.ageMs)} ago: ${last.error}`;
-  if (isBeforeMove) return { name, isFine: true, isNeutral: true, words: `not served yet${standby}${failure}` };
-  return { name, isFine: false, words: `NOT SERVED${standby}${failure}` };
-}
-
-/** A duration in the largest unit that gives at least 2. */
-export function ageInWords(ms: number): string {
-  const seconds = Math.floor(ms / 1000);
-  if (seconds < 120) return `${seconds} s`;
-  if (seconds < 7200) return `${Math.floor(seconds / 60)} min`;
-  return `${Math.floor(seconds / 3600)} h`;
 }

@@ -1,7 +1,7 @@
 export { type AdminAnswer, type AdminRequest, adminRequest } from './admin-client.js';
 export { type AdminServerOptions, createAdminServer } from './admin-server.js';
 export { type ChainRow, type ChainTable, notesByHeading, tabulate, viewChain } from './chain-table.js';
-export { type Answered, ageInWords, type ClusterView, noKeyYet, viewCluster } from './cluster-view.js';
+export { type Answered, type ClusterView, noKeyYet, viewCluster } from './cluster-view.js';
 export { ConsoleError, type ConsoleErrorDetail } from './errors.js';
 export { createHttpServer, type HttpServerOptions } from './http-server.js';
 export type { Line } from './line.js';
@@ -41,3 +41,4 @@ export {
   validatorAddress,
 } from './status.js';
 export { STRIP_BLOCKS_MAX } from './status-schema.js';
+export { ageInWords } from './time-words.js';

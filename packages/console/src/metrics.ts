@@ -12,6 +12,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Counter, collectDefaultMetrics, Gauge, Registry } from 'prom-client';
 import { createChainMetrics } from './chain-metrics.js';
+import { createFindingMetrics } from './finding-metrics.js';
 import { LatencyHistogram } from './latency-histogram.js';
 import { SILENCE_CAUSES } from './silence.js';
 import { type ConsoleStatus, validatorAddress } from './status.js';
@@ -70,6 +71,7 @@ export function createMetrics(options: MetricsOptions = {}): Metrics {
   const latency = new LatencyHistogram(SIGN_LATENCY_BUCKETS_SECONDS);
   const setFromStatus = createStatusMetrics(registry);
   const setFromChains = createChainMetrics(registry);
+  const setFromFindings = createFindingMetrics(registry);
   let lastLeader: string | undefined;
   // `increase()` misses the first event of a series that was not there before, at 0.
   const begun = new Set<string>();
@@ -116,6 +118,7 @@ export function createMetrics(options: MetricsOptions = {}): Metrics {
         counters.badShares.inc({ culprit }, 0);
       setFromStatus(status);
       setFromChains(status);
+      setFromFindings(status);
       return await renderInPieces(registry, latency);
     },
   };

@@ -14,13 +14,13 @@ import {
 import type { StatusJson } from './status.js';
 
 /** Every validator misses a block now and then. */
-const MISSED_IN_A_ROW_MIN = 3;
+export const MISSED_IN_A_ROW_MIN = 3;
 const MISSED_PART_FINE = 0.1;
 /** So many of the newest runs of heights are named. */
 const RUNS_MAX = 5;
 
 /** What one cosigner says of a chain. */
-export type SeenChain = Pick<StatusJson['chains'][number], 'chainId' | 'height' | 'pause' | 'onChain'> & {
+export type SeenChain = Pick<StatusJson['chains'][number], 'chainId' | 'address' | 'pause' | 'onChain'> & {
   readonly cosigner: string;
 };
 
@@ -124,15 +124,21 @@ function pauseView(seen: readonly SeenChain[], onChain: OnChain | undefined): Pi
     const teller = paused === seen[0] ? '' : `${paused.cosigner} says: `;
     return { held: 'paused', pause: { name: 'PAUSED', isFine: false, words: `${teller}${paused.pause.text}` } };
   }
-  const standing = seen.filter(({ pause }) => pause);
-  const text = standing[0]?.pause?.text;
+  const names = partStandby(seen);
+  if (names !== undefined)
+    return { pause: { name: 'standby', isFine: false, words: `only on ${names}, and not on the other cosigners` } };
+  const text = seen.find(({ pause }) => pause)?.pause?.text;
   if (text === undefined) return {};
-  if (standing[0] !== seen[0] || seen.some(({ pause, height }) => !pause && height !== null)) {
-    const names = standing.map(({ cosigner }) => cosigner).join(' and ');
-    return { pause: { name: 'standby', isFine: false, words: `only on ${names}, which says: ${text}` } };
-  }
   const words = `${oldSignerWords(onChain)}. For now ${text}`;
   return { held: 'standby', pause: { name: 'standby', isFine: true, isNeutral: true, words } };
+}
+
+/** @returns the names of the cosigners that stand by, unless those are none or all that have the key */
+export function partStandby(seen: readonly SeenChain[]): string | undefined {
+  const names = seen.flatMap(({ cosigner, pause }) => (pause?.cause === 'standby' ? cosigner : []));
+  return names.length > 0 && seen.some(({ pause, address }) => !pause && address !== null)
+    ? names.join(' and ')
+    : undefined;
 }
 
 /** A verified vote of the old signer shows that the key, the chain id and the endpoints are right. */

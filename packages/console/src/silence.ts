@@ -16,7 +16,7 @@ export type Progress = JsonOf<typeof schema.progress>;
 
 export type Unsigned = JsonOf<typeof schema.unsigned>;
 
-const CAUSE_WORDS: ReadonlyMap<string, string> = new Map<SilenceCause, string>([
+export const CAUSE_WORDS: ReadonlyMap<string, string> = new Map<SilenceCause, string>([
   ['refused', 'its votes are refused'],
   ['no-quorum', 'too few cosigners sign'],
   ['no-node', 'no node is connected'],

@@ -1,30 +1,35 @@
 /**
- * The page at `/` shows the whole cluster without any tool. It is one document that needs nothing
+ * The page at `/` says in one sentence what is wrong, and what to do next. The chains follow, and all
+ * else opens on demand.
+ *
+ * It is one document that needs nothing
  * from elsewhere. Its script fetches it anew every two seconds, and puts the new content in place.
  */
 
 import { createHash } from 'node:crypto';
-import { type ChainRow, type ChainTable, FLOOR_ROUND, notesByHeading, tabulate, viewChain } from './chain-table.js';
+import { type ChainRow, type ChainTable, FLOOR_ROUND, notesByHeading, tableOf, viewChain } from './chain-table.js';
 import { type Answered, type ChainView, type ClusterView, viewCluster } from './cluster-view.js';
+import { causeWords, type Problem } from './findings.js';
 import type { Line } from './line.js';
 import type { Inclusion, StripBlock } from './on-chain.js';
 import { type ConsoleStatus, renderStatus } from './status.js';
 
 const STYLE = `
-:root{color-scheme:light dark;--ok:light-dark(#0a6b2d,#5fd38a);--bad:light-dark(#b00020,#ff7a85);--note:light-dark(#0b57a4,#8ab8ff);--soft:light-dark(#666,#aaa);--line:light-dark(#ddd,#3a3a3a)}
+:root{color-scheme:light dark;--ok:light-dark(#0a6b2d,#5fd38a);--bad:light-dark(#b00020,#ff7a85);--warn:light-dark(#8a5300,#f0b955);--note:light-dark(#0b57a4,#8ab8ff);--soft:light-dark(#666,#aaa);--line:light-dark(#ddd,#3a3a3a)}
 body{font:16px/1.5 system-ui,sans-serif;margin:1.5rem auto;max-width:56rem;padding:0 1rem;color:light-dark(#1a1a1a,#e8e8e8);background:light-dark(#fff,#161616)}
-h1{font-size:1.5rem;margin:0}h2{font-size:1.1rem;margin:1.8rem 0 .3rem}p{margin:.3rem 0}
+h1{font-size:1rem;margin:0;color:var(--soft)}h2{font-size:1.1rem;margin:1.8rem 0 .3rem}p{margin:.3rem 0}p,h1,h2,summary{overflow-wrap:anywhere}
 ul{list-style:none;margin:0;padding:0}li{display:flex;flex-wrap:wrap;gap:0 1rem;border-bottom:1px solid var(--line);padding:.3rem 0}
 li b{min-width:9rem}li span{flex:1 1 16rem}b,span,code{overflow-wrap:anywhere}.ok{color:var(--ok)}.bad{color:var(--bad)}.soft{color:var(--soft);font-size:.9rem}
 svg{width:100%;height:6rem;display:block}rect{fill:var(--ok)}rect.slow{fill:var(--bad)}
-.note{color:var(--note)}.alarm{border:3px solid;border-radius:4px;padding:.6rem .8rem;font-weight:600;overflow-wrap:anywhere}
+.note{color:var(--note)}.warn{color:var(--warn)}#headline{font-size:1.3rem;line-height:1.3;font-weight:600;border-left:5px solid;padding:.3rem .8rem;margin:.6rem 0}
+details{border-bottom:1px solid var(--line)}details[open]{padding-bottom:.8rem}summary{cursor:pointer;padding:.6rem 0}details h2{margin-top:.3rem}li:last-child{border:0}li p{flex:1 1 100%;margin:0}th .soft{font-weight:400;unicode-bidi:isolate}
 .strip{display:grid;grid-template-columns:repeat(50,1fr);gap:2px;margin:.5rem 0 .2rem}@media(max-width:44rem){.strip{grid-template-columns:repeat(20,1fr)}}
 i{font:700 .8rem/1.2rem system-ui,sans-serif;height:1.2rem;text-align:center;border:1px dashed var(--soft);border-radius:2px;color:var(--soft)}
 i.signed{border:1px solid var(--ok);color:var(--ok);background:light-dark(#dff3e5,#16301f)}i.nil{border:1px solid;color:var(--note)}
 i.missed{border:1px solid var(--bad);background:var(--bad);color:light-dark(#fff,#161616)}.key i{display:inline-block;width:1rem}.key span{white-space:nowrap;margin-right:.8rem}
 table{border-collapse:collapse;width:100%;font-variant-numeric:tabular-nums}th,td{text-align:left;padding:.3rem .8rem .3rem 0;border-bottom:1px solid var(--line)}
-tbody th{overflow-wrap:anywhere}td{white-space:nowrap}td.bad{font-weight:600}a{color:inherit}td .strip{grid-template-columns:repeat(20,.75rem);gap:1px;margin:0}
-@media(max-width:48rem){tr{display:flex;flex-wrap:wrap;border-bottom:1px solid var(--line);padding:.3rem 0}th,td{border:0;padding:0 .8rem 0 0}td:empty{display:none}}`;
+tbody th{overflow-wrap:anywhere}td{white-space:nowrap}td.bad,td.warn{font-weight:600}a{color:inherit}td .strip{grid-template-columns:repeat(20,.75rem);gap:1px;margin:0}
+@media(max-width:48rem){tr{display:flex;flex-wrap:wrap;border-bottom:1px solid var(--line);padding:.3rem 0}th,td{border:0;padding:0 .8rem 0 0}td:empty,thead{display:none}tbody th{flex:1 1 55%}}`;
 
 const SCRIPT = `
 setInterval(async () => {
@@ -32,10 +37,15 @@ setInterval(async () => {
   try {
     const page = await (await fetch(location.href, { signal: AbortSignal.timeout(1900) })).text();
     const next = new DOMParser().parseFromString(page, 'text/html');
+    for (const each of main.querySelectorAll('details')) next.getElementById(each.id)?.toggleAttribute('open', each.open);
+    const focused = document.activeElement?.closest('details')?.id;
     main.replaceWith(next.querySelector('main'));
+    document.getElementById(focused)?.querySelector('summary').focus({ preventScroll: true });
     document.title = next.title;
   } catch {
-    document.querySelector('h1').textContent = 'This cosigner does not answer';
+    const headline = document.getElementById('headline');
+    headline.textContent = 'This cosigner does not answer. What follows is its last status';
+    headline.className = 'bad';
   }
 }, 2000);`;
 
@@ -64,23 +74,33 @@ export function renderStatusPage(status: ConsoleStatus, others: readonly Answere
   const whole = viewCluster(renderStatus(status), others);
   const one = chainId === undefined ? undefined : viewChain(whole, chainId);
   const view = one ?? whole;
-  const table = tabulate(view);
+  const table = tableOf(view);
   const { verdict } = view;
+  const worst = view.judged?.worst;
+  const present = view.cosigners.filter(({ isFine }) => isFine).length;
   const isPaused = whole.chains.some(({ held }) => held === 'paused');
   return [
     '<!doctype html><html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width,initial-scale=1">',
     `<title>${isPaused ? 'PAUSED: ' : ''}${escapeHtml(verdict.name)}</title><style>${STYLE}</style></head><body><main>`,
-    `<h1>Cluster ${escapeHtml(verdict.name)}</h1><p class="${classOf(verdict)}${isPaused ? ' alarm' : ''}">${escapeHtml(verdict.words)}</p>`,
+    `<h1>Cluster ${escapeHtml(verdict.name)}</h1><p id="headline" class="${worst?.severity === 'warning' ? 'warn' : classOf(verdict)}">${escapeHtml(verdict.words)}</p>`,
+    worst === undefined ? '' : `<p id="next"><b>Next:</b> ${escapeHtml(worst.next)}</p>`,
     chainId !== undefined && one === undefined
       ? `<p class="bad">There is no chain ${escapeHtml(chainId)} here</p>`
       : '',
-    section('Warnings', list((table ?? view).warnings)),
-    section('Cosigners', list(view.cosigners)),
-    view.signedNote === undefined ? '' : `<p class="soft">${escapeHtml(view.signedNote)}</p>`,
-    ...(table === undefined ? view.chains.map(chainSection) : [tableSection(table)]),
+    tableSection(table, view),
     one === undefined ? '' : '<p><a href="?">All chains</a></p>',
-    section('Last signatures', plot(view)),
-    section('Leaders', leaders(view)),
+    '<h2>Details</h2>',
+    findingDetails(view, table),
+    view.chains.length === 1
+      ? details('chain', 'The chain in full', view.chains.map(chainSection).join(''), one !== undefined)
+      : details('notes', 'Notes on the chains', noteList(table)),
+    details(
+      'cosigners',
+      `Cosigners: ${present} of ${view.cosigners.length} are ready`,
+      list(view.cosigners) + soft(view.signedNote),
+    ),
+    details('signatures', 'Last signatures', plot(view)),
+    details('leaders', 'Leaders', leaders(view)),
     `<p class="soft">As ${escapeHtml(status.cosigner)} sees it, version ${escapeHtml(status.version)}, threshold ${status.threshold} of ${status.peers.length + 1}, safety margin ${status.safetyMargin}, epoch ${status.epoch}. <a href="/status">JSON</a>, <a href="/metrics">metrics</a></p>`,
     `</main><script>${SCRIPT}</script></body></html>\n`,
   ].join('\n');
@@ -89,6 +109,25 @@ export function renderStatusPage(status: ConsoleStatus, others: readonly Answere
 /** Nothing if there is no content. */
 function section(title: string, content: string): string {
   return content === '' ? '' : `<h2>${title}</h2>${content}`;
+}
+
+/** Nothing if there is no content. The script keeps it open by its id. */
+function details(id: string, title: string, content: string, isOpen = false): string {
+  return content === ''
+    ? ''
+    : `<details id="${id}"${isOpen ? ' open' : ''}><summary>${title}</summary>${content}</details>`;
+}
+
+function soft(text: string | undefined): string {
+  return text === undefined ? '' : `<p class="soft">${escapeHtml(text)}</p>`;
+}
+
+function findingDetails({ judged }: ClusterView, { warnings }: ChainTable): string {
+  const problems = [judged?.worst ?? [], judged?.further ?? []].flat();
+  const item = (each: Problem): string =>
+    `<li><p><b>${escapeHtml(causeWords(each))}</b> <code class="soft">${escapeHtml(each.code)}</code></p>${soft(each.detail)}<p>Next: ${escapeHtml(each.next)}</p></li>`;
+  const items = problems.length === 0 ? '' : `<ul>${problems.map(item).join('')}</ul>`;
+  return details('findings', `Findings: ${problems.length + warnings.length}`, items + list(warnings));
 }
 
 function list(lines: readonly Line[]): string {
@@ -100,28 +139,47 @@ function list(lines: readonly Line[]): string {
   return `<ul>${items.join('')}</ul>`;
 }
 
-/** The troubles come first, because the table may be some screens long. */
-function tableSection({ rows, notes }: ChainTable): string {
+function tableSection({ rows }: ChainTable, { chains, judged }: ClusterView): string {
+  const monikers = new Map(chains.map(({ chainId, moniker }) => [chainId, moniker]));
+  const critical =
+    judged &&
+    new Set(
+      judged.findings
+        .filter(({ severity, hiddenBy }) => severity === 'critical' && !hiddenBy)
+        .map(({ chainId }) => chainId),
+    );
+  const isMild = ({ chainId, state }: ChainRow): boolean =>
+    !state.isFine && critical?.has(chainId) === false && !critical.has(undefined);
   const hasBlocks = rows.some((each) => each.strip.length > 0);
   const titles = ['chain', 'state', 'last signed', 'nodes', ...(hasBlocks ? ['last blocks'] : [])];
   const head = titles.map((title) => `<th scope="col">${title}</th>`).join('');
-  const body = rows.map((each) => row(each, hasBlocks)).join('');
+  const body = rows
+    .map((each) => row(each, { hasBlocks, isMild: isMild(each), moniker: monikers.get(each.chainId) }))
+    .join('');
+  return section(
+    rows.length === 1 ? '1 chain' : `${rows.length} chains`,
+    `<table><thead><tr>${head}</tr></thead><tbody>${body}</tbody></table>${hasBlocks ? stripKey() : ''}`,
+  );
+}
+
+function noteList({ notes }: ChainTable): string {
   const noted = notesByHeading(notes).map(([heading, lines]) => {
     const spans = lines.map((line) => `<br><span class="${classOf(line)}">${escapeHtml(line.words)}</span>`);
     return `<p><b>${escapeHtml(heading)}</b>${spans.join('')}</p>`;
   });
-  return section(
-    `${rows.length} chains`,
-    `${noted.join('')}<table><thead><tr>${head}</tr></thead><tbody>${body}</tbody></table>${hasBlocks ? stripKey() : ''}`,
-  );
+  return noted.join('');
 }
 
-function row({ chainId, state, signed, nodes, strip: blocks }: ChainRow, hasBlocks: boolean): string {
+function row(
+  { chainId, state, signed, nodes, strip: blocks }: ChainRow,
+  { hasBlocks, isMild, moniker }: { hasBlocks: boolean; isMild: boolean; moniker: string | undefined },
+): string {
   // Unlike `encodeURIComponent`, this takes any text.
   const link = `<a href="?${new URLSearchParams({ chain: chainId })}">${escapeHtml(chainId)}</a>`;
+  const named = moniker === undefined ? '' : ` <span class="soft">${escapeHtml(moniker)}</span>`;
   const missed = blocks.filter(({ inclusion }) => inclusion === 'missed').length;
   const last = blocks.length === 0 ? '' : cells(blocks, `${missed} of the last ${blocks.length} blocks missed`);
-  return `<tr><th scope="row">${link}</th><td class="${classOf(state)}">${state.words}</td><td>${escapeHtml(signed)}</td><td>${nodes}</td>${hasBlocks ? `<td>${last}</td>` : ''}</tr>`;
+  return `<tr><th scope="row">${link}${named}</th><td class="${isMild ? 'warn' : classOf(state)}">${escapeHtml(state.words)}</td><td>${escapeHtml(signed)}</td><td>${nodes}</td>${hasBlocks ? `<td>${last}</td>` : ''}</tr>`;
 }
 
 function chainSection({ chainId, address, keyWords, rotation, signed, nodes, silence, ...sight }: ChainView): string {
@@ -134,7 +192,7 @@ function chainSection({ chainId, address, keyWords, rotation, signed, nodes, sil
   const key = address === null ? escapeHtml(keyWords) : `validator <code>${escapeHtml(address)}</code>`;
   return section(
     escapeHtml(chainId),
-    `<p>${escapeHtml(last)} · ${key}</p>${strip(sight)}${list([sight.blocks ?? [], sight.pause ?? [], rotation ?? [], silence ?? [], sight.badEntry ?? [], nodes, sight.endpoints ?? []].flat())}`,
+    `<p>${escapeHtml(last)} · ${key}</p>${strip(sight)}${list([sight.blocks ?? [], sight.facts ?? [], sight.pause ?? [], rotation ?? [], silence ?? [], sight.badEntry ?? [], nodes, sight.endpoints ?? []].flat())}`,
   );
 }
 

@@ -170,6 +170,8 @@ const chain = z.object({
   step: text.nullable(),
   nodes: z.array(node).max(LIST_MAX),
   nonces: z.number().default(0),
+  /** Absent unless the chain was reset. */
+  resetNumber: count.optional(),
   /** Null while the validator votes, or is not expected to. Older releases have neither field. */
   silence: silence.nullable().optional(),
   progress: progress.optional(),
@@ -219,6 +221,39 @@ export const warning = z.object({
   /** From a closed set. */
   kind: text,
   text,
+  /** Of the finding that it stands for. Older releases have neither. */
+  code: text.optional(),
+  chainId: text.optional(),
+});
+
+const longText = z.string().transform((found) => found.slice(0, SILENCE_TEXT_MAX));
+
+export const finding = z.object({
+  /** Names the check, and its row in the runbook. */
+  code: text,
+  /** `critical`, `warning` or `note`. */
+  severity: text,
+  /** Absent: it concerns the cosigner or the whole cluster. */
+  chainId: text.optional(),
+  /** The node, cosigner or endpoint that it is about. */
+  subject: text.optional(),
+  /** What is wrong, in one sentence. */
+  cause: longText,
+  detail: longText.optional(),
+  /** What to do. */
+  next: longText,
+  /** Tells the cases of one code apart, such as `no-node`. */
+  reason: text.optional(),
+  /** The codes of its consequences. */
+  hides: z.array(text).max(LIST_MAX),
+  /** The code of the finding whose consequence it is. */
+  hiddenBy: text.optional(),
+  /** Its kind in `warnings`. Absent: it is not listed there. */
+  kind: text.optional(),
+  /** The word for its chain in the table of chains. */
+  state: text.optional(),
+  /** It is only a warning, but the headline must not say that the cluster signs. */
+  stops: z.boolean().optional(),
 });
 
 /** Some fields have defaults, because older versions do not send them. */
@@ -242,4 +277,6 @@ export const statusSchema = z.object({
   /** Absent while there is no key, and in older releases. */
   backup: backup.optional(),
   warnings: z.array(warning).default([]),
+  /** The worst first. Absent in older releases, and in the answer to another cosigner. */
+  findings: z.array(finding).optional(),
 });

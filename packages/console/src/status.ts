@@ -47,6 +47,7 @@ export interface ConsoleChain {
   readonly mark: { readonly height: bigint; readonly round: number; readonly step: string } | undefined;
   /** Nonce pairs in the pool. */
   readonly nonces: number;
+  readonly resetNumber?: number | undefined;
   readonly nodes: readonly ConsoleNode[];
   /** Undefined while the validator votes, or is not expected to. */
   readonly silence?: Silence | undefined;
@@ -85,6 +86,7 @@ export interface ConsoleStatus extends Readiness {
   readonly peers: readonly ConsolePeer[];
   readonly chains: readonly ConsoleChain[];
   readonly warnings: readonly ConsoleWarning[];
+  readonly findings?: StatusJson['findings'];
   readonly recent: ConsoleRecent;
   /** Undefined while there is no key. */
   readonly backup?: ConsoleBackup | undefined;
@@ -130,6 +132,7 @@ export function renderStatus(status: ConsoleStatus): StatusJson {
       step: mark?.step ?? null,
       nodes: nodes.map(renderNode),
       nonces,
+      ...(more.resetNumber ? { resetNumber: more.resetNumber } : {}),
       silence: silence ?? null,
       ...(progress === undefined ? {} : { progress }),
       ...(more.pause === undefined ? {} : { pause: { cause: more.pause.cause, text: more.pause.text } }),
@@ -137,6 +140,7 @@ export function renderStatus(status: ConsoleStatus): StatusJson {
       ...(more.validator === undefined ? {} : { validator: more.validator }),
     })),
     warnings: status.warnings,
+    ...(status.findings === undefined ? {} : { findings: status.findings }),
     recent: status.recent,
     ...(status.badChains?.length ? { badChains: status.badChains } : {}),
     ...(status.backup === undefined ? {} : { backup: status.backup }),

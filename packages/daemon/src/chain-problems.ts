@@ -1,12 +1,11 @@
 /** Tells the operator of the entries of `chains` that this cosigner could not use at its last start or reload. */
 
-import type { ConsoleBadChain, ConsoleWarning } from '@quorumsign/console';
+import type { ConsoleBadChain } from '@quorumsign/console';
 import type { BadChain } from '@quorumsign/home';
 import type { Logger } from '@quorumsign/runtime';
 
 /** Every cosigner gets these texts from every other one. The log has them whole. */
 const PROBLEM_CHARACTERS_MAX = 500;
-const NAMED_MAX = 5;
 
 export class ChainProblems {
   readonly #logger: Pick<Logger, 'info' | 'error'>;
@@ -18,15 +17,6 @@ export class ChainProblems {
 
   get all(): readonly ConsoleBadChain[] {
     return this.#all;
-  }
-
-  /** One for all chains, because older releases reject a status with more than 100 warnings. */
-  get warnings(): ConsoleWarning[] {
-    if (this.#all.length === 0) return [];
-    const named = this.#all.slice(0, NAMED_MAX).map(verdictOf);
-    const more = this.#all.length > NAMED_MAX ? `, and ${this.#all.length - NAMED_MAX} more entries are bad` : '';
-    const text = `${named.join(', ')}${more}. On that cosigner, quorumsign config check or the log says what to fix. Then run config reload`;
-    return [{ kind: 'chain', text }];
   }
 
   isUnserved(chainId: string): boolean {

@@ -1,6 +1,7 @@
 /** What a chain watch shows explains a silence, and never hides one. */
 
 import { describe, expect, it } from 'vitest';
+import { judged } from '../../../test/support/judged-status.mjs';
 import { RPC, STANDBY, watching } from './watched-chain.js';
 import { CHAIN, NAMES, WatchedCluster } from './watched-cluster.js';
 
@@ -42,6 +43,20 @@ describe('a silence', () => {
     expect([...cluster.alarms]).toEqual([]);
     await cluster.pass(36, () => cluster.refuse(++cluster.height));
     expect([...cluster.alarms]).toEqual(['refused']);
+  });
+
+  it('after a resume outside the active set nothing says paused', async () => {
+    const cluster = new WatchedCluster();
+    await cluster.pass(12, () => cluster.vote());
+    for (const name of NAMES) cluster.pauses.set(name, { cause: 'operator', text: 'paused' });
+    await cluster.pass(36, () => cluster.refuse(++cluster.height));
+    const said = () => JSON.stringify(NAMES.map((name) => judged(cluster.status(name)).findings));
+    expect(said()).toMatch(/PAUSED.*was refused/);
+    cluster.pauses.clear();
+    expect(said()).not.toMatch(/paused|refused/i);
+    await cluster.pass(6);
+    expect(said()).not.toMatch(/paused|refused/i);
+    expect(cluster.causes()).toEqual(NAMES.map(() => 'not-asked'));
   });
 
   it('is not hidden by a standby while nobody is seen to vote, as with emptied stores', async () => {

@@ -1,17 +1,16 @@
+import type { ConsoleStatus } from '@quorumsign/console';
 import { describe, expect, it } from 'vitest';
+import { judged } from '../../../test/support/judged-status.mjs';
+import { Memory } from '../src/checks/running/memory.js';
 import type { Other } from '../src/cluster/others.js';
-import {
-  type Asked,
-  clockWarnings,
-  heightWarnings,
-  nodeWarnings,
-  nonceWarnings,
-  peerWarnings,
-} from '../src/health/warnings.js';
+import { PLAIN, statusOf } from './watched-chain.js';
 
 const MINUTE_MS = 60_000;
 const other = (name: string, clockMs: number | undefined): Other => ({ name, clockMs });
 const texts = (warnings: readonly { readonly text: string }[]) => warnings.map(({ text }) => text).join('\n');
+const warned = (changes: Partial<ConsoleStatus>, more: Parameters<typeof judged>[1] = {}) =>
+  judged({ ...statusOf('alpha', PLAIN), ...changes }, more).warnings;
+const clockWarnings = (others: Other[]) => warned({}, { others });
 
 describe('a warning', () => {
   it('names the clocks that differ, and in which direction', () => {
@@ -23,7 +22,7 @@ describe('a warning', () => {
 
   it('names a peer that came back on an older disk, with the command that replaces it', () => {
     const peers = [{ name: 'beta', connected: true, rttMs: 1, fenced: true }];
-    expect(texts(peerWarnings({ peers }))).toContain('quorumsign members change --renew beta');
+    expect(texts(warned({ peers }))).toContain('quorumsign members change --renew beta');
   });
 
   it.each([
@@ -35,11 +34,9 @@ describe('a warning', () => {
       ['b', 500n],
       ['a', 900n],
     ]);
-    const warnings = heightWarnings([
-      { chainId: 'hub-4', heightAlarm: { sign, height: 900n, nodes } },
-      { chainId: 'fine' },
-    ]);
-    expect(warnings).toEqual([{ kind: 'height', text: expect.stringMatching(text) }]);
+    const chains = ['hub-4', 'fine'].map((chainId) => ({ ...PLAIN, chainId }));
+    const inside = { chains: [{ chainId: 'hub-4', heightAlarm: { sign, height: 900n, nodes } }] };
+    expect(warned({ chains }, { inside })).toMatchObject([{ kind: 'height', text: expect.stringMatching(text) }]);
   });
 
   const chain = (nodes: readonly { readonly address: string; readonly connected: boolean }[], nonces = 9) => ({
@@ -56,17 +53,17 @@ describe('a warning', () => {
       { address: 'tcp://elsewhere', connected: false },
       { address: 'tcp://well', connected: true },
     ];
-    const asked = (_: string, node: string): Asked =>
-      node === 'tcp://well' ? { height: 500n, atMs: 0 } : { height: 400n, atMs: 0 };
-    const found = nodeWarnings({ chains: [chain(nodes)] }, asked, 6 * MINUTE_MS);
+    const memory = new Memory();
+    for (const { address } of nodes) memory.asked('chain-1', address, address === 'tcp://well' ? 500n : 400n, 0);
+    const found = warned({ chains: [chain(nodes)] }, { memory, nowMs: 6 * MINUTE_MS });
     expect(texts(found)).toBe(
-      'tcp://stuck has asked for nothing for 6 min, since height 400, and chain-1 is at 500: look at its log',
+      'tcp://stuck has asked for nothing for 6 min, since height 400, and chain-1 is at 500. Look at its log',
     );
-    expect(nodeWarnings({ chains: [chain(nodes)] }, asked, 4 * MINUTE_MS)).toEqual([]);
+    expect(warned({ chains: [chain(nodes)] }, { memory, nowMs: 4 * MINUTE_MS })).toEqual([]);
   });
 
   it('says that no nonces are prepared only while there is a leader', () => {
-    expect(nonceWarnings({ chains: [chain([], 0)], ready: false })).toEqual([]);
-    expect(texts(nonceWarnings({ chains: [chain([], 0)], ready: true }))).toContain('chain-1');
+    expect(warned({ chains: [chain([], 0)], ready: false })).toEqual([]);
+    expect(texts(warned({ chains: [chain([], 0)], ready: true }))).toContain('chain-1');
   });
 });

@@ -2,9 +2,9 @@
 
 import { type Inclusion, ManualChainWatch } from '@quorumsign/chain-watch';
 import type { ConsoleChain, ConsoleStatus } from '@quorumsign/console';
+import { judged } from '../../../test/support/judged-status.mjs';
 import { PUBLIC_KEY, sampleStatus } from '../../console/test/sample-status.js';
 import { BlockTally } from '../src/chain/block-tally.js';
-import { endpointWarnings } from '../src/chain/endpoint-warnings.js';
 import { CHAIN, NAMES } from './watched-cluster.js';
 
 export const RPC = 'http://rpc:26657';
@@ -36,5 +36,5 @@ export function watching(letters: string) {
 
 export function statusOf(cosigner: string, chain: ConsoleChain): ConsoleStatus {
   const peers = NAMES.filter((name) => name !== cosigner).map((name) => ({ name, connected: true, rttMs: 1 }));
-  return sampleStatus({ cosigner, peers, chains: [chain], warnings: endpointWarnings([chain]) });
+  return judged(sampleStatus({ cosigner, peers, chains: [chain] }));
 }

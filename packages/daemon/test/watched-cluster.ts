@@ -150,8 +150,8 @@ export class WatchedCluster {
     });
     const chain = { chainId: CHAIN, publicKey: PUBLIC_KEY, mark: this.marks.get(name), nonces: 9, nodes };
     const chains = watch
-      .chainsOf({ ready, chains: [chain] })
-      .map((each) => ({ ...each, onChain: this.onChain.get(name), pause: this.pauses.get(name) }));
+      .chainsOf({ ready, chains: [{ ...chain, pause: this.pauses.get(name) }] })
+      .map((each) => ({ ...each, onChain: this.onChain.get(name) }));
     return sampleStatus({ cosigner: name, ready, peers, chains, warnings: [], recent: recent.get() });
   }
 

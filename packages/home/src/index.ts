@@ -23,7 +23,7 @@ export {
   renderChangeFile,
 } from './change-file.js';
 export { assertNotRootIn } from './checks/assert-not-root.js';
-export { chainProblems, checkChain } from './checks/check-chain.js';
+export { checkChain } from './checks/check-chain.js';
 export { checkChainFiles } from './checks/check-chain-files.js';
 export { checkChainName } from './checks/check-chain-name.js';
 export { fileSystemWarnings } from './checks/check-file-system.js';

@@ -61,6 +61,7 @@ export async function status(
     const only = (of: Reported) => ({
       ...of,
       chains: of.chains.filter(({ chainId }) => chainId === (flags.chain ?? chainId)),
+      findings: of.findings?.filter(({ chainId }) => chainId === undefined || chainId === (flags.chain ?? chainId)),
     });
     const told = others.map((each) => ({ ...each, status: each.status && only(each.status) }));
     if (options.output === 'json') printAnswer(context, options, { json: { ...only(own), others: told }, text: '' });

@@ -8,6 +8,7 @@ import {
   notesByHeading,
   tabulate,
 } from '@quorumsign/console';
+import { causeWords, type Problem } from '@quorumsign/console/internal';
 import { shellWord } from '@quorumsign/home';
 import { formatHrs } from '@quorumsign/sign-state';
 import { withoutControls } from '../context.js';
@@ -32,12 +33,24 @@ export function clusterText(view: ClusterView, hasColours: boolean): string {
     hasColours && isNeutral !== true ? `${isFine ? GREEN : RED}${oneLine(text)}${PLAIN}` : oneLine(text);
   const table = tabulate(view);
   const { warnings } = table ?? view;
+  const { worst, further = [] } = view.judged ?? {};
+  // One chain is shown in full, with the text of its silence.
+  const steps = ({ code, detail, next }: Problem, indent: string): string[] => [
+    ...(detail === undefined || (table === undefined && code === 'no-votes') ? [] : [oneLine(`${indent}${detail}`)]),
+    oneLine(`${indent}Next: ${next} [${code}]`),
+  ];
+  const also = further.flatMap((each) => [
+    paint(`  ${causeWords(each)}`, { ...verdict, isFine: false, isNeutral: each.severity !== 'critical' }),
+    ...steps(each, '    '),
+  ]);
   return [
     paint(`Cluster ${verdict.name}  ${verdict.words}`, verdict),
+    ...(worst === undefined ? [] : steps(worst, '  ')),
     '',
     ...cosigners.map((each) => indented(each, paint, width)),
     ...(signedNote === undefined ? [] : ['', oneLine(signedNote)]),
     ...(table === undefined ? chains.flatMap((chain) => chainLines(chain, paint)) : tableLines(table, paint)),
+    ...(also.length === 0 ? [] : ['', 'Also:', ...also]),
     ...(warnings.length === 0 ? [] : ['', 'Warnings:', ...warnings.map((each) => indented(each, paint))]),
     ...(backupAdvice === undefined ? [] : ['', oneLine(backupAdvice)]),
   ].join('\n');
@@ -53,7 +66,7 @@ function chainLines(chain: Chain, paint: Paint): string[] {
     '',
     oneLine(`${chainId}  ${signed === undefined ? 'nothing signed yet' : formatHrs(signed)}  ${address ?? keyWords}`),
     ...stripLines(chain),
-    ...[blocks, explainHint(chain), pause, rotation, silence, badEntry, nodes, endpoints]
+    ...[blocks, explainHint(chain), chain.facts, pause, rotation, silence, badEntry, nodes, endpoints]
       .flatMap((each) => each ?? [])
       .map((each) => indented(each, paint)),
   ];

@@ -33,7 +33,7 @@ const statusQuestionSchema = z.object({
 /** The chains are checked later, in turns. */
 const statusAnswerSchema = z.object({
   now: z.iso.datetime(),
-  status: reportedSchema.extend({ chains: z.array(z.unknown()).max(CHAINS_MAX) }),
+  status: reportedSchema.omit({ findings: true }).extend({ chains: z.array(z.unknown()).max(CHAINS_MAX) }),
 });
 const NO_STATUS = 'its answer is no status';
 
@@ -91,7 +91,8 @@ export async function answerOther(question: Uint8Array, own: Answerers): Promise
 }
 
 function answerStatus(wanted: z.output<typeof statusQuestionSchema>, own: Answerers): Answer {
-  const status = renderStatus(own.status());
+  // The asker runs the checks itself. It needs only the warnings.
+  const { findings: _findings, ...status } = renderStatus(own.status());
   const silences = wanted.readsSilence || !status.ready ? [] : status.chains.flatMap(({ silence }) => silence ?? []);
   const warnings = [...silences.map(silenceAsWarning), ...status.warnings];
   const told = { ...status, warnings: wanted.readsLarge ? warnings : warnings.slice(0, LIST_MAX) };

@@ -1,10 +1,9 @@
 /** Puts the status of this process together from its parts, and fetches that of the other cosigners. */
 
 import type { ConsoleStatus } from '@quorumsign/console';
-import type { Cosigner } from '@quorumsign/cosigner';
+import type { Cosigner, CosignerStatus } from '@quorumsign/cosigner';
 import type { BackupWatch } from '../backup/backup-watch.js';
 import type { BlockTally } from '../chain/block-tally.js';
-import { endpointWarnings } from '../chain/endpoint-warnings.js';
 import type { ValidatorWatch } from '../chain/validator-watch.js';
 import type { ChainProblems } from '../chain-problems.js';
 import type { HealthWatch } from '../health/health-watch.js';
@@ -42,23 +41,24 @@ export function createReports(
 ): Reports {
   const { cosigner, problems, history, health, silence, backups, rotation, tally, now } = parts;
   let lastAnswers: readonly Other[] = [];
+  const unjudged = (own: CosignerStatus): ConsoleStatus => {
+    const chains = parts.validators.addTo(tally.addTo(silence.chainsOf(own)));
+    const backup = backups.status(own);
+    return { ...about, ...own, chains, warnings: [], backup, badChains: problems.all, recent: history.recent() };
+  };
   const status = (): ConsoleStatus => {
     const own = cosigner.status();
-    const chains = parts.validators.addTo(tally.addTo(silence.chainsOf(own)));
-    const warnings = [
-      ...problems.warnings,
-      ...health.warningsBeside(own.chains),
-      ...backups.warnings(own),
-      ...rotation.heights.warnings,
-      ...endpointWarnings(chains),
-    ];
-    const backup = backups.status(own);
-    return { ...about, ...own, chains, warnings, backup, badChains: problems.all, recent: history.recent() };
+    return health.judge(unjudged(own), lastAnswers, {
+      chains: own.chains,
+      redisProblem: history.redisProblem(),
+      backupProblems: backups.warnings(own),
+      keyProblems: rotation.heights.warnings,
+    });
   };
   const others = sharedFor(OTHERS_MS, now, async () => {
     const answers = await askOthers(cosigner, now);
-    await silence.lookInTurns(status(), answers);
     lastAnswers = answers;
+    await silence.lookInTurns(status(), answers);
     return answers;
   });
   return { status, others, lastAnswers: () => lastAnswers };

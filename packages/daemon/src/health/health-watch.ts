@@ -1,137 +1,133 @@
 /**
- * Checks every minute for problems that an operator must fix, such as a disk that is nearly full.
- * It logs each warning when it appears and when it clears.
+ * Runs the table of checks in a running cosigner: those of the home every minute, and the others for
+ * each status. Every minute it also logs which warnings have come and gone.
  */
 
 import { readFile } from 'node:fs/promises';
-import type { ConsoleStatus } from '@quorumsign/console';
-import type { CosignerStatus } from '@quorumsign/cosigner';
-import { type Config, homePaths, loadUsableConfig } from '@quorumsign/home';
+import { type ConsoleStatus, renderStatus } from '@quorumsign/console';
+import { type Finding, findingText } from '@quorumsign/console/internal';
+import { type BadChain, type Config, homePaths, loadUsableConfig } from '@quorumsign/home';
 import type { Logger } from '@quorumsign/runtime';
+import type { Check, HomeCheck } from '../checks/check.js';
+import { type HomeFacts, homeFacts } from '../checks/home/facts.js';
+import { checkRunning, identityOf, runHomeCheck, unanswered, warningsOf } from '../checks/run-checks.js';
+import { type Inside, runningFacts } from '../checks/running/facts.js';
+import { Memory } from '../checks/running/memory.js';
+import { CHECKS } from '../checks/table.js';
 import type { Other } from '../cluster/others.js';
 import type { DaemonContext } from '../context.js';
-import {
-  type Asked,
-  certificateWarnings,
-  clockWarnings,
-  diskWarnings,
-  heightWarnings,
-  leaderWarnings,
-  nodeWarnings,
-  nonceWarnings,
-  peerWarnings,
-  redisWarnings,
-  resetWarnings,
-  type Warning,
-} from './warnings.js';
 
 const CHECK_INTERVAL_MS = 60_000;
-/**
- * The numbers in a warning change between checks. So warnings are compared without their digits.
- */
-const NUMBERS = /[0-9]+/g;
+/** The parts that find these kinds of warnings log them at once. */
+const LOGGED_ELSEWHERE = ['chain', 'backup', 'rpc'];
 
 export interface HealthWatchDeps {
   readonly home: string;
   readonly logger: Pick<Logger, 'info' | 'warn'>;
-  readonly context: Pick<DaemonContext, 'now' | 'every'>;
-}
-
-/** The checks read the state of the running cosigner through these functions. */
-export interface Watched {
-  status(): ConsoleStatus;
-  chains(): CosignerStatus['chains'];
-  others(): Promise<readonly Other[]>;
-  redisProblem(): string | undefined;
+  readonly context: Pick<DaemonContext, 'now' | 'every' | 'environment'>;
+  readonly checks?: readonly Check[];
 }
 
 export class HealthWatch {
   readonly #deps: HealthWatchDeps;
-  /** The time of each node's last request and its highest height, by chain and node. */
-  readonly #lastRequests = new Map<string, Asked>();
-  #warnings: readonly Warning[] = [];
-  #cancel: (() => void) | undefined;
-  #isChecking = false;
-  #read: { readonly text: string; readonly config: Config } | undefined;
+  readonly #memory = new Memory();
+  readonly #ofHome = new Map<Check, readonly Finding[]>();
+  /** When each check began that has not ended. */
+  readonly #begunMs = new Map<Check, number>();
+  #config: Config;
+  #logged = new Map<string, Finding>();
+  #running: { readonly status: () => ConsoleStatus; readonly cancel: () => void } | undefined;
+  #read: { readonly text: string; readonly bad: Promise<readonly BadChain[]> } | undefined;
 
-  constructor(deps: HealthWatchDeps) {
+  constructor(config: Config, deps: HealthWatchDeps) {
+    this.#config = config;
     this.#deps = deps;
   }
 
-  warningsBeside(chains: CosignerStatus['chains']): readonly Warning[] {
-    // An operator looks for these right after a start, long before the next check.
-    const resets = resetWarnings(chains);
-    return [...this.#warnings.filter(({ kind }) => kind !== 'reset'), ...resets, ...leaderWarnings(chains)];
-  }
-
-  start(watched: Watched): void {
-    this.#cancel = this.#deps.context.every(CHECK_INTERVAL_MS, () => void this.#check(watched));
-    void this.#check(watched);
+  /** @param status - gives a status that has been through {@link judge} */
+  start(status: () => ConsoleStatus): void {
+    this.#running = { status, cancel: this.#deps.context.every(CHECK_INTERVAL_MS, () => this.#look()) };
+    this.#look();
   }
 
   stop(): void {
-    this.#cancel?.();
+    this.#running?.cancel();
+    this.#running = undefined;
+  }
+
+  /** A reload may have fixed what was found, so the home is checked again at once. */
+  configure(config: Config): void {
+    this.#config = config;
+    this.#read = undefined;
+    this.#look();
   }
 
   /** Records that a node has requested a signature at a height. */
   asked(chainId: string, node: string, height: bigint): void {
-    const key = keyOf(chainId, node);
-    const before = this.#lastRequests.get(key)?.height ?? 0n;
-    const atMs = this.#deps.context.now().getTime();
-    this.#lastRequests.set(key, { height: height > before ? height : before, atMs });
+    this.#memory.asked(chainId, node, height, this.#deps.context.now().getTime());
   }
 
-  async #check(watched: Watched): Promise<void> {
-    if (this.#isChecking) return;
-    this.#isChecking = true;
-    try {
-      this.#setWarnings(await this.#findWarnings(watched));
-    } catch (error) {
-      // The configuration may be half written at this moment.
-      this.#deps.logger.info({ reason: String(error) }, 'the health of this cosigner cannot be checked now');
-    } finally {
-      this.#isChecking = false;
-    }
+  /** The same status with its findings and warnings. */
+  judge(status: ConsoleStatus, others: readonly Other[], inside: Inside): ConsoleStatus {
+    const nowMs = this.#deps.context.now().getTime();
+    const facts = runningFacts({ own: renderStatus(status), others, inside, nowMs, memory: this.#memory });
+    const late = [...this.#begunMs].flatMap(([check, ms]) => (nowMs - ms < CHECK_INTERVAL_MS ? [] : unanswered(check)));
+    const findings = checkRunning(facts, [...this.#ofHome.values(), late].flat(), this.#deps.checks);
+    return { ...status, findings, warnings: warningsOf(findings) };
   }
 
-  async #findWarnings(watched: Watched): Promise<Warning[]> {
-    const { home, context } = this.#deps;
-    const now = context.now();
-    const found = watched.status();
-    return [
-      ...(await certificateWarnings(home, await this.#readConfig(), now)),
-      ...(await diskWarnings(home)),
-      ...clockWarnings(await watched.others()),
-      ...nodeWarnings(found, (chainId, node) => this.#lastRequests.get(keyOf(chainId, node)), now.getTime()),
-      ...heightWarnings(watched.chains()),
-      ...resetWarnings(watched.chains()),
-      ...peerWarnings(found),
-      ...nonceWarnings(found),
-      ...redisWarnings(watched.redisProblem()),
-    ];
+  #look(): void {
+    const { home, context, logger, checks = CHECKS } = this.#deps;
+    const badEntries = (): Promise<readonly BadChain[]> => this.#badEntries();
+    const facts = homeFacts({ home, config: this.#config, isRunning: true, badEntries }, context);
+    // A check that hangs is not begun again, or it would use up the threads that the store needs.
+    const runs = checks.flatMap((check) =>
+      check.needs === 'home' && check.also.includes('watch') && !this.#begunMs.has(check)
+        ? this.#run(check, facts)
+        : [],
+    );
+    Promise.all(runs)
+      .then(() => this.#log())
+      .catch((error: unknown) => logger.warn({ reason: String(error) }, 'the warnings cannot be logged'));
+  }
+
+  async #run(check: HomeCheck, facts: HomeFacts): Promise<void> {
+    this.#begunMs.set(check, facts.now.getTime());
+    const found = await runHomeCheck(check, facts);
+    this.#begunMs.delete(check);
+    const findings = found.flatMap(({ error: _error, ...finding }): Finding | [] => {
+      if (finding.severity !== 'critical') return finding.severity === 'note' ? [] : finding;
+      // What would stop a start costs no vote while the process runs.
+      const what = finding.chainId === undefined ? 'fail' : `leave out ${finding.chainId}`;
+      const cause = `the next start of ${facts.config.cosigner} would ${what}`;
+      return { ...finding, severity: 'warning', reason: 'unusable', cause, detail: finding.cause };
+    });
+    this.#ofHome.set(check, findings);
   }
 
   /** Parses the file only if it has changed. With 256 chains, that holds up the votes. */
-  async #readConfig(): Promise<Config> {
+  async #badEntries(): Promise<readonly BadChain[]> {
     const { home } = this.#deps;
-    const text = await readFile(homePaths(home).config, 'utf8');
-    if (this.#read?.text !== text) this.#read = { text, config: (await loadUsableConfig(home)).config };
-    return this.#read.config;
+    const read = (): Promise<string> => readFile(homePaths(home).config, 'utf8');
+    const text = await read();
+    if (this.#read?.text === text) return this.#read.bad;
+    const bad = loadUsableConfig(home).then((usable) => usable.bad.all);
+    await Promise.allSettled([bad]);
+    // If the file was saved in between, the result may be of another text.
+    if ((await read()) === text) this.#read = { text, bad };
+    return bad;
   }
 
-  #setWarnings(next: readonly Warning[]): void {
-    const [added, over] = [without(next, this.#warnings), without(this.#warnings, next)];
-    for (const { kind, text } of added) this.#deps.logger.warn({ kind }, text);
-    for (const { kind, text } of over) this.#deps.logger.info({ kind }, `no longer: ${text}`);
-    this.#warnings = next;
+  #log(): void {
+    if (this.#running === undefined) return;
+    const { logger } = this.#deps;
+    const { findings = [] } = this.#running.status();
+    const warned = findings.filter(({ kind }) => kind !== undefined && !LOGGED_ELSEWHERE.includes(kind));
+    const next = new Map(warned.map((each) => [identityOf(each), each]));
+    for (const each of warned)
+      if (!this.#logged.has(identityOf(each))) logger.warn({ kind: each.kind, code: each.code }, findingText(each));
+    for (const [identity, { kind, code, cause }] of this.#logged)
+      if (!next.has(identity)) logger.info({ kind, code }, `no longer: ${cause}`);
+    this.#logged = next;
   }
-}
-
-function keyOf(chainId: string, node: string): string {
-  return `${chainId} ${node}`;
-}
-
-function without(all: readonly Warning[], others: readonly Warning[]): Warning[] {
-  const known = new Set(others.map(({ text }) => text.replace(NUMBERS, '')));
-  return all.filter(({ text }) => !known.has(text.replace(NUMBERS, '')));
 }

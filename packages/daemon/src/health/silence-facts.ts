@@ -32,6 +32,7 @@ export class SilenceFacts {
   readonly #chainId: string;
   /** The last report of each other cosigner. */
   readonly #reports = new Map<string, { readonly report: ChainReport; readonly atMs: number }>();
+  #wasHeld = false;
   #flooredSinceMs: number | undefined;
   #unreadySinceMs: number | undefined;
   #deafSinceMs: number | undefined;
@@ -44,6 +45,17 @@ export class SilenceFacts {
     this.#chainId = chainId;
     this.requests = requests;
     this.marks = new MarkRises(signed === null ? undefined : nowMs - signed.ageMs);
+  }
+
+  /** Outside the active set, no later request would replace the refusals of a hold that has ended. */
+  seeHold(isHeld: boolean): void {
+    if (this.#wasHeld && !isHeld) {
+      this.requests.forgetFailuresBefore(Number.POSITIVE_INFINITY);
+      for (const [name, { report, atMs }] of this.#reports)
+        this.#reports.set(name, { report: { ...report, unsigned: null }, atMs });
+      if (this.#verdict?.verdict.cause === 'refused') this.#verdict = undefined;
+    }
+    this.#wasHeld = isHeld;
   }
 
   progress(nowMs: number): Progress {

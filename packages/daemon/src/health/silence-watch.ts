@@ -117,6 +117,7 @@ export class SilenceWatch {
       const quietMs = vote === undefined || vote.timeMs < this.#firstStartMs ? null : Math.max(0, wallMs - vote.timeMs);
       // Here and not at the next look, so that the others get a mark and its age together.
       watch.marks.see('', { mark: vote, quietMs }, nowMs);
+      watch.seeHold(chain.pause !== undefined);
       const verdict = watch.verdict(ready, nowMs);
       const silence: Silence | undefined = verdict && {
         chainId,

@@ -3,7 +3,6 @@
 import { historyBegin } from '@quorumsign/history';
 import type { Config } from '@quorumsign/home';
 import { chainOfKeyId } from '@quorumsign/sign-state';
-import type { Warning } from '../health/warnings.js';
 
 /** Release 23270f7 serves no more chains. A smaller home may go back to it, so its files stay plain. */
 const PLAIN_CHAINS_MAX = 32;
@@ -35,11 +34,11 @@ export function growingLimits(
 }
 
 /** For `doctor`. A short history costs no vote, so it raises no alert. */
-export async function historyWarnings(directory: string, now: Date): Promise<Warning[]> {
+export async function historyWarnings(directory: string, now: Date): Promise<string[]> {
   const begin = await historyBegin(directory).catch(() => undefined); // `audit verify` says why.
   if (begin === undefined || begin.isComplete) return [];
   const hours = Math.max(0, now.getTime() - begin.at.getTime()) / HOUR_MS;
   if (hours >= HOURS_MIN) return [];
   const text = `the history goes back only ${hours.toFixed(1)} h: set or raise audit.megabytesPerChain, and give its disk the room`;
-  return [{ kind: 'disk', text }];
+  return [text];
 }

@@ -13,7 +13,7 @@ import { DaemonError } from '../errors.js';
 import { readRedisSettings } from './redis-files.js';
 import { claimedBy, signedMark } from './signed-mark.js';
 
-export { readRedisSettings, redisFileWarnings } from './redis-files.js';
+export { readRedisSettings } from './redis-files.js';
 
 /**
  * A start waits at most this long for Redis. It is much quicker if Redis answers, or refuses the

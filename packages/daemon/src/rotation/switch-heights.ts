@@ -153,7 +153,7 @@ export class SwitchHeights {
   }
 
   get warnings(): ConsoleWarning[] {
-    const texts = this.#all().flatMap((record) => {
+    return this.#all().flatMap((record) => {
       const { chainId } = record;
       const lacks = ({ told }: PeerKeys) =>
         told && ![...told.nextKeys, ...told.inUse].some((each) => isOf(record, each));
@@ -175,9 +175,8 @@ export class SwitchHeights {
               `${chainId} has a next key, and nothing says from which height. Set rpc for it, or run quorumsign keys switch`,
             ]
           : []),
-      ];
+      ].map((text) => ({ kind: 'key', text, chainId }));
     });
-    return texts.map((text) => ({ kind: 'key', text }));
   }
 
   /** Resolves when the last write has ended. None follows. */

@@ -14,7 +14,7 @@ import type { Parts } from './open-parts.js';
 const READY_POLL_MS = 50;
 
 export function listServices(parts: Parts, hangups: Hangups): Service[] {
-  const { config, metrics, cosigner, watch, rotation, health, backups, history } = parts;
+  const { config, metrics, cosigner, watch, rotation, health, backups } = parts;
   const { status, others } = parts.reports;
   let http: RunningServer | undefined;
   return [
@@ -29,17 +29,7 @@ export function listServices(parts: Parts, hangups: Hangups): Service[] {
     { name: 'chain-watch', start: () => watch.start(), stop: () => watch.stop() },
     { name: 'cosigner', start: () => cosigner.start(), stop: () => cosigner.stop() },
     { name: 'rotation', start: () => rotation.start(), stop: () => rotation.stop() },
-    {
-      name: 'health',
-      start: () =>
-        health.start({
-          status,
-          chains: () => cosigner.status().chains,
-          others,
-          redisProblem: () => history.redisProblem(),
-        }),
-      stop: () => health.stop(),
-    },
+    { name: 'health', start: () => health.start(status), stop: () => health.stop() },
     {
       name: 'backups',
       start: () => backups.start({ status: () => cosigner.status(), epoch: () => cosigner.epochStatus().epoch }),

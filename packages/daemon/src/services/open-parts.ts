@@ -94,6 +94,7 @@ export async function openParts(startup: Startup): Promise<Parts> {
   const reloader = reloaderOf(parts, (next) => {
     served = next.chains;
     history.configure(next);
+    base.health.configure(next);
     return [...base.silence.configure(next.chains), ...base.backups.configure(next)];
   });
   const reports = createReports({ cluster: config.cluster, cosigner: config.cosigner, version }, parts);
@@ -139,7 +140,7 @@ async function openBase(startup: Startup): Promise<BaseParts> {
     now,
     metrics: createMetrics(),
     addressBook: names.addressBook,
-    health: new HealthWatch({ home, logger, context }),
+    health: new HealthWatch(config, { home, logger, context }),
     backups: new BackupWatch(config, { home, frost, logger, context, homeIdentity }),
     signed: await history.signedAbove(store, latest),
   };

@@ -1,0 +1,34 @@
+/** Which cosigner serves a node. Pure. */
+
+import type { Line } from './line.js';
+import type { NodeJson } from './status.js';
+import { ageInWords } from './time-words.js';
+
+export type SeenNode = NodeJson & { readonly cosigner: string };
+
+/**
+ * A node talks to one cosigner at a time. The others stand by.
+ *
+ * @param isUsed - any node of the chain is served. Where nodes dial, they may leave an address
+ *   unused
+ * @param isBeforeMove - the node still has its old signer
+ */
+export function nodeLine(name: string, seen: readonly SeenNode[], isUsed: boolean, isBeforeMove: boolean): Line {
+  const who = (list: readonly SeenNode[], between: string) => list.map(({ cosigner }) => cosigner).join(between);
+  const serving = seen.filter(({ connected }) => connected);
+  const standing = seen.filter(({ connected, standby }) => !connected && standby === true);
+  const standby = standing.length === 0 ? '' : ` (standby: ${who(standing, ', ')})`;
+  if (serving.length > 0) return { name, isFine: true, words: `served by ${who(serving, ' and ')}${standby}` };
+  if (isUsed && seen.every((node) => node.standby === undefined))
+    return { name, isFine: true, words: 'no node uses it' };
+  const [last] = seen.flatMap(({ lastFailure }) => lastFailure ?? []).sort((a, b) => a.ageMs - b.ageMs);
+  const failure = last === undefined ? '' : `; ${ageInWords(last.ageMs)} ago: ${last.error}`;
+  if (isBeforeMove) return { name, isFine: true, isNeutral: true, words: `not served yet${standby}${failure}` };
+  return { name, isFine: false, words: `NOT SERVED${standby}${failure}` };
+}
+
+/** Whether any cosigner serves a node of the chain, or has none to serve. */
+export function isServed(seen: readonly { readonly nodes: readonly NodeJson[] }[]): boolean {
+  const nodes = seen.flatMap((chain) => chain.nodes);
+  return nodes.length === 0 || nodes.some(({ connected }) => connected);
+}

@@ -1,0 +1,57 @@
+/** What a chain says of the validator and of itself, in lines. Pure. */
+
+import type { Line } from './line.js';
+import { bestSight, hasLiveEndpoint } from './on-chain.js';
+import type { StatusJson } from './status.js';
+import { ageInWords, timeInWords } from './time-words.js';
+
+type Told = Pick<StatusJson['chains'][number], 'validator' | 'onChain' | 'resetNumber'>;
+type Validator = NonNullable<Told['validator']>;
+
+const STATE_WORDS: ReadonlyMap<string, string> = new Map([
+  ['jailed', 'JAILED'],
+  ['tombstoned', 'TOMBSTONED'],
+  ['inactive', 'too little stake for the active set'],
+  ['unregistered', 'no validator has this key'],
+  ['unknown', 'its state is not known'],
+]);
+
+/**
+ * Another cosigner may lie, so its word counts only if the first one has none, or an old one.
+ *
+ * @param seen - this cosigner first
+ */
+export function bestValidator(seen: readonly Told[]): Validator | undefined {
+  const knowing = seen.filter(({ validator }) => validator !== undefined);
+  return (knowing.find(({ onChain }) => onChain && hasLiveEndpoint(onChain)) ?? knowing[0])?.validator;
+}
+
+export function factLines(seen: readonly Told[]): Line[] {
+  const validator = bestValidator(seen);
+  const { slashing, upgrade } = validator ?? {};
+  const { halt, missedWithOthers } = bestSight(seen)?.onChain ?? {};
+  const facts = {
+    validator: validator && validatorWords(validator),
+    slashing: validator?.state === 'active' && slashing && slashingWords(slashing),
+    upgrade: upgrade && `${JSON.stringify(upgrade.name)} at height ${upgrade.height}`,
+    halt:
+      halt &&
+      `no endpoint has a block above height ${halt.height}${halt.needsUs ? '. The chain needs this validator' : ''}`,
+    others: missedWithOthers && `many other validators missed ${missedWithOthers} of the missed blocks too`,
+    'reset number': seen[0]?.resetNumber,
+  };
+  return Object.entries(facts).flatMap(([name, words]) =>
+    words ? { name, isFine: true, isNeutral: true, words: String(words) } : [],
+  );
+}
+
+function validatorWords({ moniker, valcons, state, jailedUntil, height }: Validator): string {
+  const names = [...(moniker === null ? [] : [JSON.stringify(moniker)]), ...(valcons === null ? [] : [valcons])];
+  const until = state === 'jailed' && jailedUntil !== null ? `. Unjailing works from ${timeInWords(jailedUntil)}` : '';
+  return `${[...names, STATE_WORDS.get(state) ?? state].join(', ')} at height ${height}${until}`;
+}
+
+function slashingWords({ missed, window, left, untilJailMs }: NonNullable<Validator['slashing']>): string {
+  const jail = untilJailMs === null ? '' : `. At this rate it is jailed in about ${ageInWords(untilJailMs)}`;
+  return `${missed} missed in the window of ${window} blocks, and ${left} more are allowed${jail}`;
+}

@@ -1,0 +1,149 @@
+/** Checks the machine around a home: its platform, its disk and its backups. */
+
+import { statfs } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import {
+  backupDirectoryWarnings,
+  checkSocketPath,
+  fileProblem,
+  fileSystemWarnings,
+  hasBackupOf,
+  homePaths,
+  lastBackupNeedsPassphrase,
+  ONLY_PASSPHRASE,
+  openFilesWarnings,
+  platformProblem,
+} from '@quorumsign/home';
+import { historyWarnings } from '../../history/history-limits.js';
+import type { HomeCheck } from '../check.js';
+import type { Found } from '../found.js';
+import { failure, fine, type HomeFacts, knownEpoch, warnings } from './facts.js';
+import { measureSync } from './measurements.js';
+
+/** Each signature waits for a sync, mostly on two machines one after the other. */
+const SYNC_MS_FINE = 10;
+const SYNC_MS_BEARABLE = 50;
+const FREE_MB_MIN = 200;
+
+export const MACHINE_CHECKS: readonly HomeCheck[] = [
+  {
+    code: 'platform',
+    severity: 'critical',
+    needs: 'home',
+    also: ['config check'],
+    what: 'platform',
+    next: 'See docs/operation/installing.md',
+    run: async () => {
+      const problem = await platformProblem();
+      return problem === undefined ? [] : [failure(problem)];
+    },
+  },
+  {
+    code: 'socket-path',
+    severity: 'critical',
+    needs: 'home',
+    also: ['config check'],
+    what: 'home',
+    next: 'Give the home a shorter path',
+    run: async ({ home }) => {
+      // A service uses the absolute path.
+      checkSocketPath(resolve(home));
+      return [];
+    },
+  },
+  {
+    code: 'disk-sync',
+    severity: 'warning',
+    needs: 'home',
+    also: [],
+    what: 'disk sync',
+    next: 'Use a local SSD, and nothing else that writes a lot',
+    run: diskSync,
+  },
+  {
+    code: 'disk-space',
+    severity: 'warning',
+    needs: 'home',
+    also: ['watch'],
+    kind: 'disk',
+    what: 'disk space',
+    next: 'Make room',
+    run: diskSpace,
+  },
+  {
+    code: 'file-system',
+    severity: 'warning',
+    needs: 'home',
+    also: ['config check'],
+    what: 'file system',
+    next: 'Move the home to a local disk',
+    run: async ({ home }) => warnings(await fileSystemWarnings(home)),
+  },
+  {
+    code: 'open-files',
+    severity: 'warning',
+    needs: 'home',
+    also: ['config check'],
+    what: 'open files',
+    next: 'Raise the limit of the service',
+    run: async ({ config }) => warnings(await openFilesWarnings(config)),
+  },
+  {
+    code: 'history',
+    severity: 'warning',
+    needs: 'home',
+    also: [],
+    what: 'history',
+    next: 'See docs/operation/why-a-vote-was-missed.md',
+    run: async ({ home, now }) => warnings(await historyWarnings(homePaths(home).history, now)),
+  },
+  {
+    code: 'last-backup',
+    severity: 'warning',
+    needs: 'home',
+    also: [],
+    what: 'backup',
+    next: 'See docs/operation/backing-up.md',
+    run: lastBackup,
+  },
+  {
+    code: 'backup-directory',
+    severity: 'warning',
+    needs: 'home',
+    also: ['config check'],
+    what: 'backup',
+    next: 'See docs/operation/backing-up.md',
+    run: async ({ home, config }) => warnings(await backupDirectoryWarnings(home, config)),
+  },
+];
+
+async function diskSync({ home }: HomeFacts): Promise<Found[]> {
+  const took = await measureSync(home).catch((error: unknown) => fileProblem(error));
+  if (typeof took === 'string')
+    return [
+      { severity: 'critical', cause: `${home} cannot be written: ${took}`, next: 'Check its owner and its disk' },
+    ];
+  const half = took[Math.floor(took.length / 2)] ?? 0;
+  const words = `half of the syncs take up to ${half.toFixed(1)} ms, the slowest of ${took.length} took ${took.at(-1)?.toFixed(0)} ms`;
+  if (half <= SYNC_MS_FINE) return [fine(words)];
+  return [
+    { severity: half <= SYNC_MS_BEARABLE ? 'warning' : 'critical', cause: `${words}; each signature waits for one` },
+  ];
+}
+
+async function diskSpace({ home }: HomeFacts): Promise<Found[]> {
+  const { bavail, bsize } = await statfs(home);
+  const freeMb = Math.floor((bavail * bsize) / 1e6);
+  if (freeMb >= FREE_MB_MIN) return [fine('enough')];
+  return [{ cause: `${home} has ${freeMb} MB left; a cosigner stops when its disk is full` }];
+}
+
+async function lastBackup(facts: HomeFacts): Promise<Found[]> {
+  const { home, config } = facts;
+  const epoch = (await knownEpoch(facts))?.epoch;
+  const isDone = epoch && (await hasBackupOf(home, config, epoch).catch(() => false));
+  if (epoch === undefined || isDone === undefined) return [];
+  if (!isDone) return [{ cause: `no backup of epoch ${epoch.number} is known. Run quorumsign backup` }];
+  const needsPassphrase = await lastBackupNeedsPassphrase(home);
+  return [fine(`epoch ${epoch.number} has a backup`), ...warnings(needsPassphrase ? [ONLY_PASSPHRASE] : [])];
+}

@@ -1,0 +1,118 @@
+/** Checks the recent blocks of each chain, and the RPC endpoints that show them. */
+
+import { endpointWords, hasLiveEndpoint, RPC_WARNING } from '@quorumsign/console';
+import { MISSED_IN_A_ROW_MIN } from '@quorumsign/console/internal';
+import { shellWord } from '@quorumsign/home';
+import type { RunningCheck } from '../check.js';
+import type { Found } from '../found.js';
+import { type ChainFacts, eachChain } from './facts.js';
+import { PAGED_IN_A_ROW } from './memory.js';
+
+/** A tenth of the 100 blocks that a status has. */
+const MISSES_MIN = 10;
+/** The mark is at the height that is being decided, and an endpoint at the one before. */
+const BEHIND_MAX = 2n;
+const EXPLAIN = 'Run quorumsign explain HEIGHT for a missed height';
+
+export const BLOCK_CHECKS: readonly RunningCheck[] = [
+  {
+    code: 'outside-set',
+    severity: 'warning',
+    needs: 'running',
+    state: 'NOT IN SET',
+    stops: true,
+    next: 'Compare quorumsign keys show with your validator in an explorer',
+    run: eachChain(({ chainId, live, validator }) => {
+      if (live?.active !== false) return undefined;
+      const detail = validator?.state === 'unregistered' ? 'No validator has this key' : 'The reason is not known';
+      return { cause: `the validator is not in the active set of ${chainId}`, detail };
+    }),
+  },
+  {
+    code: 'missed-with-others',
+    severity: 'warning',
+    needs: 'running',
+    kind: 'blocks',
+    state: 'SEE BLOCKS',
+    hides: ['missing-blocks', 'miss-rate'],
+    next: "Read the chain's announcements. These blocks count towards jail all the same",
+    run: eachChain((chain) => {
+      const { missedWithOthers: shared = 0, missedInARow = 0 } = chain.live ?? {};
+      if (shared === 0) return undefined;
+      const misses = freshMisses(chain);
+      if (missedInARow < MISSED_IN_A_ROW_MIN && misses < MISSES_MIN) return undefined;
+      if (missedInARow - shared >= PAGED_IN_A_ROW || misses - shared >= MISSES_MIN) return undefined;
+      return {
+        cause: `${shared} recent blocks of ${chain.chainId} lack the votes of this validator and of many others`,
+      };
+    }),
+  },
+  {
+    code: 'missing-blocks',
+    severity: 'critical',
+    needs: 'running',
+    state: 'NOT IN BLOCKS',
+    hides: ['miss-rate'],
+    next: EXPLAIN,
+    run: eachChain(({ chainId, live }) => {
+      if (live === undefined || live.missedInARow < MISSED_IN_A_ROW_MIN) return undefined;
+      const first = BigInt(live.height ?? 0) - BigInt(live.missedInARow - 1);
+      return {
+        cause: `the last ${live.missedInARow} blocks of ${chainId} lack the validator's vote`,
+        next: `Run quorumsign explain ${first} --chain ${shellWord(chainId)}`,
+        ...(live.missedInARow < PAGED_IN_A_ROW ? { severity: 'warning', hides: [] } : {}),
+      };
+    }),
+  },
+  {
+    code: 'miss-rate',
+    severity: 'warning',
+    needs: 'running',
+    state: 'SEE BLOCKS',
+    next: EXPLAIN,
+    run: eachChain((chain) => {
+      const misses = freshMisses(chain);
+      return misses < MISSES_MIN
+        ? undefined
+        : { cause: `${misses} recent blocks of ${chain.chainId} lack the validator's vote` };
+    }),
+  },
+  {
+    code: 'rpc',
+    severity: 'warning',
+    needs: 'running',
+    kind: RPC_WARNING,
+    state: 'RPC TROUBLE',
+    next: 'See rpc in quorumsign.yaml',
+    run: eachChain(uselessEndpoints),
+  },
+];
+
+/** The misses since the validator came back into the set, and since its first vote after an outage. */
+function freshMisses({ live, memory: { outageHeight } }: ChainFacts): number {
+  if (live === undefined) return 0;
+  const { blocks, height } = live;
+  const outageAt = outageHeight === undefined ? -1 : blocks.length - 1 - Number(BigInt(height ?? 0) - outageHeight);
+  const since = outageAt < 0 ? blocks : blocks.slice(outageAt).replace(/^[m?]+/, '');
+  return since.slice(since.lastIndexOf('o') + 1).split('m').length - 1;
+}
+
+/** One finding for each chain, of this cosigner's own endpoints. */
+function uselessEndpoints({ chainId, height: signed, isFloor, seen }: ChainFacts): Found | undefined {
+  const onChain = seen[0]?.onChain;
+  if (onChain === undefined) return undefined;
+  const isLive = hasLiveEndpoint(onChain);
+  const bad = onChain.endpoints.filter(({ state, height }) => {
+    if (state !== 'stale') return state !== 'live' && state !== 'unknown';
+    // On a halted chain, or one with blocks on demand, a stale endpoint is right.
+    return isLive || (!isFloor && BigInt(signed ?? 0) > BigInt(height ?? 0) + BEHIND_MAX);
+  });
+  const [first] = bad;
+  if (first === undefined) return undefined;
+  const what =
+    bad.length === 1
+      ? `RPC endpoint ${first.name} ${endpointWords({ ...first, height: null })}`
+      : `${bad.length} RPC endpoints do not work: ${bad.map(({ name }) => name).join(', ')}`;
+  const detail = isLive ? 'No vote waits for an endpoint' : 'Missed blocks and a second signer may go unseen';
+  return { cause: `${chainId}: ${what}`, detail };
+}

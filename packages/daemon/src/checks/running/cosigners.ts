@@ -1,0 +1,148 @@
+/** Checks whether enough cosigners are there, and whether they agree on their chains. */
+
+import { missingEntries } from '@quorumsign/console/internal';
+import type { RunningCheck } from '../check.js';
+import type { Found } from '../found.js';
+import { eachChain, type RunningFacts } from './facts.js';
+import { LOST_NODES, LOST_VOTES } from './votes.js';
+
+/** Longer than an election, and shorter than a silence needs to show. */
+const OUTAGE_MS_MIN = 15_000;
+const FIX_ENTRY = 'Fix what quorumsign config check names there, and run quorumsign config reload';
+
+export const CANNOT_SIGN: RunningCheck = {
+  code: 'cannot-sign',
+  severity: 'critical',
+  needs: 'running',
+  state: 'CANNOT SIGN',
+  hides: ['no-votes', ...LOST_VOTES, ...LOST_NODES, 'cosigner-away'],
+  next: 'Read the log of each cosigner',
+  run: cannotSign,
+};
+
+export const COSIGNER_CHECKS: readonly RunningCheck[] = [
+  {
+    code: 'not-ready',
+    severity: 'warning',
+    needs: 'running',
+    stops: true,
+    failsDoctor: true,
+    next: 'Read its log, and stop no other cosigner meanwhile',
+    run: ({ own, others, canSign }) => {
+      if (own.ready || !canSign) return [];
+      const ready = others.flatMap(({ name, status }) => (status?.ready ? name : [])).join(' and ');
+      const cause = `${own.cosigner} does not take part: ${own.unready}. The cluster signs, says ${ready}`;
+      return [{ subject: own.cosigner, cause }];
+    },
+  },
+  {
+    code: 'cosigner-refused',
+    severity: 'critical',
+    needs: 'running',
+    kind: 'peer',
+    next: 'Replace it',
+    run: ({ own }) =>
+      own.peers
+        .filter(({ fenced }) => fenced)
+        .map(({ name }) => ({
+          subject: name,
+          cause: `${name} is refused, because it came back on an older disk`,
+          next: `Replace it: quorumsign members change --renew ${name}`,
+        })),
+  },
+  {
+    code: 'bad-entry',
+    severity: 'critical',
+    needs: 'running',
+    kind: 'chain',
+    state: 'BAD ENTRY',
+    failsDoctor: true,
+    hides: ['config'],
+    next: FIX_ENTRY,
+    run: ({ own }) =>
+      (own.badChains ?? []).map(({ chainId, served, problem }) => ({
+        chainId,
+        severity: served ? 'warning' : 'critical',
+        cause: `${chainId} ${served ? 'keeps its old settings' : 'IS NOT SERVED'} on ${own.cosigner}: its entry is bad`,
+        detail: problem,
+      })),
+  },
+  {
+    code: 'entries-differ',
+    severity: 'warning',
+    needs: 'running',
+    state: 'NO ENTRY',
+    next: 'Add it there, or remove it everywhere, and run quorumsign config reload',
+    run: entriesDiffer,
+  },
+  {
+    code: 'reset',
+    severity: 'warning',
+    needs: 'running',
+    kind: 'reset',
+    state: 'RESET DIFFERS',
+    next: 'See docs/operation/a-chain-begins-again.md',
+    run: eachChain(({ chainId, core }) =>
+      core?.resetProblem
+        ? { cause: `the cosigners disagree on a reset of ${chainId}`, next: core.resetProblem }
+        : undefined,
+    ),
+  },
+  {
+    code: 'leader',
+    severity: 'warning',
+    needs: 'running',
+    kind: 'leader',
+    next: 'Give all cosigners the same chains',
+    run: eachChain(({ core }) => (core?.leaderProblem ? { cause: core.leaderProblem } : undefined)),
+  },
+  {
+    code: 'cosigner-away',
+    severity: 'warning',
+    needs: 'running',
+    next: 'See whether it runs, and read its log. Stop no other cosigner meanwhile',
+    run: ({ own, others }) =>
+      own.peers.flatMap(({ name: subject, connected, fenced, lastError }) => {
+        if (fenced) return [];
+        if (!connected) return { subject, cause: `${subject} is away`, detail: lastError?.replace(/^reset: /, '') };
+        const status = others.find(({ name }) => name === subject)?.status;
+        return status?.ready === false
+          ? { subject, cause: `${subject} is not ready`, detail: status.unready ?? undefined }
+          : [];
+      }),
+  },
+];
+
+function cannotSign({ own, canSign, memory }: RunningFacts): Found[] {
+  if (canSign) return [];
+  const { peers, threshold, unready, epoch } = own;
+  // Elections that come and go raise no alert of their own, so they must not hide the lost votes.
+  const hiding = memory.note('cannot sign') < OUTAGE_MS_MIN ? { hides: ['cosigner-away'] } : {};
+  const away = peers.filter(({ connected, fenced }) => !connected || fenced);
+  const here = 1 + peers.length - away.length;
+  const recover = `If fewer than ${threshold} cosigners still have their stores, you need quorumsign recover: see docs/operation/when-too-few-are-left.md`;
+  if (epoch === 0) return [{ ...hiding, cause: `CANNOT SIGN: ${unready}` }];
+  const stopped = away.flatMap(({ name, fenced }) => (fenced ? [] : name));
+  const first =
+    stopped.length > 0 ? `Start ${stopped.join(' and ')}, or fix the network between the cosigners` : CANNOT_SIGN.next;
+  const why = here < threshold ? `${here} of ${threshold} needed cosigners are here` : unready;
+  return [{ ...hiding, cause: `CANNOT SIGN: ${why}`, next: `${first}. ${recover}` }];
+}
+
+function entriesDiffer({ own, others }: RunningFacts): Found[] {
+  const bad = others.flatMap(({ name: subject, status }) =>
+    (status?.badChains ?? []).flatMap(({ chainId, served, problem: detail }) => {
+      const cause = `${subject} does not serve ${chainId}: bad entry`;
+      return served ? [] : { chainId, subject, cause, detail, state: 'BAD ENTRY', reason: 'bad', next: FIX_ENTRY };
+    }),
+  );
+  const missing = missingEntries([own, ...others.flatMap(({ status }) => status ?? [])]);
+  return [
+    ...bad,
+    ...missing.map(({ chainId, cosigner }) => ({
+      chainId,
+      subject: cosigner,
+      cause: `${cosigner} has no entry for ${chainId}`,
+    })),
+  ];
+}

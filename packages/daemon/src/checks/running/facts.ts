@@ -1,0 +1,100 @@
+/** What the checks of a running cosigner are given: its status, and what the others last said. */
+
+import { bestSight, type ConsoleWarning, hasLiveEndpoint, type OnChain, type StatusJson } from '@quorumsign/console';
+import { bestValidator, FLOOR_ROUND, groupBy, isServed } from '@quorumsign/console/internal';
+import type { CosignerStatus } from '@quorumsign/cosigner';
+import type { Other } from '../../cluster/others.js';
+import type { Found } from '../found.js';
+import { type ChainMemory, Memory } from './memory.js';
+
+type Chain = StatusJson['chains'][number];
+type CoreChain = Pick<CosignerStatus['chains'][number], 'chainId' | 'heightAlarm' | 'resetProblem' | 'leaderProblem'>;
+
+/** What only the process itself knows. */
+export interface Inside {
+  readonly chains?: readonly CoreChain[];
+  readonly redisProblem?: string | undefined;
+  readonly backupProblems?: readonly ConsoleWarning[];
+  readonly keyProblems?: readonly ConsoleWarning[];
+}
+
+/** This cosigner's chain, with `onChain` and `validator` of the cosigner that sees best. */
+export interface ChainFacts extends Chain {
+  /** What each cosigner says of it, this one first. */
+  readonly seen: readonly (Chain & { readonly cosigner: string })[];
+  readonly core: CoreChain | undefined;
+  readonly memory: ChainMemory;
+  /** `onChain`, while an endpoint shows new blocks. */
+  readonly live: OnChain | undefined;
+  /** The height of the highest high-water mark, or 0. */
+  readonly signed: bigint;
+  readonly isFloor: boolean;
+  /** The newest block of any endpoint, or 0. */
+  readonly tip: bigint;
+  /** False while a cosigner that has not answered may have a node. */
+  readonly lacksNode: boolean;
+}
+
+export interface RunningFacts {
+  readonly own: StatusJson;
+  readonly others: readonly Other[];
+  readonly chains: readonly ChainFacts[];
+  readonly inside: Inside;
+  readonly memory: Memory;
+  /** Since 1970. */
+  readonly nowMs: number;
+  /** Any cosigner is ready. */
+  readonly canSign: boolean;
+  /** Every connected cosigner has given its status. */
+  readonly hearsAll: boolean;
+}
+
+export function runningFacts(
+  given: Pick<RunningFacts, 'own' | 'others' | 'nowMs'> & Partial<Pick<RunningFacts, 'inside' | 'memory'>>,
+): RunningFacts {
+  const { own, nowMs, inside = {}, memory = new Memory() } = given;
+  // An answer may be some seconds old, and its sender gone.
+  const connected = own.peers.flatMap((peer) => (peer.connected ? peer.name : []));
+  const others = given.others.filter(({ name }) => connected.includes(name) || own.epoch === 0);
+  const reports = [own, ...others.flatMap(({ name, status }) => (status ? { ...status, cosigner: name } : []))];
+  const hearsAll = reports.length > connected.length;
+  const told = reports.flatMap(({ cosigner, chains }) => chains.map((chain) => ({ ...chain, cosigner })));
+  const byId = groupBy(told, ({ chainId }) => chainId);
+  const cores = new Map(inside.chains?.map((chain) => [chain.chainId, chain]));
+  memory.begin(nowMs, new Set(own.chains.map(({ chainId }) => chainId)));
+  const chains = own.chains.map((chain): ChainFacts => {
+    const seen = byId.get(chain.chainId) ?? [];
+    const [onChain, validator] = [bestSight(seen)?.onChain, bestValidator(seen)];
+    const signed = highest(seen);
+    const endpoints = seen.flatMap((each) => each.onChain?.endpoints ?? []);
+    const best = { ...chain, onChain, validator };
+    return {
+      ...best,
+      seen,
+      core: cores.get(chain.chainId),
+      memory: memory.see(best),
+      live: onChain && hasLiveEndpoint(onChain) ? onChain : undefined,
+      signed,
+      isFloor: seen.some(({ height, round }) => round === FLOOR_ROUND && height === String(signed)),
+      tip: highest(endpoints.filter(({ state }) => state !== 'other-chain')),
+      lacksNode: hearsAll && !isServed(seen),
+    };
+  });
+  return { own, others, chains, inside, memory, nowMs, hearsAll, canSign: reports.some(({ ready }) => ready) };
+}
+
+/** Makes a check of all chains from the check of one. */
+export function eachChain(
+  check: (chain: ChainFacts, facts: RunningFacts) => Found | readonly Found[] | undefined,
+): (facts: RunningFacts) => Found[] {
+  return (facts) =>
+    facts.chains.flatMap((chain) => {
+      const found = check(chain, facts);
+      return found === undefined ? [] : [found].flat().map((each) => ({ ...each, chainId: chain.chainId }));
+    });
+}
+
+/** @returns 0 if none has a height */
+export function highest(all: readonly { readonly height: string | null }[]): bigint {
+  return all.map(({ height }) => BigInt(height ?? 0)).reduce((a, b) => (a > b ? a : b), 0n);
+}

@@ -1,0 +1,96 @@
+/** Checks for chains that the cluster, or some of its cosigners, hold back from signing. */
+
+import { partStandby } from '@quorumsign/console/internal';
+import { shellWord } from '@quorumsign/home';
+import type { RunningCheck } from '../check.js';
+import type { Found } from '../found.js';
+import { type ChainFacts, eachChain } from './facts.js';
+import { LOST_NODES, LOST_VOTES } from './votes.js';
+
+const REFUSALS = ['no-votes', ...LOST_VOTES, ...LOST_NODES];
+const NEXT = 'See docs/operation/pausing-and-resuming.md';
+
+const WORDS: ReadonlyMap<string, string> = new Map([
+  ['second-signer', 'a second signer has its key'],
+  ['wrong-key', 'the key share is of another key'],
+  ['recovery', 'a recovery had no height for it'],
+  ['operator', 'an operator has paused it'],
+]);
+
+export const SECOND_SIGNER: RunningCheck = {
+  code: 'second-signer',
+  severity: 'critical',
+  needs: 'running',
+  state: 'PAUSED',
+  hides: REFUSALS,
+  next: 'See docs/operation/a-second-signer.md',
+  run: eachChain((chain) => pauseOf(chain, (cause) => cause === 'second-signer')),
+};
+
+export const HOLD_CHECKS: readonly RunningCheck[] = [
+  {
+    code: 'held',
+    severity: 'critical',
+    needs: 'running',
+    state: 'PAUSED',
+    hides: ['paused', ...REFUSALS],
+    next: NEXT,
+    // A cause of a later release is a hold too.
+    run: eachChain(
+      (chain) =>
+        pauseOf(chain, (cause) => !['second-signer', 'operator', 'standby'].includes(cause)) ?? nobodyVotes(chain),
+    ),
+  },
+  {
+    code: 'paused',
+    severity: 'warning',
+    needs: 'running',
+    state: 'PAUSED',
+    stops: true,
+    failsDoctor: true,
+    next: NEXT,
+    run: eachChain((chain) => pauseOf(chain, (cause) => cause === 'operator')),
+  },
+  {
+    code: 'part-standby',
+    severity: 'warning',
+    needs: 'running',
+    state: 'PART STANDBY',
+    next: NEXT,
+    run: eachChain(({ chainId, seen }) => {
+      const names = partStandby(seen);
+      if (names === undefined) return undefined;
+      const next = `When no other signer has the key, run quorumsign resume ${shellWord(chainId)}`;
+      return { cause: `${chainId} stands by only on ${names}`, next };
+    }),
+  },
+];
+
+function pauseOf({ chainId, seen }: ChainFacts, isMeant: (cause: string) => boolean): Found | undefined {
+  const holding = seen.filter(({ pause }) => pause && isMeant(pause.cause));
+  const pause = holding[0]?.pause;
+  if (!pause) return undefined;
+  const where = holding.length < seen.length ? ` on ${holding.map(({ cosigner }) => cosigner).join(' and ')}` : '';
+  return {
+    reason: WORDS.has(pause.cause) ? pause.cause : 'unknown',
+    cause: `PAUSED for ${chainId}${where}: ${WORDS.get(pause.cause) ?? pause.cause}`,
+    next: pause.text,
+    // Another cosigner may lie, so its word silences nothing here.
+    ...(holding[0] === seen[0] ? {} : { hides: [] }),
+  };
+}
+
+/** A pause or a standby is meant, but only while another signer votes. */
+function nobodyVotes({ chainId, pause, silence, seen }: ChainFacts): Found | undefined {
+  if (!silence || !pause || pause.cause === 'second-signer' || partStandby(seen) !== undefined) return undefined;
+  const isStandby = pause.cause === 'standby';
+  const what = isStandby
+    ? `NO VOTES for ${chainId}: the cluster stands by`
+    : `PAUSED for ${chainId}: ${WORDS.get('operator')}`;
+  return {
+    reason: pause.cause,
+    state: isStandby ? 'NO VOTES' : 'PAUSED',
+    cause: `${what}, and no other signer is seen to vote`,
+    next: pause.text,
+  };
+}

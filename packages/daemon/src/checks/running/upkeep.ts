@@ -1,0 +1,67 @@
+/** Checks for what costs no vote yet, but will hurt later. */
+
+import type { RunningCheck } from '../check.js';
+import { eachChain } from './facts.js';
+
+/** The checks of certificates and of a chain's pace depend on the clock. */
+const CLOCK_MS_MAX = 5000;
+/** The pool is empty for a moment after each election. */
+const EMPTY_POOL_MS_MAX = 10_000;
+
+export const UPKEEP_CHECKS: readonly RunningCheck[] = [
+  {
+    code: 'next-key',
+    severity: 'warning',
+    needs: 'running',
+    kind: 'key',
+    what: 'keys',
+    next: 'See docs/operation/a-new-consensus-key.md',
+    run: ({ inside }) => (inside.keyProblems ?? []).map(({ text, chainId }) => ({ chainId, cause: text })),
+  },
+  {
+    code: 'clock',
+    severity: 'warning',
+    needs: 'running',
+    kind: 'clock',
+    what: 'clocks',
+    next: 'See whether NTP runs on each',
+    run: ({ own, others }) => {
+      const words = others.flatMap(({ name, clockMs = 0 }) => {
+        if (Math.abs(clockMs) <= CLOCK_MS_MAX) return [];
+        return `${Math.round(Math.abs(clockMs) / 1000)} s ${clockMs > 0 ? 'behind' : 'ahead of'} the clock of ${name}`;
+      });
+      return words.length === 0 ? [] : [{ cause: `the clock of ${own.cosigner} is ${words.join(', and ')}` }];
+    },
+  },
+  {
+    code: 'nonces',
+    severity: 'warning',
+    needs: 'running',
+    kind: 'nonces',
+    next: 'See whether the other cosigners are connected, and have this chain in quorumsign.yaml too',
+    run: eachChain(({ chainId, nonces, address }, { own, memory }) => {
+      if (!own.ready || address === null || nonces > 0) return undefined;
+      if (memory.note(`no nonces ${chainId}`) < EMPTY_POOL_MS_MAX) return undefined;
+      return { cause: `no nonces are prepared for ${chainId}, so votes take longer` };
+    }),
+  },
+  {
+    code: 'backup',
+    severity: 'warning',
+    needs: 'running',
+    kind: 'backup',
+    what: 'backup',
+    next: 'See docs/operation/backing-up.md',
+    run: ({ inside }) => (inside.backupProblems ?? []).map(({ text }) => ({ cause: text })),
+  },
+  {
+    code: 'redis',
+    severity: 'warning',
+    needs: 'running',
+    kind: 'redis',
+    what: 'Redis',
+    next: 'Signing goes on; see audit.redis',
+    run: ({ inside: { redisProblem } }) =>
+      redisProblem === undefined ? [] : [{ cause: `Redis gets no history: ${redisProblem}` }],
+  },
+];

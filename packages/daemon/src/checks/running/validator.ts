@@ -1,0 +1,101 @@
+/** Checks what the modules of a Cosmos SDK chain say of the validator, and adds why it came to that. */
+
+import { ageInWords } from '@quorumsign/console';
+import { timeInWords } from '@quorumsign/console/internal';
+import type { RunningCheck } from '../check.js';
+import type { Found } from '../found.js';
+import { type ChainFacts, eachChain, type RunningFacts } from './facts.js';
+import { PAGED_IN_A_ROW } from './memory.js';
+import { knownFault, LOST_NODES, LOST_VOTES } from './votes.js';
+
+/** Jail is near within this time, or when half of the allowed misses are used up. */
+const NEAR_MS = 600_000;
+const SILENCE = ['held', 'no-votes', ...LOST_VOTES, ...LOST_NODES];
+
+export const TOMBSTONED: RunningCheck = {
+  code: 'tombstoned',
+  severity: 'critical',
+  needs: 'running',
+  state: 'TOMBSTONED',
+  hides: ['second-signer', ...SILENCE, 'outside-set'],
+  next: 'Confirm it in an explorer, and stop every other signer that has this key. Only a new validator with a new key can vote again',
+  run: eachChain(({ chainId, validator, pause }) => {
+    if (validator?.state !== 'tombstoned') return undefined;
+    return {
+      cause: `TOMBSTONED on ${chainId}: the chain has removed the validator for good, for a double sign`,
+      detail: pause?.cause === 'second-signer' ? 'The cluster has seen a second signer with this key' : undefined,
+    };
+  }),
+};
+
+export const STANDING_CHECKS: readonly RunningCheck[] = [
+  {
+    code: 'jailed',
+    severity: 'critical',
+    needs: 'running',
+    state: 'JAILED',
+    hides: [...SILENCE, 'outside-set'],
+    next: "When the node has caught up, send tx slashing unjail with the chain's own program",
+    run: eachChain(jailed),
+  },
+  {
+    code: 'near-jail',
+    severity: 'critical',
+    needs: 'running',
+    state: 'NEAR JAIL',
+    hides: SILENCE,
+    next: 'Run quorumsign explain HEIGHT for a missed height',
+    run: eachChain(nearJail),
+  },
+  {
+    code: 'inactive',
+    severity: 'warning',
+    needs: 'running',
+    state: 'INACTIVE',
+    stops: true,
+    hides: ['no-votes', 'outside-set'],
+    next: 'It votes again by itself when it has enough stake',
+    run: eachChain(({ chainId, validator, live, silence }) => {
+      if (validator?.state !== 'inactive' || live?.active !== false) return undefined;
+      const cause = `the validator has too little stake for the active set of ${chainId}`;
+      return silence && silence.cause !== 'not-asked' ? { cause, hides: ['outside-set'] } : { cause };
+    }),
+  },
+];
+
+function jailed(chain: ChainFacts, facts: RunningFacts): Found | undefined {
+  if (chain.validator?.state !== 'jailed') return undefined;
+  const until = chain.validator.jailedUntil;
+  const when =
+    until === null
+      ? 'it is not known from when unjailing works'
+      : `unjailing works ${Date.parse(until) <= facts.nowMs ? 'now' : `from ${timeInWords(until)}`}`;
+  const cause = `JAILED on ${chain.chainId}: ${when}`;
+  const fault = knownFault(chain, facts);
+  // The node of a jailed validator asks for nothing, so a refusal is an old one.
+  if (fault === undefined || fault.code === 'not-asked' || fault.code === 'refused') return { cause };
+  return {
+    cause: `${cause}, but ${fault.words}`,
+    next: `${fault.next}. Only then send tx slashing unjail with the chain's own program`,
+  };
+}
+
+function nearJail(chain: ChainFacts, facts: RunningFacts): Found | undefined {
+  const { chainId, validator, onChain, memory } = chain;
+  const before = memory.jailReason;
+  memory.jailReason = undefined;
+  if (validator?.state !== 'active' || validator.slashing === null || onChain === undefined) return undefined;
+  const { missed, left, untilJailMs } = validator.slashing;
+  if (untilJailMs === null) return undefined;
+  const isNear = left <= missed || (untilJailMs <= NEAR_MS && onChain.missedInARow >= PAGED_IN_A_ROW);
+  if (!isNear) return undefined;
+  const fault = knownFault(chain, facts);
+  // The reason is a label of the alert. If it changed when the fault ends, that would be a new page.
+  memory.jailReason = before ?? fault?.code;
+  return {
+    reason: memory.jailReason ?? 'unknown',
+    cause: `NEAR JAIL on ${chainId}, in about ${ageInWords(untilJailMs)}: ${fault?.words ?? 'the cause is not known'}`,
+    detail: `It has missed ${missed} blocks, and can miss ${left} more${chain.silence ? `. ${chain.silence.text}` : ''}`,
+    ...(fault === undefined ? {} : { next: fault.next }),
+  };
+}

@@ -1,0 +1,186 @@
+/** Checks whether the nodes of each chain get their votes. */
+
+import { CAUSE_WORDS, groupBy, headlineOf, nodeLine } from '@quorumsign/console/internal';
+import type { HeightAlarm } from '@quorumsign/cosigner';
+import { shellWord } from '@quorumsign/home';
+import type { RunningCheck } from '../check.js';
+import type { Found } from '../found.js';
+import { type ChainFacts, eachChain, highest, type RunningFacts } from './facts.js';
+
+/** What follows from any lack of signatures. */
+export const LOST_VOTES: readonly string[] = ['votes-lost', 'missing-blocks', 'missed-with-others', 'miss-rate'];
+/** A node that is refused hangs up, so these follow from a hold too. */
+export const LOST_NODES: readonly string[] = ['no-node', 'node-away'];
+/** A node that votes sends several requests for each block. */
+const SILENT_MS = 300_000;
+const START_NODE = 'Start the node, or read its log';
+
+const NEXT_STEPS: Readonly<Record<string, string>> = {
+  'no-node': START_NODE,
+  'no-quorum': 'Start the cosigners that are away. If all are here, run quorumsign doctor on each',
+  'not-asked': "Read the node's log",
+  refused: 'Read the reason for the refusal, and the log of that node',
+};
+
+const HEIGHT_SIGNS: Readonly<Record<HeightAlarm['sign'], string>> = {
+  ceiling: 'a node asks for heights that the chain cannot have reached, and is refused',
+  pace: 'the signed heights rise more than twice as fast as usual',
+  endpoints: 'a node asks for heights above those of all live RPC endpoints',
+  nodes: 'most nodes are below the signed height, and their votes are refused',
+};
+
+export const VOTE_CHECKS: readonly RunningCheck[] = [
+  {
+    code: 'no-votes',
+    severity: 'critical',
+    needs: 'running',
+    state: 'NO VOTES',
+    hides: [...LOST_VOTES, ...LOST_NODES, 'heights'],
+    next: 'See docs/operation/runbook.md',
+    run: eachChain(noVotes),
+  },
+  {
+    code: 'no-node',
+    severity: 'critical',
+    needs: 'running',
+    state: 'NO NODE',
+    next: START_NODE,
+    run: eachChain((chain) => {
+      // During a standby or a pause, the nodes may have another signer.
+      if (!chain.lacksNode || chain.pause || chain.address === null) return undefined;
+      const detail = unservedNodes(chain)
+        .map(({ name, words }) => `${name}: ${words}`)
+        .join('. ');
+      return { cause: `NO VOTES for ${chain.chainId}: no node is connected`, detail };
+    }),
+  },
+  {
+    code: 'heights',
+    severity: 'critical',
+    needs: 'running',
+    kind: 'height',
+    state: 'HEIGHTS',
+    next: 'Stop a node that is ahead of the chain at once',
+    run: eachChain(heights),
+  },
+  {
+    code: 'no-key',
+    severity: 'warning',
+    needs: 'running',
+    state: 'NO KEY',
+    next: 'Run quorumsign keys generate',
+    run: eachChain(({ chainId, address }, { own }) => {
+      if (address !== null || own.epoch === 0) return undefined;
+      const next = `Run quorumsign keys generate --chain-id ${shellWord(chainId)}`;
+      if (own.chains.some((each) => each.address !== null)) return { cause: `${chainId} has no key yet`, next };
+      return { severity: 'critical', cause: 'NO KEY yet, so nothing is signed', next };
+    }),
+  },
+  {
+    code: 'votes-lost',
+    severity: 'warning',
+    needs: 'running',
+    next: 'Run quorumsign doctor on each cosigner',
+    run: eachChain(({ chainId, progress }) => {
+      if (progress?.unsigned?.outcome !== 'given-up') return undefined;
+      return { cause: `the last request for ${chainId} was not signed in time`, detail: progress.unsigned.reason };
+    }),
+  },
+  {
+    code: 'node-away',
+    severity: 'warning',
+    needs: 'running',
+    state: 'NODE AWAY',
+    failsDoctor: true,
+    next: START_NODE,
+    run: eachChain((chain, { hearsAll }) =>
+      (hearsAll && !chain.lacksNode && !chain.pause ? unservedNodes(chain) : []).map(({ name, words }) => ({
+        subject: name,
+        cause: `no cosigner serves ${name} of ${chain.chainId}`,
+        detail: words,
+      })),
+    ),
+  },
+  {
+    code: 'node-silent',
+    severity: 'warning',
+    needs: 'running',
+    kind: 'node',
+    next: 'Look at its log',
+    run: eachChain(silentNodes),
+  },
+];
+
+/** Why the cluster does not sign a chain at this moment. Undefined: it knows of no fault. */
+export function knownFault(
+  chain: ChainFacts,
+  { canSign }: RunningFacts,
+): { code: string; words: string; next: string } | undefined {
+  if (chain.pause) return { code: 'paused', words: 'signing is paused', next: chain.pause.text };
+  const reason = !canSign ? 'no-quorum' : chain.lacksNode ? 'no-node' : chain.silence?.cause;
+  if (reason === undefined) return undefined;
+  return { code: reason, words: CAUSE_WORDS.get(reason) ?? reason, next: belowMark(chain)?.next ?? nextStep(reason) };
+}
+
+function nextStep(reason: string): string {
+  return NEXT_STEPS[reason] ?? 'See docs/operation/runbook.md';
+}
+
+function noVotes(chain: ChainFacts, { own }: RunningFacts): Found | undefined {
+  // A newcomer cannot judge a silence, so it shows that of a member.
+  const silence = own.epoch > 0 ? chain.silence : chain.seen.find((each) => each.silence)?.silence;
+  if (!silence) return undefined;
+  const { cause: reason, text: detail } = silence;
+  const found = { reason, detail, cause: headlineOf(silence), next: nextStep(reason) };
+  if (silence.cause !== 'refused') return { ...found, hides: [...LOST_VOTES, ...LOST_NODES] };
+  return { ...found, next: heights(chain)?.next ?? found.next, ...belowMark(chain) };
+}
+
+/** The nodes ask for heights that a floor or the cluster's own votes forbid. */
+function belowMark({ chainId, seen, signed, isFloor, tip }: ChainFacts): { cause: string; next: string } | undefined {
+  const asked = highest(seen.flatMap(({ progress }) => progress?.unsigned?.asked ?? []));
+  if (asked === 0n || asked >= signed || tip >= signed - 1n) return undefined;
+  const where = `NO VOTES for ${chainId}: its nodes are at height ${asked}`;
+  if (isFloor)
+    return {
+      cause: `${where}, and its floor is ${signed}`,
+      next: `If the floor is a mistake, run quorumsign resume ${shellWord(chainId)} --floor HEIGHT --replaces ${signed}. Otherwise let the nodes catch up`,
+    };
+  return {
+    cause: `${where}, and the cluster has signed up to ${signed}`,
+    next: `Compare height ${signed} with an explorer. Let nodes that lag catch up, and stop one that is ahead at once. If the whole chain was rolled back or has begun again, see docs/operation/a-chain-begins-again.md`,
+  };
+}
+
+/** Every height that a racing node takes is a lost vote. */
+function heights({ chainId, core }: ChainFacts): Found | undefined {
+  if (core?.heightAlarm === undefined) return undefined;
+  const { sign, height, nodes } = core.heightAlarm;
+  const asking = [...nodes].map(([node, asked]) => `${node} at ${asked}`).sort();
+  const remedy =
+    sign === 'nodes' || sign === 'endpoints'
+      ? `Otherwise fix the ${sign} that lag`
+      : `If the chain is really there, run quorumsign state allow-jump ${shellWord(chainId)} --to HEIGHT on every cosigner`;
+  return {
+    reason: sign,
+    cause: `${chainId}: ${HEIGHT_SIGNS[sign]}`,
+    next: `Compare height ${height} with the chain, and stop a node that is ahead of it at once. ${remedy}. Nodes: ${asking.join(', ') || 'none asks'}`,
+  };
+}
+
+function unservedNodes({ seen, lacksNode }: ChainFacts): { name: string; words: string }[] {
+  const nodes = seen.flatMap(({ cosigner, nodes: list }) => list.map((node) => ({ ...node, cosigner })));
+  return [...groupBy(nodes, ({ address }) => address)]
+    .map(([address, alike]) => nodeLine(address, alike, !lacksNode, false))
+    .filter(({ isFine }) => !isFine);
+}
+
+function silentNodes({ chainId, height, nodes, memory }: ChainFacts, { nowMs }: RunningFacts): Found[] {
+  return nodes.flatMap(({ address, connected }) => {
+    const asked = connected ? memory.asked.get(address) : undefined;
+    if (asked === undefined || nowMs - asked.atMs < SILENT_MS || BigInt(height ?? 0) <= asked.height) return [];
+    const minutes = Math.floor((nowMs - asked.atMs) / 60_000);
+    const cause = `${address} has asked for nothing for ${minutes} min, since height ${asked.height}, and ${chainId} is at ${height}`;
+    return { subject: address, cause };
+  });
+}

@@ -1,0 +1,210 @@
+/** The table of checks says one true thing, and `status` and the page begin with it. */
+
+import { type ConsoleChain, type ConsoleStatus, renderStatus, viewChain, viewCluster } from '@quorumsign/console';
+import { CHECKS } from '@quorumsign/daemon';
+import { describe, expect, it } from 'vitest';
+import { clusterText } from '../../packages/cli/src/commands/cluster-text.js';
+import { renderStatusPage } from '../../packages/console/src/status-page.js';
+import { HALT_MS_MAX } from '../../packages/daemon/src/checks/running/halts.js';
+import { PLAIN, STANDBY, statusOf, watching } from '../../packages/daemon/test/watched-chain.js';
+import { fleetStatus } from '../support/fleet-status.mjs';
+import { ACTIVE, agreeing, createJudge, judged } from '../support/judged-status.mjs';
+
+const withChains = (...chains: ConsoleChain[]): ConsoleStatus => ({ ...statusOf('alpha', PLAIN), chains });
+const silent = (cause: string) => ({
+  silence: { chainId: 'one', cause, sinceMs: 0, text: 'See whether it is jailed' },
+});
+const NODE_DOWN = { ...silent('no-node'), nodes: [{ address: 'tcp://node:1', connected: false }] };
+const MISSING = watching('smmmmmm').chain();
+const ALONE = { ready: false, peers: ['beta', 'gamma'].map((name) => ({ name, connected: false, rttMs: undefined })) };
+const codesOf = ({ findings = [] }: ConsoleStatus) => findings.flatMap(({ code, hiddenBy }) => (hiddenBy ? [] : code));
+
+function shown(given: ConsoleStatus, more: Parameters<typeof judged>[1] = {}) {
+  const status = judged(given, more);
+  const { others = agreeing(status) } = more;
+  const view = viewCluster(renderStatus(status), others);
+  const [text, page] = [clusterText(view, false), renderStatusPage(status, others)];
+  return { status, view, text, page, headline: view.verdict.words, codes: codesOf(status) };
+}
+
+function refusedAt(height: number): Partial<ConsoleChain> {
+  const asked = { height: String(height), round: 0, step: 'prevote' };
+  const unsigned = { firstAgeMs: 0, lastAgeMs: 0, nodes: [], outcome: 'refused' as const, reason: 'no', asked };
+  return { ...silent('refused'), progress: { quietMs: 0, signed: null, gapMs: null, unsigned } };
+}
+
+describe('hiding', () => {
+  it('a cause hides its consequences, only on its own chain', () => {
+    const { findings = [] } = judged(withChains({ ...MISSING, ...NODE_DOWN }, { ...MISSING, chainId: 'two' }));
+    expect(findings.map(({ chainId, code, hiddenBy }) => [chainId, code, hiddenBy])).toEqual([
+      ['one', 'no-votes', undefined],
+      ['one', 'no-node', 'no-votes'],
+      ['one', 'missing-blocks', 'no-votes'],
+      ['two', 'missing-blocks', undefined],
+    ]);
+  });
+
+  it('a check hides only rows below it', () => {
+    for (const [at, { code, hides = [] }] of CHECKS.entries())
+      expect(
+        CHECKS.slice(at + 1).map((each) => each.code),
+        code,
+      ).toEqual(expect.arrayContaining([...hides]));
+  });
+
+  it('an election hides no lost votes, and an outage does', () => {
+    const status = { ...withChains({ ...PLAIN, ...silent('no-quorum') }), ...ALONE };
+    expect(codesOf(createJudge()(status))).toEqual(['cannot-sign', 'no-votes']);
+    expect(codesOf(judged(status))).toEqual(['cannot-sign']);
+  });
+
+  it('a pause that only another cosigner claims hides nothing', () => {
+    const others = agreeing(withChains({ ...PLAIN, pause: { cause: 'second-signer', text: '' } }));
+    expect(shown(withChains({ ...PLAIN, ...silent('refused') }), { others }).codes).toContain('no-votes');
+  });
+});
+
+describe('a halt', () => {
+  function halted({ needsUs = false as boolean | null, height = '100', names = ['a', 'b'] } = {}): ConsoleChain {
+    const endpoints = names.map((name) => ({ name, state: 'stale', height }));
+    const onChain = MISSING.onChain && { ...MISSING.onChain, endpoints, halt: { height, needsUs } };
+    return { ...PLAIN, ...silent('not-asked'), onChain };
+  }
+  const upgradeAt = (height: string) => ({
+    ...PLAIN,
+    ...NODE_DOWN,
+    validator: { ...ACTIVE, height: '90', upgrade: { name: 'v2', height } },
+  });
+
+  it('pages nobody for an hour', () => {
+    for (const [chain, code] of [
+      [halted(), 'chain-halted'],
+      [upgradeAt('100'), 'upgrade-halt'],
+      [{ ...upgradeAt('100'), ...refusedAt(100) }, 'upgrade-halt'],
+    ] as const) {
+      expect(shown(withChains(chain), { nowMs: HALT_MS_MAX - 1 }).codes).toEqual([code]);
+      expect(shown(withChains(chain), { nowMs: HALT_MS_MAX }).codes[0]).toBe('no-votes');
+    }
+  });
+
+  it.each(
+    Object.entries({
+      'the chain needs us': halted({ needsUs: true }),
+      'our power is not known': halted({ needsUs: null }),
+      'the only endpoint may be our node': halted({ names: ['a'] }),
+      'the endpoints are below our votes': halted({ height: '90' }),
+      'we stopped before it': halted({ height: '110' }),
+      'our node is down': { ...halted(), ...NODE_DOWN },
+      'the upgrade is later': upgradeAt('102'),
+      'the upgrade is over': upgradeAt('98'),
+      'we refuse the first vote after the upgrade': { ...upgradeAt('100'), ...refusedAt(101) },
+    }),
+  )('a halt that may be ours still pages: %s', (_name, chain) => {
+    expect(shown(withChains(chain)).codes[0]).toBe('no-votes');
+  });
+
+  it('is not expected of an upgrade that was cancelled', () => {
+    const judge = createJudge();
+    judge(withChains(upgradeAt('100')));
+    expect(codesOf(judge(withChains({ ...upgradeAt('100'), validator: { ...ACTIVE, height: '95' } })))).toEqual([
+      'no-votes',
+    ]);
+  });
+});
+
+describe('status', () => {
+  it('a jailed validator is told so, and from when unjailing works', () => {
+    const validator = { ...ACTIVE, state: 'jailed', jailedUntil: '2030-01-01T12:00:00Z' };
+    const chain = watching('mmoo').chain({ ...silent('not-asked'), validator });
+    const { headline, text, page, codes } = shown(withChains(chain));
+    expect([headline, codes]).toEqual(['JAILED on one: unjailing works from 2030-01-01 12:00:00 UTC', ['jailed']]);
+    expect(text + page).not.toContain('whether it is jailed');
+    expect(shown(withChains({ ...chain, ...NODE_DOWN }), { nowMs: Date.parse('2031') }).headline).toBe(
+      'JAILED on one: unjailing works now, but no node is connected',
+    );
+  });
+
+  it.each([
+    ['no node is connected', NODE_DOWN, {}],
+    ['signing is paused', { pause: STANDBY }, {}],
+    ['too few cosigners sign', {}, ALONE],
+    ['the cause is not known', {}, {}],
+  ])('near jail names its cause: %s', (words, chain, cluster) => {
+    const validator = { ...ACTIVE, slashing: { window: 1000, missed: 300, left: 200, untilJailMs: 1_200_000 } };
+    const { text } = shown({ ...withChains({ ...MISSING, ...chain, validator }), ...cluster });
+    expect(text).toContain(`NEAR JAIL on one, in about 20 min: ${words}`);
+    expect(text).toContain('300 missed in the window of 1000 blocks, and 200 more are allowed');
+  });
+
+  it('status --chain headlines that chain', () => {
+    const { view, headline, text } = shown(fleetStatus(60, { isBadDay: true }));
+    expect(headline).toMatch(/^NO VOTES for chain-8: no node is connected\. Likewise chain-9, .* and 46 more$/);
+    expect(text.match(/No new signature/g)).toHaveLength(1);
+    expect(viewChain(view, 'chain-9')?.verdict.words).toBe('NO VOTES for chain-9: no node is connected');
+    expect(viewChain(view, 'chain-0')?.verdict).toMatchObject({ isFine: true, words: 'signs, with 3 of 3 cosigners' });
+  });
+
+  it('says which node is missing before there is a silence', () => {
+    expect(shown(withChains({ ...PLAIN, nodes: NODE_DOWN.nodes })).text).toMatch(
+      /^.*NO VOTES.*\n {2}tcp:\/\/node:1: NOT SERVED\n {2}Next: Start/,
+    );
+  });
+
+  it("does not take one member's standby for the cluster's", () => {
+    const chain = { ...PLAIN, mark: undefined };
+    const { text } = shown(withChains({ ...chain, pause: STANDBY }), { others: agreeing(withChains(chain)) });
+    expect(text).toContain('signs, with 3 of 3 cosigners, but one stands by only on alpha');
+    expect(text).not.toContain(STANDBY.text);
+  });
+
+  it('tells a floor far ahead from a chain that was rolled back', () => {
+    const mark = { height: 9000n, round: 2 ** 31 - 1, step: 'precommit' };
+    expect(shown(withChains({ ...PLAIN, ...refusedAt(90), mark })).text).toContain(
+      'resume one --floor HEIGHT --replaces 9000',
+    );
+    expect(shown(withChains({ ...PLAIN, ...refusedAt(90) })).text).toMatch(
+      /at height 90, and the cluster has signed up to 100\n.*rolled back/,
+    );
+    expect(shown(withChains({ ...MISSING, ...refusedAt(90) })).text).not.toContain('rolled back');
+  });
+
+  it('does not call a removed entry bad', () => {
+    const { text } = shown(withChains(PLAIN), { others: agreeing(withChains(PLAIN, { ...PLAIN, chainId: 'two' })) });
+    expect(text).toMatch(/alpha has no entry for two.*\ntwo +NO ENTRY/s);
+    expect(text).not.toMatch(/bad entry/i);
+  });
+
+  it('shows the reset number, and a difference once', () => {
+    expect(shown(withChains({ ...PLAIN, resetNumber: 2 })).text).toContain('reset number  2');
+    const inside = { chains: [{ chainId: 'one', resetProblem: 'beta missed a reset' }] };
+    expect(shown(withChains(PLAIN), { inside }).text.match(/missed a reset/g)).toHaveLength(1);
+  });
+});
+
+describe('the page', () => {
+  it('the page has one sentence, the next step, the chains, and details on demand', () => {
+    const { page } = shown({ ...fleetStatus(60, { isBadDay: true }), ...ALONE });
+    expect(page).toMatch(
+      /<\/h1><p id="headline" class="bad">CANNOT SIGN: [^.<]+<\/p>\s*<p id="next">.*<\/p>\s*<h2>60 chains<\/h2><table>/,
+    );
+    expect(page).toContain('AWAY');
+    expect(page.replace(/<details id="\w+">.*?<\/details>/gs, '')).not.toMatch(/AWAY|NO VOTES/);
+  });
+
+  it('it names recover when too few stores are left', () => {
+    const refused = ALONE.peers.map((peer) => ({ ...peer, connected: true, fenced: true }));
+    for (const peers of [ALONE.peers, refused])
+      expect(shown({ ...withChains(PLAIN), ...ALONE, peers }).page).toMatch(/id="next".*quorumsign recover/);
+    expect(shown(withChains({ ...PLAIN, ...NODE_DOWN })).page).not.toContain('recover');
+  });
+
+  it('a moniker stays text, in the page and the terminal', () => {
+    const moniker = '<img src=x>\u001b[2J\u009b\u202e\nCluster';
+    const validator = { ...ACTIVE, moniker, valcons: moniker, upgrade: { name: moniker, height: '100' } };
+    const { text, page } = shown(withChains({ ...PLAIN, ...NODE_DOWN, validator }));
+    expect(page).toContain('&#60;img src=x&#62;');
+    expect(page).not.toContain('<img');
+    expect(text).toContain('validator  "<img src=x>');
+    expect(text).not.toMatch(/[^\P{C}\n]|\nCluster/u);
+  });
+});
