@@ -9,6 +9,7 @@ import { Argument, Command, CommanderError, type CommandOptions, Option } from '
 import { configReload, leaderShow, leaderTransfer, status } from './commands/admin.js';
 import { addBackup } from './commands/backup/define.js';
 import { addCerts } from './commands/certs/define.js';
+import { addChainIdFlags } from './commands/chain-id-flag.js';
 import { clusterCreate } from './commands/cluster-create.js';
 import { listOption } from './commands/command-maker.js';
 import { completionScript, SHELLS } from './commands/completion.js';
@@ -244,6 +245,7 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
     .action((shell: (typeof SHELLS)[number]) => {
       context.stdout.write(completionScript(program, shell));
     });
+  addChainIdFlags(program);
   return program;
 }
 

@@ -23,11 +23,7 @@ beforeAll(async () => {
   expect(await run(args, context), context.err).toBe(0);
 });
 
-async function keysShow(...args: string[]) {
-  const context = testContext(folder);
-  const code = await run(['keys', 'show', '--home', home, ...args], context);
-  return { code, ...context };
-}
+const keysShow = (...args: string[]) => keys('show', ...args);
 
 describe('keys show --prefix', () => {
   it('shows the address and key in bech32, and the key in the form that operators paste', async () => {
@@ -66,6 +62,55 @@ describe('keys show --prefix', () => {
   it('leaves these forms out if no prefix is given', async () => {
     const { out } = await keysShow('-o', 'json');
     expect(JSON.parse(out)[0].bech32Address).toBeUndefined();
+  });
+});
+
+async function keys(...args: string[]) {
+  const context = testContext(folder);
+  const code = await run(['keys', ...args, '--home', home], context);
+  return { code, ...context };
+}
+
+describe('keys pubkey', () => {
+  const out = `{"@type":"/cosmos.crypto.ed25519.PubKey","key":"${KEY.pub_key.value}"}\n`;
+
+  it('prints only the key, and nothing if the home lacks the one that is meant', async () => {
+    expect(await keys('pubkey')).toMatchObject({ code: 0, out, err: '' });
+    expect(await keys('pubkey', '--chain-id', 'chain-1')).toMatchObject({ code: 0, out });
+    expect(await keys('pubkey', '--chain-id', 'chain-2')).toMatchObject({ code: 2, out: '' });
+    expect(await keys('pubkey', '--next')).toMatchObject({ code: 2, out: '' });
+  });
+
+  it('does not guess among two chains, even if only one has a key', async () => {
+    const file = join(home, 'quorumsign.yaml');
+    const good = await readFile(file, 'utf8');
+    await writeFile(file, good.replace(/^chains:.*/m, '$&\n  - { chainId: chain-2, key: generate }'));
+    const found = await keys('pubkey');
+    await writeFile(file, good);
+    expect(found).toMatchObject({ code: 2, out: '', err: expect.stringContaining('Give --chain-id') });
+  });
+
+  it("is in keys show, which warns of the node's dummy key as the README does", async () => {
+    const shown = (await keysShow()).out;
+    expect(shown).toContain(out);
+    for (const text of [shown, await readFile(join(home, '..', 'README.txt'), 'utf8')])
+      expect(text).toMatch(/show-validator.*dummy/s);
+  });
+});
+
+describe('keys node-id', () => {
+  it("reads a node's key, and refuses other files without showing them", async () => {
+    const file = join(folder, 'node_key.json');
+    const text = JSON.stringify({ priv_key: KEY.priv_key });
+    await writeFile(file, text);
+    const seed = Buffer.from(KEY.priv_key.value, 'base64').subarray(0, 32);
+    expect(await keys('node-id', file)).toMatchObject({ code: 0, out: `${peerIdOf(seed)}\n` });
+    for (const other of [JSON.stringify(KEY), text.slice(0, -1), text.replace('Ed25519', 'Secp256k1')]) {
+      await writeFile(file, other);
+      const { code, err } = await keys('node-id', file);
+      expect([code, err]).toEqual([2, expect.stringContaining('not a node key')]);
+      expect(err).not.toContain(KEY.priv_key.value.slice(0, 8));
+    }
   });
 });
 

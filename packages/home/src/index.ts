@@ -119,6 +119,7 @@ export {
   type UndoIfLocked,
 } from './mounted-home.js';
 export { readNodeIdentity } from './node-identity.js';
+export { readNodeKey } from './node-key.js';
 export { openHome } from './open-home.js';
 export { findPassphrase, passphraseCommandOf } from './passphrase.js';
 export type { PassphraseCommand } from './passphrase-command.js';

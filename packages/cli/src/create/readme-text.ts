@@ -173,8 +173,9 @@ function nodesText(cosigners: readonly PlannedCosigner[]): string {
         : [],
     ),
   );
-  if (dialled.length + listening.length === 0) return 'Nodes: none yet; add them in quorumsign.yaml, chains[].nodes.';
   const parts: string[] = [];
+  if (dialled.length + listening.length === 0)
+    parts.push('Nodes: none yet; add them in quorumsign.yaml, chains[].nodes.');
   if (dialled.length > 0)
     parts.push(`On the node (config.toml): set priv_validator_laddr to an address that the cosigners can reach, and remove or rename its
    priv_validator_key_file. The cosigners dial:
@@ -183,6 +184,8 @@ ${dialled.map((address) => `   ${address}`).join('\n')}`);
     parts.push(`On a node that dials over gRPC (Tendermint 0.35: config.toml, section [priv-validator]), one of these; with TLS, all three of
    client-certificate-file, client-key-file and root-ca-file must be set, or the node speaks plain text:
 ${listening.join('\n')}`);
+  parts.push(`With a remote signer, the node's comet show-validator prints a dummy key. For gentx and create-validator, use
+   quorumsign keys pubkey.`);
   return parts.join('\n\n   ');
 }
 

@@ -61,7 +61,7 @@ export function parsePeerId(text: string): Uint8Array {
   const whole = multihash !== undefined && length === multihash.length - 2;
   const inline = code === 0 && multihash !== undefined && decodeIdentityKey(multihash.subarray(2)) !== undefined;
   if (multihash === undefined || !whole || !(inline || (code === 0x12 && length === 32))) {
-    const problem = 'expected a peer id, as cometbft show-node-id --libp2p prints it (12D3KooW…)';
+    const problem = 'expected a peer id, as quorumsign keys node-id prints it (12D3KooW…)';
     throw new PrivvalError({ code: 'ADDRESS_INVALID', address: text.slice(0, 100), problem });
   }
   return multihash;

@@ -12,10 +12,11 @@ import { type InitFlags, keysInit, showHomeKey } from './home-key.js';
 import { importPublic } from './import-public.js';
 import { importShare } from './import-share.js';
 import { keysNextFromFile } from './next-from-file.js';
+import { keysNodeId } from './node-id.js';
 import { keysRescue, type RescueFlags } from './rescue.js';
 import { keysRotatePassphrase, type RotateFlags } from './rotate-passphrase.js';
 import { keysNext, keysRemove, keysSwitch, type RemoveFlags } from './rotation.js';
-import { keysShow } from './show.js';
+import { keysPubkey, keysShow } from './show.js';
 import { keysSplit, type SplitFlags } from './split.js';
 
 export function addKeys(keys: Command, { verb, option, globals }: CommandMaker, context: CommandContext): void {
@@ -24,20 +25,25 @@ export function addKeys(keys: Command, { verb, option, globals }: CommandMaker, 
     .addOption(option('--passphrase-file <file>', 'encrypts the key'))
     .action(async (flags: InitFlags, command: Command) => keysInit(flags, globals(command), context));
   verb(keys, 'show', 'public key, address, share fingerprint')
-    .addOption(
-      option(
-        '--prefix <prefix>',
-        'also the address and key in bech32, such as cosmosvalcons, and the key as create-validator takes it',
-      ),
-    )
+    .addOption(option('--prefix <prefix>', 'also the address and key in bech32, such as cosmosvalcons'))
+    .option('--chain-id <id>', 'only this chain')
     .option('--node-identity', "print this cosigner's peer id (for noise://) and its id over tcp instead")
     .addOption(new Option('--home-key', "print this home's public key instead").conflicts('nodeIdentity'))
     .addOption(option('--passphrase-file <file>', 'for --home-key, if the cosigner is stopped'))
     .action(async (flags: GivenShowFlags, command: Command) => {
-      const { prefix, nodeIdentity = false } = flags;
+      const { prefix, chainId, nodeIdentity = false } = flags;
       if (flags.homeKey === true) await showHomeKey(flags.passphraseFile, globals(command), context);
-      else await keysShow({ prefix, nodeIdentity }, globals(command), context);
+      else await keysShow({ prefix, chainId, nodeIdentity }, globals(command), context);
     });
+  verb(keys, 'pubkey', 'the key as gentx, create-validator and assign-consensus-key take it')
+    .option('--chain-id <id>', 'needed if this cosigner signs for several chains')
+    .option('--next', 'the next key of a rotation')
+    .action(async (flags: { chainId?: string; next?: boolean }, command: Command) =>
+      keysPubkey(flags, globals(command), context),
+    );
+  verb(keys, 'node-id', "a node's peer id, for noise://")
+    .argument('<file>', "the node's node_key.json")
+    .action(async (file: string, _flags: object, command: Command) => keysNodeId(file, globals(command), context));
   verb(keys, 'refresh', 'propose new shares for the same cosigners').action(async (_flags: object, command: Command) =>
     keysRefresh(globals(command), context),
   );
@@ -159,6 +165,7 @@ function addRotation(keys: Command, { verb, option, globals }: CommandMaker, con
 
 interface GivenShowFlags {
   readonly prefix?: string;
+  readonly chainId?: string;
   readonly nodeIdentity?: boolean;
   readonly homeKey?: boolean;
   readonly passphraseFile?: string;

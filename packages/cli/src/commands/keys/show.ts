@@ -1,6 +1,6 @@
 /**
- * `keys show`: the validator's public key in the forms that chains use, and this cosigner's
- * identities towards nodes.
+ * `keys show`, `keys pubkey`: the validator's public key in the forms that chains use, and this
+ * cosigner's identities towards nodes.
  */
 
 import { noKeyYet } from '@quorumsign/console';
@@ -21,6 +21,7 @@ import { loadCommandConfig } from '../usable-config.js';
 export interface KeysShowFlags {
   /** Human-readable part of bech32, such as `cosmosvalcons`. */
   readonly prefix: string | undefined;
+  readonly chainId: string | undefined;
   readonly nodeIdentity: boolean;
 }
 
@@ -31,6 +32,7 @@ export interface KeysShowFlags {
 const AMINO_ED25519 = [0x16, 0x24, 0xde, 0x64, 0x20];
 /** BIP 173: bech32 has at most 90 characters. `PREFIXpub1` and 37 bytes leave 20 for the prefix. */
 const PREFIX_PATTERN = /^[a-z][a-z0-9]{0,19}$/;
+const DUMMY_KEY = 'Do not use the key from comet show-validator: a node with a remote signer prints a dummy key.';
 
 /**
  * Public key, address and the fingerprint of this cosigner's verification share, for each chain.
@@ -42,6 +44,45 @@ export async function keysShow(flags: KeysShowFlags, options: GlobalOptions, con
     return;
   }
   assertPrefix(flags.prefix, context);
+  const listed = await keysOf(flags.chainId, options, context);
+  const keys = listed.map(({ chainId, groupKey, ...share }) => {
+    const { address, publicKey, cosmosPublicKey } = publicKeyForms(groupKey);
+    return {
+      chainId,
+      address,
+      publicKey,
+      cosmosPublicKey,
+      ...(flags.prefix === undefined ? {} : cosmosForms(flags.prefix, groupKey)),
+      ...share,
+    };
+  });
+  printAnswer(context, options, {
+    json: keys,
+    text: [...keys.map(keyText), ...(keys.length > 0 ? [DUMMY_KEY] : [])].join('\n\n'),
+  });
+}
+
+/** Prints one key and nothing else, so that a shell can put it into a transaction. */
+export async function keysPubkey(
+  { chainId, next }: { readonly chainId?: string; readonly next?: boolean },
+  options: GlobalOptions,
+  context: CommandContext,
+): Promise<void> {
+  const [key] = await keysOf(chainId, options, context, { needsOne: true });
+  if (key === undefined) throw usageError('This home has no key yet');
+  const json = next ? key.next?.cosmosPublicKey : publicKeyForms(key.groupKey).cosmosPublicKey;
+  if (json === undefined) throw usageError(`${key.chainId} has no next key. Make one with quorumsign keys next`);
+  if (!next && key.next !== undefined)
+    context.stderr.write(`warning: this is the old key of ${key.chainId}. For its next key, add --next\n`);
+  printAnswer(context, options, { json, text: JSON.stringify(json) });
+}
+
+async function keysOf(
+  only: string | undefined,
+  options: GlobalOptions,
+  context: CommandContext,
+  { needsOne = false } = {},
+): Promise<readonly ListedKey[]> {
   const { config, bad } = await loadCommandConfig(options.home, context);
   const listed = await listKeys({
     home: options.home,
@@ -50,40 +91,36 @@ export async function keysShow(flags: KeysShowFlags, options: GlobalOptions, con
     onKeyless: (chainId) => context.stderr.write(`${chainId}: ${noKeyYet(chainId)}\n`),
   });
   for (const note of listed.notes) context.stderr.write(`${withoutControls(note)}\n`);
-  const keys = listed.keys.map(({ chainId, groupKey, ...share }) => {
-    const { address, publicKey } = publicKeyForms(groupKey);
-    return {
-      chainId,
-      address,
-      publicKey,
-      ...(flags.prefix === undefined ? {} : cosmosForms(flags.prefix, groupKey)),
-      ...share,
-    };
-  });
-  printAnswer(context, options, { json: keys, text: keys.map(keyText).join('\n\n') });
+  if (only === undefined) {
+    // A chain without a usable key counts too, because the operator may mean that one.
+    const chainIds = new Set([...config.chains, ...bad.all].map(({ chainId }) => chainId));
+    if (needsOne && chainIds.size > 1) throw usageError('This home has several chains. Give --chain-id');
+    return listed.keys;
+  }
+  const keys = listed.keys.filter(({ chainId }) => chainId === only);
+  if (keys.length === 0) throw usageError(`This home has no key of ${only}. quorumsign keys show lists its keys`);
+  return keys;
 }
 
-/** The forms in which a Cosmos SDK shows and accepts a consensus key. */
+/** The forms in which a Cosmos SDK shows a consensus key. */
 function cosmosForms(prefix: string, groupKey: Uint8Array) {
-  const { address, cosmosPublicKey } = publicKeyForms(groupKey);
+  const { address } = publicKeyForms(groupKey);
   const amino = Uint8Array.from([...AMINO_ED25519, ...groupKey]);
   return {
     bech32Address: bech32.encode(prefix, bech32.toWords(Buffer.from(address, 'hex'))),
     bech32PublicKey: bech32.encode(`${prefix}pub`, bech32.toWords(amino)),
-    cosmosPublicKey,
   };
 }
 
 type ShownKey = Omit<ListedKey, 'groupKey'> &
-  Pick<PublicKeyForms, 'address' | 'publicKey'> &
+  Pick<PublicKeyForms, 'address' | 'publicKey' | 'cosmosPublicKey'> &
   Partial<ReturnType<typeof cosmosForms>>;
 
 function keyText(key: ShownKey): string {
   const lines = [`chain       ${key.chainId}`, `address     ${key.address}`, `public key  ${key.publicKey}`];
-  if (key.cosmosPublicKey !== undefined) {
+  if (key.bech32Address !== undefined)
     lines.push(`bech32      ${key.bech32Address}`, `bech32 pub  ${key.bech32PublicKey}`);
-    lines.push(`pubkey      ${JSON.stringify(key.cosmosPublicKey)}`);
-  }
+  lines.push(`pubkey      ${JSON.stringify(key.cosmosPublicKey)}`);
   lines.push(`share       ${key.identifier}, epoch ${key.epoch}, ${key.shareFingerprint}`);
   if (key.next !== undefined) {
     const { address, fromHeight, cosmosPublicKey } = key.next;

@@ -1,0 +1,37 @@
+/**
+ * Operators type `--chain-id` by habit. So every command takes it in place of its argument
+ * `<chain-id>`, or of `--chain`. It has no environment variable there: one that is left over from
+ * another command must not choose which chain is paused or reset.
+ */
+
+import type { Command } from 'commander';
+import { usageError } from '../errors.js';
+
+/** Call it when the tree of commands is complete. */
+export function addChainIdFlags(command: Command): void {
+  for (const each of command.commands) addChainIdFlags(each);
+  const has = (flag: string): boolean => command.options.some(({ long }) => long === flag);
+  if (has('--chain-id')) return;
+  const [argument] = command.registeredArguments;
+  if (argument?.name() === 'chain-id') {
+    argument.argOptional();
+    command.option('--chain-id <id>', 'the chain, in place of the argument').hook('preAction', () => {
+      const chainId = oneChain(command, command.processedArgs[0]);
+      if (chainId === undefined) command.error("error: missing required argument 'chain-id'");
+      command.processedArgs[0] = chainId;
+    });
+  } else if (has('--chain')) {
+    command.option('--chain-id <id>', 'the same as --chain').hook('preAction', () => {
+      const chain: string | undefined = command.getOptionValue('chain');
+      const typed = command.getOptionValueSource('chain') === 'cli' ? chain : undefined;
+      command.setOptionValue('chain', oneChain(command, typed) ?? chain);
+    });
+  }
+}
+
+function oneChain(command: Command, other: string | undefined): string | undefined {
+  const chainId: string | undefined = command.getOptionValue('chainId');
+  if (chainId !== undefined && other !== undefined && chainId !== other)
+    throw usageError(`The command names two chains, ${other} and ${chainId}. Give one`);
+  return chainId ?? other;
+}
