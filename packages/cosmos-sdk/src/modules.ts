@@ -149,7 +149,7 @@ async function readStore(source: Source, { store, prefix }: typeof VALIDATOR, ad
 
 function recent(answer: Answer, heightMin: bigint): Answer {
   if (answer.height >= heightMin) return answer;
-  throw new QueryError('LAGGING', `the node is at height ${answer.height}, and the chain has reached ${heightMin}`);
+  throw new QueryError('LAGGING', 'the node that answers is behind the chain');
 }
 
 function addressOf(key: Uint8Array): Uint8Array {

@@ -24,8 +24,8 @@ export interface Answer {
   readonly height: bigint;
 }
 
-/** The SDK's `ErrUnknownRequest`, for a path or a store that the chain does not have. */
-const UNKNOWN_REQUEST = 6;
+/** `ErrUnknownRequest`, for a path or a store that the chain lacks. Since SDK 0.50, stores have their own. */
+const UNKNOWN_REQUEST = ['sdk 6', 'store 4'];
 const VALUE_CHARACTERS_MAX = 128 * 1024;
 
 const resultSchema = z.object({
@@ -51,7 +51,7 @@ export async function query(request: Request, path: string, data?: Uint8Array): 
   const response = resultSchema.safeParse(answer.result).data?.response;
   if (response === undefined) throw malformed(path);
   const { code, codespace, log, value, height } = response;
-  if (code === UNKNOWN_REQUEST || (code !== 0 && codespace === '')) return undefined;
+  if (UNKNOWN_REQUEST.includes(`${codespace} ${code}`) || (code !== 0 && codespace === '')) return undefined;
   if (code !== 0) throw new QueryError('UNUSABLE', `the node answers ${path} with the error ${code}`);
   // A store that lacks the height answers as if it lacked the key. Only the log differs.
   if (data !== undefined && !value && log !== '') throw malformed(path);

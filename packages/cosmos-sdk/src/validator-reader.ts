@@ -60,7 +60,7 @@ export class ValidatorReader {
   isDue(keys: readonly Uint8Array[], { endpoints, blocks, isActive }: ChainSight): boolean {
     const nowMs = this.#clock.nowMs();
     if (nowMs < this.#notBeforeMs || keys.length === 0) return false;
-    if (!endpoints.some(({ state }) => state === 'live' || state === 'stale')) return false;
+    if (!endpoints.some(({ state, height }) => height && (state === 'live' || state === 'stale'))) return false;
     const kept = this.#recent(keys.slice(0, 1));
     if (kept === undefined || nowMs - kept.atMs >= USUAL_MS || kept.wasActive !== isActive) return true;
     return blocks.some(

@@ -90,6 +90,6 @@ export class SdkChain {
     if (path.endsWith('/Params')) return found(QueryParamsResponse.encode(this).finish());
     if (path.endsWith('/CurrentPlan')) return found(QueryCurrentPlanResponse.encode(this).finish());
     const store = path.split('/')[2] ?? '';
-    return this.stores.includes(store) ? found(this.values.get(`${store} ${data}`)) : { code: 6, codespace: 'store' };
+    return this.stores.includes(store) ? found(this.values.get(`${store} ${data}`)) : { code: 4, codespace: 'store' };
   }
 }

@@ -15,7 +15,7 @@ interface Entry {
   readonly reader: ValidatorReader;
   readonly endpoints: string;
   readAtMs: number;
-  isFailing: boolean;
+  logged?: string | undefined;
 }
 
 export class ValidatorWatch {
@@ -50,9 +50,9 @@ export class ValidatorWatch {
       entry.readAtMs = this.#clock.nowMs();
       const reason = await entry.reader.read(keys, view).catch(String);
       const isFailing = reason !== undefined && entry.reader.report(keys, view) === undefined;
-      if (isFailing && !entry.isFailing)
+      if (isFailing && reason !== entry.logged)
         this.#logger.info({ chainId: view.chainId, reason }, 'cannot read the Cosmos SDK modules with abci_query');
-      entry.isFailing = isFailing;
+      entry.logged = isFailing ? reason : undefined;
     });
     await Promise.all(readings);
   }
@@ -67,7 +67,7 @@ export class ValidatorWatch {
 
   #newEntry(chainId: string, endpoints: string): Entry {
     const reader = new ValidatorReader((method, params) => this.#watch.request(chainId, method, params), this.#clock);
-    return { reader, endpoints, readAtMs: Number.MIN_SAFE_INTEGER, isFailing: false };
+    return { reader, endpoints, readAtMs: Number.MIN_SAFE_INTEGER };
   }
 }
 
