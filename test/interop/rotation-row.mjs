@@ -100,7 +100,7 @@ async function untilLeaderServes(cluster) {
 }
 
 /** Sends both transactions right after a block, so that the next one has both. Returns its height. */
-async function replace(net, oldKey, nextKey) {
+export async function replace(net, oldKey, nextKey) {
   await net.untilHeight((await net.height()) + 1, WARM_UP_MS_MAX);
   const heights = await Promise.all(
     [`${nextKey}!1`, `${oldKey}!0`].map(async (update) => {

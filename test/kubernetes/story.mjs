@@ -11,6 +11,7 @@ import { Net, SENTRIES } from '../support/chain/net.mjs';
 import { faultsOf, judge } from '../support/chain/outcome.mjs';
 import { root, sleep } from '../support/cluster.mjs';
 import { isBusy } from '../support/patience.mjs';
+import { eventsFromOneFile } from './from-one-file.mjs';
 import {
   allReady,
   changedCopy,
@@ -254,6 +255,7 @@ const EVENTS = [
       await until('all cosigners to be ready', allReady);
     },
   },
+  ...eventsFromOneFile({ program, cluster, names: COSIGNERS, upgrade, emptyVolume }),
 ];
 
 async function emptyVolume(name) {

@@ -98,6 +98,17 @@ export const SUITES = [
     short: [600, "npm run test:kubernetes -- --only 'no event'"],
     long: [1800, 'npm run test:kubernetes'],
   },
+  {
+    name: 'cluster-file',
+    shows: '`cluster apply` with kills, old files and faulty machines',
+    both: [600, 'npm run test:cluster-file'],
+  },
+  {
+    name: 'apply',
+    shows: 'each job from one file, through a real sshd and systemd',
+    short: [600, 'npm run test:apply -- --only move'],
+    long: [2400, 'npm run test:apply'],
+  },
   { name: 'conformance', shows: 'the protocol, beside the reference signer', both: [600, 'npm run test:conformance'] },
   {
     name: 'interop',

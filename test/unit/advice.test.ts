@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { build } from '../../packages/cli/src/program.js';
 import { systemContext } from '../../packages/cli/src/system-context.js';
+import { clusterJsonSchema } from '../../packages/cluster-file/src/index.js';
 import { configSchema } from '../../packages/home/src/config/schema.js';
 import { commandProblems, settingsOf, unknownSettings } from '../support/advice.js';
 import { literalsOf, VALUE } from '../support/literals.js';
@@ -40,7 +41,11 @@ const read = (file: string): string => readFileSync(join(root, file), 'utf8');
 const program = build(systemContext(), () => {});
 // The chart has the settings of quorumsign.yaml under `config`.
 const own = settingsOf(z.toJSONSchema(configSchema, { io: 'input', unrepresentable: 'any' }), 'config.');
-const settings = [...own, ...settingsOf(JSON.parse(read(`${CHART}/values.schema.json`)))];
+const settings = [
+  ...own,
+  ...settingsOf(clusterJsonSchema()),
+  ...settingsOf(JSON.parse(read(`${CHART}/values.schema.json`))),
+];
 
 function problemsIn(texts: readonly string[], { isOurs = true } = {}): string[] {
   const problems = texts

@@ -10,6 +10,7 @@ const PURE = [
   'packages/sign-state/src',
   'packages/raft-ts/src',
   'packages/port-guard/src',
+  'packages/cluster-file/src/plan',
   'packages/cosigner/src/core',
   'packages/cosigner/src/epochs',
   'packages/cosigner/src/recovery',
@@ -26,7 +27,7 @@ const LAYERS = [
   ['keystore', 'peer', 'privval', 'console', 'redis', 'chain-watch', 'cosmos-sdk'],
   ['cosigner', 'privval-conformance', 'chaos'],
   ['home'],
-  ['daemon'],
+  ['daemon', 'cluster-file'],
   ['cli', 'simulator'],
 ];
 
@@ -232,6 +233,18 @@ describe('a store', () => {
 });
 
 describe('a running signer', () => {
+  it('does not load the code for cluster.yaml', () => {
+    const product = ['home', 'daemon', 'cli', 'cosigner'].flatMap((folder) => sources(`packages/${folder}/src`));
+    const isLazy = (file: string) => /home\/src\/apply\/|commands\/cluster\/(?!define)/.test(file);
+    for (const file of product.filter((each) => !isLazy(each))) {
+      const text = readFileSync(file, 'utf8').replace(/^import type .*/gm, '');
+      for (const [, imported = ''] of text.matchAll(/(?:from|import) '([^']+)'/g)) {
+        expect(imported, file).not.toMatch(/^@quorumsign\/(cluster-file|home\/apply)/);
+        expect(imported.startsWith('.') && isLazy(join(file, '..', imported)), `${file}: ${imported}`).toBe(false);
+      }
+    }
+  });
+
   it('does not load the test node with its faults', () => {
     const product = ['home', 'daemon', 'cli', 'cosigner'].flatMap((folder) => sources(`packages/${folder}/src`));
     const isDemo = (file: string) => /\/demo(\/|\.ts$)/.test(relative(root, file));

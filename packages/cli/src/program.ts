@@ -10,6 +10,7 @@ import { configReload, leaderShow, leaderTransfer, status } from './commands/adm
 import { addBackup } from './commands/backup/define.js';
 import { addCerts } from './commands/certs/define.js';
 import { addChainIdFlags } from './commands/chain-id-flag.js';
+import { addClusterFile } from './commands/cluster/define.js';
 import { clusterCreate } from './commands/cluster-create.js';
 import { listOption } from './commands/command-maker.js';
 import { completionScript, SHELLS } from './commands/completion.js';
@@ -52,7 +53,7 @@ export async function run(args: readonly string[], context: CommandContext): Pro
     await program.parseAsync([...args], { from: 'user' });
     return exitCode;
   } catch (error) {
-    if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT_OK : EXIT_USAGE;
+    if (error instanceof CommanderError) return error.exitCode === 0 ? exitCode : EXIT_USAGE;
     context.stderr.write(`quorumsign: ${withoutControls(error instanceof Error ? error.message : String(error))}\n`);
     return exitCodeOf(error);
   }
@@ -105,7 +106,7 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
   };
   addClusterCreate(
     verb(
-      verb(program, 'cluster', 'make a cluster'),
+      verb(program, 'cluster', 'make a cluster, and run it from one file'),
       'create',
       'CA, certificates, key shares and homes for a new cluster',
     ),
@@ -246,6 +247,7 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
       context.stdout.write(completionScript(program, shell));
     });
   addChainIdFlags(program);
+  addClusterFile(program, { verb, option, globals }, context, end);
   return program;
 }
 

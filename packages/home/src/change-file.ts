@@ -60,6 +60,11 @@ export function checksumOf(text: string): string {
 /** @throws HomeError `FILE`; NewerFormatError */
 export async function readChangeFile(path: string): Promise<ChangeFile & { readonly checksum: string }> {
   const text = await readTextFile(path, FILE_BYTES_MAX, 'give the file that quorumsign members change --out wrote');
+  return parseChangeFile(text, path);
+}
+
+/** @param path - for messages. @throws HomeError `FILE`; NewerFormatError */
+export function parseChangeFile(text: string, path: string): ChangeFile & { readonly checksum: string } {
   try {
     const found: unknown = JSON.parse(text);
     assertKnownVersion('change', versionKey(found), path);

@@ -101,12 +101,17 @@ export async function sendBackup(options: BackupOptions, send: (text: string) =>
   return { file: backupName(nameOf(options), Buffer.from(text)), isNew: true, damaged, ...recorded };
 }
 
-function nameOf({ snapshot, seal: lock, now }: BackupOptions): BackupName {
-  const { config, epoch, otherEpochs, digest } = snapshot;
-  const content = createHash('sha256')
+/** The part of a backup's name that stays the same while nothing is new. */
+export function contentName({ digest }: Snapshot, lock: Seal): string {
+  return createHash('sha256')
     .update([digest, ...recipientsOf(lock)].join('\n'))
     .digest('hex')
     .slice(0, 12);
+}
+
+function nameOf({ snapshot, seal: lock, now }: BackupOptions): BackupName {
+  const { config, epoch, otherEpochs } = snapshot;
+  const content = contentName(snapshot, lock);
   return { cosigner: config.cosigner, epoch: epoch.number, otherEpochs, madeAt: now.toISOString(), content };
 }
 

@@ -76,7 +76,7 @@ export async function renewInHome(
   await assertOwnCertificate(join(homePaths(home).tls, 'cert.pem'), { cluster, cosigner });
   const authority = await readClusterAuthority(ca ?? join(dirname(home), 'ca'), elsewhereText(home, cosigner));
   const made = await issue({ authority, cluster, cosigner, days }, context);
-  return await install(home, { made, cluster, cosigner, source: 'the new' }, context);
+  return await installCertificate(home, { made, cluster, cosigner, source: 'the new' }, context);
 }
 
 /** @throws HomeError `USAGE`, `FILE`, `AUTHORITY_KEY_MISSING`, `WOULD_OVERWRITE`; PkiError, KeystoreError */
@@ -111,7 +111,7 @@ export async function installRenewed(
   const remedy = 'check --from: the directory that `quorumsign certs renew --out` made, copied whole';
   const keyPem = (await readSavedFile(join(from, 'key.pem'), true, remedy)).toString('latin1');
   const made = { certificatePem: await readPemText(join(from, 'cert.pem')), keyPem };
-  return await install(home, { made, cluster, cosigner, source: `${from}:` }, context);
+  return await installCertificate(home, { made, cluster, cosigner, source: `${from}:` }, context);
 }
 
 interface Install extends CosignerIdentity {
@@ -120,7 +120,8 @@ interface Install extends CosignerIdentity {
   readonly source: string;
 }
 
-async function install(
+/** Checks the pair against the home's CA first. @throws HomeError; PkiError, KeystoreError */
+export async function installCertificate(
   home: string,
   { made, cluster, cosigner, source }: Install,
   context: Pick<HomeContext, 'now'>,

@@ -45,6 +45,20 @@ export function parseConfig(text: string, file: string, hasShare?: HasShare): Co
   throw configError(found.problems.slice(0, PROBLEMS_MAX).map(({ text }) => text));
 }
 
+/** The same reading and the same messages for another file that people write. @returns what the file says, without defaults */
+export function parseWritten<Schema extends z.ZodType>(schema: Schema, text: string, file: string): z.input<Schema> {
+  const { document, plain, place, ...rest } = readSource(text, file);
+  const problems = [
+    ...groupedNumbers({ document, plain, place, ...rest }).map((problem) => problem.text),
+    ...(schema.safeParse(plain).error?.issues ?? []).slice(0, PROBLEMS_MAX).flatMap((issue) => {
+      const path = issue.path.filter((step) => typeof step !== 'symbol');
+      return describeIssue(document, issue, path, place, schema);
+    }),
+  ];
+  if (problems.length > 0) throw configError(problems);
+  return plain as z.input<Schema>;
+}
+
 /** A configuration without the entries of `chains` that are not valid, and those entries. */
 export interface UsableConfig {
   readonly config: Config;
@@ -195,11 +209,12 @@ function describeIssue(
   issue: z.core.$ZodIssue,
   path: Path,
   place: (offset: number) => string,
+  schema: z.ZodType = configSchema,
 ): string[] {
   const name = path.length === 0 ? '' : `${path.join('.')}: `;
   if (issue.code === 'unrecognized_keys') {
     return issue.keys.slice(0, PROBLEMS_MAX).map((key) => {
-      const known = knownKeysAt(configSchema, path);
+      const known = knownKeysAt(schema, path);
       const nearest = nearestWord(key, known);
       const hint =
         nearest === undefined

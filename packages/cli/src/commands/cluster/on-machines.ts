@@ -1,0 +1,102 @@
+/** An ordinary command with `--file`: its question is asked here, and its flags go to the machines. */
+
+import { type Answer, forward } from '@quorumsign/cluster-file';
+import { readTextFile } from '@quorumsign/home';
+import type { Command } from 'commander';
+import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../../context.js';
+import { CliError, usageError } from '../../errors.js';
+import { EXIT_OK, EXIT_UNREACHABLE, type ExitCode } from '../../exit-code.js';
+import { confirm } from '../confirm.js';
+import { clusterContext } from './file-commands.js';
+
+const STATE_BYTES_MAX = 1024 * 1024;
+const RISKS: Readonly<Record<string, string>> = {
+  resume:
+    'The cluster will sign for this chain. If another signer with this key still runs, or starts again, the validator can double sign and be slashed. Without --state or --floor, this waits for 2 to 20 blocks.',
+  'keys refresh': 'Every cosigner gets new key shares, and needs a new backup.',
+  'keys remove':
+    "Every cosigner's share of this key is destroyed. Check first that the chain has your votes with the other key, and that no transaction waits.",
+  recover:
+    'Every cosigner is stopped, and gets a new store. The validator can double sign if a height is too low, if a destroyed disk still exists, or if a snapshot or clone is not named with --restored.',
+};
+
+/** @throws CliError `USAGE`, `REFUSED`; and as `forward` */
+export async function onMachines(
+  name: string,
+  command: Command,
+  options: GlobalOptions,
+  context: CommandContext,
+): Promise<ExitCode> {
+  const { file, only, state, chainId } = command.opts<{
+    file: string;
+    only: string[];
+    state?: string;
+    chainId?: string;
+  }>();
+  const risk = RISKS[name];
+  let exitCode: ExitCode = EXIT_OK;
+  await forward(clusterContext(context), {
+    file,
+    only,
+    command: name,
+    globals: [`--output=${options.output}`, '--yes'],
+    args: [...flagsOf(command), ...(command.args.length === 0 ? [] : ['--', ...command.args])],
+    stdin: state === undefined ? undefined : await readState(state),
+    approve: async (cluster) => {
+      if (risk !== undefined) await confirm(command.args[0] ?? chainId ?? cluster, risk, options, context);
+    },
+    show: (answers, isEach) => {
+      show(answers, isEach, options, context);
+      const code = answers.find((each) => each.code !== 0)?.code ?? 0;
+      exitCode = ([0, 1, 2, 3, 4, 5] as const).find((each) => each === code) ?? EXIT_UNREACHABLE;
+    },
+  });
+  return exitCode;
+}
+
+function flagsOf(command: Command): string[] {
+  return command.options.flatMap((option) => {
+    const [key, flag] = [option.attributeName(), option.long ?? ''];
+    const value: unknown = command.getOptionValue(key);
+    if (value === undefined || command.getOptionValueSource(key) === 'default' || ['file', 'only'].includes(key))
+      return [];
+    if (key === 'state') return `${flag}=/dev/stdin`;
+    // A path would mean another file there, and a key must not be split on a cosigner.
+    if (key === 'watch' || /<(file|dir)>/.test(option.flags))
+      throw usageError(`${flag} does not go with --file. Leave it out, or run the command in a cosigner's home`);
+    return value === true ? flag : [value].flat().map((each) => `${flag}=${each}`);
+  });
+}
+
+/** The key file lies beside the state, and old nodes have both in one file. Neither may leave this computer. */
+async function readState(file: string): Promise<Uint8Array> {
+  const text = await readTextFile(file, STATE_BYTES_MAX);
+  if (/"(last_)?height"\s*:/.test(text) && !/priv_?key/i.test(text)) return Buffer.from(text);
+  throw usageError(
+    `${file} is no sign state, or has a private key too. Nothing was sent. Give the state alone, or --floor`,
+  );
+}
+
+function show(answers: readonly Answer[], isEach: boolean, options: GlobalOptions, context: CommandContext): void {
+  const named = (name: string, text: string): string => text.trimEnd().replace(/^/gm, `${name}: `);
+  for (const { name, stdout, stderr } of answers) {
+    if (stderr !== '') context.stderr.write(`${withoutControls(named(name, stderr))}\n`);
+    if (options.output === 'text' && stdout !== '')
+      printAnswer(context, options, { json: null, text: isEach ? named(name, stdout) : stdout });
+  }
+  if (options.output === 'text') return;
+  const cosigners = answers.map((each) => ({ name: each.name, exitCode: each.code, answer: jsonOf(each) }));
+  const json = isEach ? { cosigners } : cosigners[0]?.answer;
+  if (json !== null) printAnswer(context, options, { json, text: '' });
+}
+
+function jsonOf({ name, stdout }: Answer): unknown {
+  try {
+    return stdout === '' ? null : JSON.parse(stdout);
+  } catch {
+    throw new CliError({
+      code: 'REFUSED',
+      problem: `The answer of ${name} is no JSON. The command may have run there`,
+    });
+  }
+}

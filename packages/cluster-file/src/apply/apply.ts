@@ -1,0 +1,126 @@
+/** The runner: it observes, plans, takes the first steps, and begins again until no step is left. */
+
+import { type ClusterContext, refused } from '../context.js';
+import { loadFile, withAddresses } from '../file/load.js';
+import { plan } from '../plan/plan.js';
+import { stepText } from '../plan/text.js';
+import type { Plan, Step } from '../plan/types.js';
+import { LOOK_MS, perform, WAIT_MS_MAX } from './perform.js';
+import { Session } from './session.js';
+
+/** These touch no cosigner that runs, so all machines take them at once. */
+const AT_ONCE: readonly Step['kind'][] = ['install', 'secret', 'start', 'backup'];
+/** No step of these kinds changes what the next one of its kind rests on. */
+const TOGETHER: readonly Step['kind'][] = [...AT_ONCE, 'backup-key', 'accept', 'settings', 'certificate'];
+/** A home can change while its backup is fetched. Any other step is taken once. */
+const BACKUPS_MAX = 3;
+/** Far above the steps and waits of the largest cluster. */
+const ROUNDS_MAX = 5000;
+
+export interface PlanRequest {
+  readonly file: string;
+  readonly only?: readonly string[] | undefined;
+  readonly renewCertificates?: boolean | undefined;
+}
+
+export interface ApplyRequest extends PlanRequest {
+  /** Called before the first step, and again before any step that it has not shown. It throws to say no. */
+  approve(plan: Plan): Promise<void>;
+}
+
+/** Changes nothing. @throws HomeError, KeystoreError */
+export async function planFile(context: ClusterContext, request: PlanRequest): Promise<Plan> {
+  return (await begin(context, request)).planNow();
+}
+
+/** @returns the steps that were taken, and what is left. @throws HomeError, KeystoreError, PkiError, MachineError */
+export async function applyFile(context: ClusterContext, request: ApplyRequest): Promise<Plan> {
+  const { session, planNow } = await begin(context, request);
+  const approved = new Set<string>();
+  const done: Step[] = [];
+  let waiting: { readonly sinceMs: number; readonly text: string } | undefined;
+  try {
+    for (let round = 0; round < ROUNDS_MAX; round++, await session.look()) {
+      const next = planNow();
+      const [first] = next.steps;
+      if (first === undefined) return { ...next, steps: done, notes: [...next.notes, ...closingNotes(session)] };
+      const steps = firstSteps(next.steps);
+      assertProgress(steps, done);
+      const isNew = steps.some((step) => !approved.has(stepText(step)));
+      const mustAsk = isNew && first.kind !== 'wait' && (first.kind !== 'backup' || approved.size === 0);
+      if (mustAsk) {
+        await request.approve(next);
+        for (const step of next.steps) approved.add(stepText(step));
+      }
+      // The operator may have thought for an hour, and another run may have worked until the lock.
+      if ((approved.size > 0 && (await session.lock())) || mustAsk) continue;
+      if (first.waitsFor !== undefined) {
+        const nowMs = context.now().getTime();
+        if (waiting?.text !== first.waitsFor) context.tell(`waiting for ${first.waitsFor}`);
+        waiting = { sinceMs: waiting?.sinceMs ?? nowMs, text: first.waitsFor };
+        if (nowMs - waiting.sinceMs > WAIT_MS_MAX)
+          throw refused(
+            `Waited ${WAIT_MS_MAX / 1000} s for ${waiting.text}. See quorumsign status, and run this again`,
+          );
+        await context.sleep(LOOK_MS);
+        continue;
+      }
+      waiting = undefined;
+      await take(session, steps);
+      done.push(...steps);
+    }
+    throw refused('The machines keep changing. See quorumsign status, and run this again');
+  } finally {
+    await session.unlock();
+  }
+}
+
+async function begin(
+  context: ClusterContext,
+  { file, only, renewCertificates }: PlanRequest,
+): Promise<{ session: Session; planNow(): Plan }> {
+  const session = new Session(context, await withAddresses(context, await loadFile(file)), only);
+  await session.look();
+  const renew = renewCertificates ? session.observed.seen.flatMap(({ certificate }) => certificate ?? []) : [];
+  const planNow = (): Plan => plan(session.wanted, session.observed, { only, renew, nowMs: context.now().getTime() });
+  return { session, planNow };
+}
+
+function firstSteps(steps: readonly Step[]): Step[] {
+  const end = steps.findIndex(({ kind }, at) => at > 0 && (kind !== steps[0]?.kind || !TOGETHER.includes(kind)));
+  return steps.slice(0, end < 0 ? undefined : end);
+}
+
+async function take(session: Session, steps: readonly Step[]): Promise<void> {
+  const width = Math.max(...session.hosts.map(({ name }) => name.length));
+  const begun: Promise<void>[] = [];
+  for (const step of steps) {
+    session.context.tell(stepText(step, width));
+    if (AT_ONCE.includes(step.kind)) begun.push(perform(session, step));
+    else await perform(session, step);
+  }
+  // The leases are given back only when every step has ended.
+  await Promise.allSettled(begun);
+  await Promise.all(begun);
+}
+
+function assertProgress(steps: readonly Step[], done: readonly Step[]): void {
+  for (const step of steps) {
+    const times = done.filter((each) => stepText(each) === stepText(step)).length;
+    if (times >= (step.kind === 'backup' ? BACKUPS_MAX : 1))
+      throw refused(`This step was taken, but the machines do not show it. See quorumsign doctor.\n${stepText(step)}`);
+  }
+}
+
+function closingNotes({ wanted, observed }: Session): string[] {
+  const chains = observed.seen.flatMap(({ status }) => status?.chains ?? []);
+  const held = [...new Set(chains.flatMap(({ chainId, pause }) => (pause ? chainId : [])))];
+  const notes: string[] = [];
+  if (held.length > 0)
+    notes.push(`Not signed: ${held.join(', ')}. Stop any other signer, then run quorumsign resume CHAIN --file FILE`);
+  if (wanted.hasCaKey || wanted.backupKeys.length > 0)
+    notes.push(
+      `Move the directory ${wanted.offline} off this computer. Its keys admit new cosigners, and open the backups`,
+    );
+  return notes;
+}

@@ -1,0 +1,60 @@
+/** Fetches a backup. It gets its name only when it has passed the checks, so a bad one never counts. */
+
+import { rename, rm } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { loadFrost } from '@quorumsign/frost';
+import { isOfEpoch, openBackup } from '@quorumsign/home';
+import { checksumOfBackup, parseBackupName } from '@quorumsign/home/apply';
+import { readBackupKey, replacePrivateFile, syncFolder, unsealFile } from '@quorumsign/keystore';
+import { z } from 'zod';
+import { refused } from '../context.js';
+import { makeIgnoredDirectory } from './offline.js';
+import type { Session } from './session.js';
+
+const answerSchema = z.object({ name: z.string().max(255), text: z.string() });
+const NO_PASSPHRASE = { passphrase: async (): Promise<undefined> => undefined };
+
+/** @throws HomeError `REFUSED`; BackupError, KeystoreError, MachineError */
+export async function fetchBackup(session: Session, cosigner: string): Promise<void> {
+  const { backups, backupKeys, offline } = session.wanted;
+  if (backups === undefined) return;
+  const { name, text } = await session.host(cosigner).part(answerSchema, { do: 'backup' });
+  const bytes = Buffer.from(text);
+  const said = parseBackupName(name);
+  if (name !== basename(name) || said?.cosigner !== cosigner || said.checksum !== checksumOfBackup(bytes))
+    throw refused(`The backup of ${cosigner} is not what its name says, and was not kept`);
+  const sealed = await unsealFile(name, bytes, NO_PASSPHRASE);
+  if (sealed.kind !== 'missing' || sealed.needs !== 'key')
+    throw refused(`The backup of ${cosigner} is not encrypted to a backup key, and was not kept`);
+  const recipients = session.seen(cosigner)?.settings?.keys?.backup ?? [];
+  const key = backupKeys.find(({ recipient }) => recipients.includes(recipient));
+  const unchecked = join(backups, `${cosigner}.unchecked`);
+  await makeIgnoredDirectory(backups);
+  await replacePrivateFile(unchecked, bytes);
+  try {
+    if (key !== undefined) await assertComplete(session, cosigner, { file: unchecked, keyFile: key.file });
+    await rename(unchecked, join(backups, name));
+    await syncFolder(backups);
+  } finally {
+    await rm(unchecked, { force: true });
+  }
+  const unopened = `whole, but NOT OPENED: its key is not in ${offline}. Try it with quorumsign backup verify`;
+  session.context.tell(`  ${name}: ${key === undefined ? unopened : 'every key share fits its public key'}`);
+}
+
+async function assertComplete(
+  session: Session,
+  cosigner: string,
+  { file, keyFile }: { readonly file: string; readonly keyFile: string },
+): Promise<void> {
+  const { identity } = await readBackupKey(keyFile);
+  const { config, epoch, shares, missing } = await openBackup(file, { identity, ...NO_PASSPHRASE }, await loadFrost());
+  const good = shares.filter((share) => share.verdict === 'good' && isOfEpoch(share, epoch));
+  const seen = session.seen(cosigner);
+  const isOwn = config.cluster === session.wanted.cluster && config.cosigner === cosigner;
+  const hasAll = seen?.keys.every((key) => good.some(({ address }) => address === key.address));
+  if (!isOwn || !hasAll || missing.length > 0 || epoch.number < (seen?.epoch?.number ?? 0))
+    throw refused(
+      `The backup of ${cosigner} lacks a key share or a certificate, and was not kept. See quorumsign doctor`,
+    );
+}

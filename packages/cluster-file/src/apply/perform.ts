@@ -1,0 +1,106 @@
+/** Takes one step of a plan. Whether it may be taken is for the planner to say. */
+
+import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { fileProblem } from '@quorumsign/home';
+import { PREPARED_KEY_FILE } from '@quorumsign/home/apply';
+import { writePrivateFile } from '@quorumsign/keystore';
+import { z } from 'zod';
+import { refused } from '../context.js';
+import { releaseOf, serviceOf } from '../file/schema.js';
+import type { Host } from '../machines/host.js';
+import { SERVICE } from '../machines/scripts.js';
+import type { Step } from '../plan/types.js';
+import { fetchBackup } from './backups.js';
+import { admit, approve, deal, settingsText } from './deliveries.js';
+import { issueCertificate, makeBackupKey } from './offline.js';
+import type { Session } from './session.js';
+
+export const LOOK_MS = 1000;
+export const WAIT_MS_MAX = 120_000;
+/** An archive has about 40 MB. */
+const UPLOAD_MS_MAX = 8 * 60_000;
+/** Where the Helm chart mounts it. */
+const POD_PASSPHRASE = '/run/quorumsign/passphrase';
+
+/** @throws HomeError, KeystoreError, PkiError, MachineError */
+export async function perform(session: Session, step: Step): Promise<void> {
+  const { run, wanted } = session;
+  const host = (): Host => session.host(step.name);
+  switch (step.kind) {
+    case 'install':
+      return await install(session, host());
+    case 'secret':
+      return await makeSecret(host());
+    case 'backup-key':
+      return await makeBackupKey(wanted, step.name);
+    case 'deal':
+      return await deal(session, step);
+    case 'accept':
+      return await host().change({ do: 'accept', run });
+    case 'pin':
+      return await writePrivateFile(wanted.pin.file, session.observed.seen.find(({ ca }) => ca)?.ca ?? '');
+    case 'start':
+    case 'restart':
+      return await activate(session, host(), step.kind);
+    case 'settings':
+      return await host().change({ do: 'settings', run, text: settingsText(step.settings), needs: step.needs });
+    case 'certificate':
+      return await host().change({ do: 'certificate', run, ...(await issueCertificate(session, step.name)) });
+    case 'generate': {
+      const made = z.object({ address: z.hex().length(40) });
+      const { address } = await host().ask(made, ['keys', 'generate', `--chain-id=${step.chainId}`]);
+      return session.context.tell(`The validator of ${step.chainId} has the address ${address}`);
+    }
+    case 'admit':
+      return await admit(session, step);
+    case 'approve':
+      return await approve(session, step);
+    case 'backup':
+      return await fetchBackup(session, step.name);
+    case 'wait':
+      return;
+  }
+}
+
+async function install({ wanted }: Session, host: Host): Promise<void> {
+  const { archive = '', name = '' } = releaseOf(wanted, host.entry) ?? {};
+  const stdin = await readFile(archive).catch((error: unknown) => {
+    throw refused(`The release ${archive} cannot be read: ${fileProblem(error)}`);
+  });
+  const sums = join(dirname(archive), 'SHA256SUMS');
+  const line = `${createHash('sha256').update(stdin).digest('hex')}  ${basename(archive)}`;
+  if (existsSync(sums) && !(await readFile(sums, 'utf8')).includes(line))
+    throw refused(`${archive} does not have the checksum in ${sums}. Copy both again`);
+  await host.script('install', [name], { stdin, timeoutMs: UPLOAD_MS_MAX });
+}
+
+async function makeSecret(host: Host): Promise<void> {
+  const init = (passphraseFile: string): string[] =>
+    host.command([
+      'keys',
+      'init',
+      `--passphrase-file=${passphraseFile}`,
+      `--out=${join(host.home, PREPARED_KEY_FILE)}`,
+    ]);
+  if (serviceOf(host.entry) === 'helm') await host.must(init(POD_PASSPHRASE));
+  else await host.script('secret', init('/dev/stdin'));
+}
+
+/** Returns when the cosigner answers. */
+async function activate({ context, wanted }: Session, host: Host, verb: 'start' | 'restart'): Promise<void> {
+  // A cosigner that runs is not stopped for a program that would refuse its home.
+  if (verb === 'restart') await host.must(host.command(['config', 'check']));
+  await host.script('activate', [verb, releaseOf(wanted, host.entry)?.name ?? '']);
+  const endMs = context.now().getTime() + WAIT_MS_MAX;
+  while (context.now().getTime() < endMs) {
+    await context.sleep(LOOK_MS);
+    if ((await host.run(host.command(['leader', 'show']))).code === 0) return;
+    if ((await host.run(['systemctl', '-q', 'is-failed', SERVICE])).code === 0) break;
+  }
+  throw refused(
+    `${host.name} does not start, so no other cosigner was stopped. Read why there: journalctl -u ${SERVICE}`,
+  );
+}

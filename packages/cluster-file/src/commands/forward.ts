@@ -1,0 +1,242 @@
+/** Runs an ordinary command for the whole cluster: on one cosigner, or on each, as the manual has it. */
+
+import { decodeChange, parseDurationMs } from '@quorumsign/home';
+import { chainOfKeyId } from '@quorumsign/sign-state';
+import { z } from 'zod';
+import { fetchBackup } from '../apply/backups.js';
+import { approveOn, settingsText } from '../apply/deliveries.js';
+import { LOOK_MS, WAIT_MS_MAX } from '../apply/perform.js';
+import { Session } from '../apply/session.js';
+import { type ClusterContext, messageOf, refused } from '../context.js';
+import { loadFile } from '../file/load.js';
+import { serviceOf } from '../file/schema.js';
+import { NO_ANSWER, type Outcome } from '../machines/machine.js';
+import { SERVICE } from '../machines/scripts.js';
+import { isWantedChange } from '../plan/members.js';
+import { identityProblems } from '../plan/refusals.js';
+import type { Seen } from '../plan/types.js';
+
+/** `resume` may wait for 20 slow blocks. */
+const COMMAND_MS_MAX = 15 * 60_000;
+const URGENT: readonly string[] = ['pause', 'resume', 'recover'];
+const READS: readonly string[] = ['status', 'explain', 'doctor', 'keys show'];
+
+export interface ForwardRequest {
+  readonly file: string;
+  readonly only: readonly string[];
+  /** Such as `keys next`. */
+  readonly command: string;
+  /** The global flags. */
+  readonly globals: readonly string[];
+  /** The command's own flags, each as `--name=value`, and then its arguments. */
+  readonly args: readonly string[];
+  readonly stdin?: Uint8Array | undefined;
+  /** Asks the operator, once for all machines. It throws to say no. */
+  approve(cluster: string): Promise<void>;
+  /** Gets the answers before any backup is fetched. `isEach`: every machine has its own. */
+  show(answers: readonly Answer[], isEach: boolean): void;
+}
+
+export interface Answer extends Outcome {
+  readonly name: string;
+}
+
+/** @throws HomeError, KeystoreError, MachineError */
+export async function forward(context: ClusterContext, request: ForwardRequest): Promise<void> {
+  const session = new Session(context, await loadFile(request.file), request.only);
+  await session.look();
+  const { seen, away, unreadable } = session.observed;
+  const problems = identityProblems(session.wanted, seen);
+  if (problems.length > 0) throw refused(problems.join('\n'));
+  for (const { name, reason } of away) context.tell(`!! ${name} is away: ${reason}`);
+  for (const { name, reason } of unreadable) context.tell(`!! ${name}: ${reason}`);
+  await request.approve(session.wanted.cluster);
+  try {
+    const answers = await runCommand(session, request);
+    request.show(answers, ['doctor', 'keys show', 'keys remove', 'recover'].includes(request.command));
+    if (READS.includes(request.command) || answers.some(({ code }) => code !== 0)) return;
+    if (session.wanted.backups === undefined) return;
+    // Votes are missed until the operator's next step, so nothing may hold it up.
+    if (URGENT.includes(request.command))
+      return context.tell('Afterwards, quorumsign cluster apply fetches backups that know of this');
+    // The command has worked, and a script must not repeat it because of a backup.
+    await fetchNewBackups(session).catch((error: unknown) =>
+      context.tell(`!! A backup is missing, so run quorumsign cluster apply. ${messageOf(error)}`),
+    );
+  } finally {
+    await session.unlock();
+  }
+}
+
+async function runCommand(session: Session, request: ForwardRequest): Promise<Answer[]> {
+  const on = (name: string): Promise<Answer> => runOn(session, name, request);
+  switch (request.command) {
+    case 'doctor':
+    case 'keys show':
+      return await Promise.all(session.hosts.map(({ name }) => on(name)));
+    case 'pause':
+    case 'resume':
+      return [await untilConfirmed(session, on)];
+    case 'keys generate':
+      // For any other chain, the command would make a whole key on that cosigner.
+      if (entryOf(session.seen(best(session)), flagOf(request, 'chain-id'))?.key !== 'generate')
+        throw refused('Add the chain to the file with key: generate, and run quorumsign cluster apply');
+      return [await on(best(session))];
+    case 'keys next':
+      await permitNextKey(session, flagOf(request, 'chain-id'), 'generate');
+      return [await on(best(session))];
+    case 'keys remove':
+      return await removeKey(session, request);
+    case 'keys refresh':
+      return [await refresh(session, request)];
+    case 'recover':
+      return await recover(session, request);
+    default:
+      return [await on(best(session))];
+  }
+}
+
+async function runOn(session: Session, name: string, request: ForwardRequest): Promise<Answer> {
+  const { command, globals, args, stdin } = request;
+  if (session.observed.away.some((each) => each.name === name))
+    return { name, code: NO_ANSWER, stdout: '', stderr: '' };
+  const host = session.host(name);
+  const timeoutMs = COMMAND_MS_MAX + (parseDurationMs(flagOf(request, 'wait')) ?? 0);
+  return {
+    name,
+    ...(await host.run(host.command([...globals, ...command.split(' '), ...args]), { stdin, timeoutMs })),
+  };
+}
+
+function flagOf({ args }: ForwardRequest, name: string): string {
+  return args.find((each) => each.startsWith(`--${name}=`))?.slice(name.length + 3) ?? '';
+}
+
+function entryOf(machine: Seen | undefined, id: string): NonNullable<Seen['settings']>['chains'][number] | undefined {
+  return machine?.settings?.chains.find(({ chainId }) => chainId === id);
+}
+
+/** The cosigners that know most come first. */
+function ranked({ observed }: Session): string[] {
+  const rank = ({ status, hasStore }: Seen): number =>
+    status?.ready ? 3 + status.chains.length : status ? 2 : Number(hasStore);
+  return observed.seen.toSorted((a, b) => rank(b) - rank(a)).map(({ name }) => name);
+}
+
+function best(session: Session): string {
+  const [name] = ranked(session);
+  if (name === undefined) throw refused('No machine of the cluster can be used. Run the command on a cosigner itself');
+  return name;
+}
+
+/** A cluster with a safety margin needs the same word from several cosigners. Any other refusal stands. */
+async function untilConfirmed(session: Session, on: (name: string) => Promise<Answer>): Promise<Answer> {
+  let answer = await on(best(session));
+  for (const name of ranked(session).slice(1))
+    if (answer.code !== 0 && /\bUNCONFIRMED\b/.test(answer.stderr) && session.seen(name)?.status)
+      answer = await on(name);
+  return answer;
+}
+
+async function permitNextKey(session: Session, chainId: string, nextKey: 'generate' | undefined): Promise<void> {
+  if (await session.lock()) await session.look();
+  for (const machine of session.observed.seen) {
+    const { name, entry, settings, needs } = machine;
+    const listed = entryOf(machine, chainId);
+    if (!settings || !listed || serviceOf(entry) === 'helm' || (listed.nextKey === nextKey && needs !== 'reload'))
+      continue;
+    const text = settingsText({
+      ...settings,
+      chains: settings.chains.map((each) => (each === listed ? { ...each, nextKey } : each)),
+    });
+    await session.host(name).change({ do: 'settings', run: session.run, text, needs: 'reload' });
+  }
+}
+
+/** The first refusal ends it. A second run leaves out the machines that are done. */
+async function removeKey(session: Session, request: ForwardRequest): Promise<Answer[]> {
+  const address = flagOf(request, 'address').toUpperCase();
+  const chainId = flagOf(request, 'chain-id');
+  const { seen, away, unreadable } = session.observed;
+  const holders = seen.filter(({ keys }) =>
+    keys.some((key) => key.address === address && chainOfKeyId(key.keyId) === chainId),
+  );
+  const answers: Answer[] = [];
+  await session.lock();
+  for (const name of holders.length === 0 ? [best(session)] : holders.map((each) => each.name)) {
+    answers.push(await runOn(session, name, request));
+    if (answers.at(-1)?.code !== 0) return answers;
+  }
+  await session.look();
+  await permitNextKey(session, chainId, undefined);
+  const stderr = 'It may still have its share. Run this again when it is back';
+  return [...answers, ...[...away, ...unreadable].map(({ name }) => ({ name, code: NO_ANSWER, stdout: '', stderr }))];
+}
+
+async function refresh(session: Session, { globals }: ForwardRequest): Promise<Answer> {
+  const { context, wanted } = session;
+  if (await session.lock()) await session.look();
+  const { seen } = session.observed;
+  const name = best(session);
+  const from = session.seen(name)?.epoch;
+  if (from === undefined || seen.filter(({ status }) => status).length < wanted.cosigners.length)
+    throw refused('A refresh needs every cosigner. See quorumsign status');
+  const propose = async () => {
+    const made = await session.host(name).ask(z.object({ id: z.string(), change: z.string() }), ['keys', 'refresh']);
+    return { id: made.id, change: decodeChange(made.change) };
+  };
+  const change = seen.find(({ underWay }) => underWay)?.underWay ?? (await propose());
+  if (!isWantedChange(wanted, { from, add: [], renew: [], remove: [] }, change))
+    throw refused('The proposed members are not those of the file. See quorumsign cluster plan');
+  for (const each of seen) if (each.underWay?.id !== change.id) await approveOn(session, each.name, change);
+  const { epoch } = change.change;
+  for (const endMs = context.now().getTime() + WAIT_MS_MAX; context.now().getTime() < endMs; ) {
+    await context.sleep(LOOK_MS);
+    await session.look();
+    if (seen.map((each) => session.seen(each.name)).some((now) => now?.epoch?.number !== epoch || now.underWay))
+      continue;
+    const text = `Every cosigner has new key shares, of epoch ${epoch}`;
+    return {
+      name,
+      code: 0,
+      stdout: globals.includes('--output=json') ? JSON.stringify({ id: change.id, epoch }) : text,
+      stderr: '',
+    };
+  }
+  throw refused('The refresh has not ended yet. See quorumsign members show on a cosigner');
+}
+
+/** One machine gets the answers and makes the plan. The others compute it again, and approve it. */
+async function recover(session: Session, request: ForwardRequest): Promise<Answer[]> {
+  if (await session.lock()) await session.look();
+  const { seen } = session.observed;
+  if (seen.some(({ status }) => status?.ready))
+    throw refused(
+      'The cluster can sign, so nothing was stopped. To replace a lost cosigner, run quorumsign cluster apply',
+    );
+  const takers = seen.filter(({ name, hasShares }) => hasShares && !request.args.includes(`--lost=${name}`));
+  const unnamed = session.wanted.cosigners.find(
+    ({ name }) =>
+      takers.every((each) => each.name !== name) &&
+      !request.args.some((arg) => [`--lost=${name}`, `--destroyed=${name}`].includes(arg)),
+  );
+  if (unnamed !== undefined || takers.length === 0)
+    throw refused(
+      `${unnamed?.name ?? 'A cosigner'} cannot take part. Restore its backup there, or name it with --lost`,
+    );
+  const services = seen.filter(({ entry, status }) => serviceOf(entry) === 'systemd' && status);
+  for (const { name } of services) await session.host(name).must(['systemctl', 'stop', SERVICE]);
+  // All begin at once here, so nobody has to be waited for as long as by hand.
+  const wait = `--wait=${flagOf(request, 'wait') || '2m'}`;
+  const answers = request.args.filter((each) => each !== wait);
+  return await Promise.all(
+    takers.map(({ name }, at) => runOn(session, name, { ...request, args: [wait, ...(at === 0 ? answers : [])] })),
+  );
+}
+
+async function fetchNewBackups(session: Session): Promise<void> {
+  await session.look();
+  for (const { name, backup } of session.observed.seen)
+    if (backup && !session.wanted.fetched.some(({ cosigner, content }) => cosigner === name && content === backup))
+      await fetchBackup(session, name);
+}

@@ -1,0 +1,20 @@
+/** What this package needs from the outside. */
+
+import { type HomeContext, HomeError } from '@quorumsign/home';
+import type { CosignerEntry, Wanted } from './file/schema.js';
+import type { Machine } from './machines/machine.js';
+
+export interface ClusterContext extends HomeContext {
+  connect(entry: CosignerEntry, wanted: Pick<Wanted, 'sshConfig'>): Machine;
+  sleep(ms: number): Promise<void>;
+  /** Progress. The text may come from a machine, so the caller removes its escape codes. */
+  tell(text: string): void;
+}
+
+export function refused(problem: string): HomeError {
+  return new HomeError({ code: 'REFUSED', problem });
+}
+
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}

@@ -1,0 +1,70 @@
+/** Reads cluster.yaml, and what lies beside it. Paths start at the file's directory. */
+
+import { existsSync } from 'node:fs';
+import { readdir } from 'node:fs/promises';
+import { dirname, isAbsolute, join } from 'node:path';
+import { loadFrost } from '@quorumsign/frost';
+import { dealKey, type HomeContext, listBackups, readIfWhole, readTextFile } from '@quorumsign/home';
+import { CONFIG_BYTES_MAX, parseWritten } from '@quorumsign/home/apply';
+import { readBackupKey } from '@quorumsign/keystore';
+import { clusterSchema, type Wanted } from './schema.js';
+
+const BACKUP_KEY = /^(.+)-backup(?:-\w+)?\.key$/;
+
+/** No key is read. @throws HomeError `FILE`, `CONFIG` */
+export async function loadFile(path: string): Promise<Wanted> {
+  const file = parseWritten(clusterSchema, await readTextFile(path, CONFIG_BYTES_MAX), path);
+  const at = (name: string): string => (isAbsolute(name) ? name : join(dirname(path), name));
+  const beside = (name: string | undefined): string | undefined => name && at(name);
+  return {
+    ...file,
+    release: beside(file.release),
+    sshConfig: beside(file.sshConfig),
+    backups: beside(file.backups),
+    offline: at(file.offline ?? 'offline'),
+    cosigners: file.cosigners.map((entry) => ({
+      ...entry,
+      release: beside(entry.release),
+      home: entry.local ? beside(entry.home) : entry.home,
+    })),
+    chains: file.chains.map((chain) => ({ ...chain, keyFile: beside(chain.keyFile) })),
+    // Named after the cluster, so that an older copy of the file in this directory finds it too.
+    pin: await readPin(at(`${encodeURIComponent(file.cluster)}.ca.pem`)),
+    hasCaKey: false,
+    addresses: new Map(),
+    backupKeys: [],
+    fetched: [],
+  };
+}
+
+/** Finds out whose keys the key files are. @throws KeystoreError */
+export async function withAddresses(context: HomeContext, wanted: Wanted): Promise<Wanted> {
+  const addresses = new Map<string, string>();
+  for (const { chainId, keyFile } of wanted.chains) {
+    if (keyFile === undefined || !existsSync(keyFile)) continue;
+    // A trial split finds a damaged file before any machine is changed.
+    const trial = await dealKey({ keyFile, threshold: 2, identifiers: [1, 2], epoch: 1 }, await loadFrost(), context);
+    for (const share of trial.shares) share.destroy();
+    addresses.set(chainId, trial.address);
+  }
+  return { ...wanted, addresses };
+}
+
+/** Looks again at the files that `apply` writes on this computer. @throws HomeError `FILE`; KeystoreError */
+export async function withLocalFiles(wanted: Wanted): Promise<Wanted> {
+  const { offline, backups } = wanted;
+  const backupKeys: Wanted['backupKeys'][number][] = [];
+  for (const found of existsSync(offline) ? (await readdir(offline)).sort() : []) {
+    const [name, file] = [BACKUP_KEY.exec(found)?.[1], join(offline, found)];
+    if (name !== undefined) backupKeys.push({ name, file, recipient: (await readBackupKey(file)).recipient });
+  }
+  const fetched: Wanted['fetched'][number][] = [];
+  for (const backup of backups !== undefined && existsSync(backups) ? await listBackups(backups) : [])
+    if ((await readIfWhole(backup)) !== undefined) fetched.push(backup);
+  const hasCaKey = existsSync(join(offline, 'ca', 'ca-key.pem'));
+  return { ...wanted, pin: await readPin(wanted.pin.file), hasCaKey, backupKeys, fetched };
+}
+
+async function readPin(file: string): Promise<Wanted['pin']> {
+  return { file, ca: existsSync(file) ? await readTextFile(file, CONFIG_BYTES_MAX) : undefined };
+}

@@ -1,0 +1,149 @@
+/** The shape of cluster.yaml. Chain entries and settings are those of quorumsign.yaml. */
+
+import {
+  CHAINS_MAX,
+  chainIdText,
+  configSchema,
+  cosignerName,
+  peerAddress,
+  type RpcConfig,
+  thresholdProblem,
+  typedNameProblem,
+} from '@quorumsign/home';
+import { z } from 'zod';
+
+/** The name that `npm run release` gives an archive. */
+export const ARCHIVE: RegExp = /(?:^|\/)(quorumsign-(\d+\.\d+\.\d+)-linux-(?:x64|arm64))\.tar\.gz$/;
+
+/** ssh and kubectl would read a dash at the beginning as an option. */
+const argument = z
+  .string()
+  .regex(/^[^-\p{C}]\P{C}{0,1000}$/u, 'give a text without control characters or a dash in front');
+const release = argument.regex(ARCHIVE, 'give the path of an archive, named as in a release');
+const { shape } = configSchema;
+
+const settings = configSchema
+  .omit({ version: true, cluster: true, cosigner: true, threshold: true, cosigners: true, chains: true })
+  .partial();
+
+/** Whether a chain may be signed is for `resume` and `pause` to say, so the file has no floor. */
+const chain = shape.chains.element.omit({ floor: true, standBy: true, nextKey: true });
+
+const cosigner = z.strictObject({
+  name: cosignerName,
+  address: peerAddress.describe('Where the other cosigners dial this one'),
+  ssh: argument.regex(/^[\w.@:/%[\]-]+$/, 'give a destination of ssh, such as root@10.0.1.5').optional(),
+  kubectl: z.strictObject({ namespace: argument, context: argument.optional() }).optional(),
+  local: z.literal(true).optional(),
+  sudo: z.boolean().optional().describe('The login is not root, and may use sudo without a password'),
+  home: argument.optional().describe('A home that you start yourself, without the service'),
+  replaces: cosignerName.optional().describe('The member that leaves for this one'),
+  release: release.optional(),
+  settings: settings.optional(),
+  chains: z.record(chainIdText, chain.omit({ chainId: true }).partial()).optional(),
+});
+
+const fields = z.strictObject({
+  cluster: shape.cluster,
+  threshold: shape.threshold,
+  release: release.optional().describe('The archive that is installed on each machine'),
+  sshConfig: argument.optional(),
+  offline: argument.optional().describe('The directory with the CA and the backup keys'),
+  backups: argument.optional().describe('The directory for the fetched backups'),
+  cosigners: z.array(cosigner).min(2, 'give at least 2 cosigners'),
+  chains: z
+    .array(chain.extend({ keyFile: argument.optional().describe('An existing key, which is split on this computer') }))
+    .min(1, 'give at least one chain')
+    .max(CHAINS_MAX),
+  settings: settings.optional(),
+  remove: z
+    .strictObject({ cosigners: z.array(cosignerName).optional(), chains: z.array(chainIdText).optional() })
+    .optional(),
+});
+
+export const clusterSchema = fields.superRefine((file, context) => {
+  const add = (path: (string | number)[], message: string | undefined): void => {
+    if (message !== undefined) context.addIssue({ code: 'custom', path, message });
+  };
+  add(['threshold'], thresholdProblem(file.threshold, file.cosigners.length));
+  const ids = file.chains.map(({ chainId }) => chainId);
+  const leaving = leavers(file);
+  const seen = new Set<string>();
+  for (const [at, entry] of file.cosigners.entries()) {
+    const { name, address, ssh, kubectl, local, home, chains = {} } = entry;
+    const path = ['cosigners', at];
+    if ([ssh, kubectl, local].filter(Boolean).length !== 1) add(path, 'give one of ssh, kubectl and local');
+    if (leaving.includes(name)) add(path, `${name} is also replaced or removed. Take one of the two out`);
+    const machine = JSON.stringify([ssh, kubectl && name, home]);
+    for (const [what, value] of Object.entries({ name, address, machine })) {
+      if (seen.has(`${what} ${value}`)) add(path, `another entry has the same ${what}`);
+      seen.add(`${what} ${value}`);
+    }
+    for (const [id, { rpc }] of Object.entries(chains))
+      add([...path, 'chains', id], ids.includes(id) ? secretProblem(rpc) : 'the file has no such chain');
+  }
+  for (const [at, { chainId, key, keyFile, keyOf, rpc }] of file.chains.entries()) {
+    const path = ['chains', at];
+    add(path, typedNameProblem(chainId) ?? secretProblem(rpc));
+    if (ids.indexOf(chainId) < at || file.remove?.chains?.includes(chainId)) add(path, `the file has ${chainId} twice`);
+    if (keyFile !== undefined && (key ?? keyOf) !== undefined) add(path, 'give only one of keyFile, key and keyOf');
+  }
+});
+
+export type ClusterFile = z.input<typeof fields>;
+export type CosignerEntry = ClusterFile['cosigners'][number];
+/** A quorumsign.yaml as it is written, without defaults. */
+export type Settings = z.input<typeof configSchema>;
+
+/** The file with absolute paths, and what lies beside it on this computer. */
+export interface Wanted extends ClusterFile {
+  readonly offline: string;
+  /** The CA's certificate, beside the file. It says that this cluster was made, and which one it is. */
+  readonly pin: { readonly file: string; readonly ca: string | undefined };
+  readonly hasCaKey: boolean;
+  /** By chain: the validator's address, if its key file is there. */
+  readonly addresses: ReadonlyMap<string, string>;
+  /** The backup keys in `offline`. */
+  readonly backupKeys: readonly { readonly name: string; readonly recipient: string; readonly file: string }[];
+  /** The whole backups in `backups`. */
+  readonly fetched: readonly { readonly cosigner: string; readonly content: string }[];
+}
+
+export function clusterJsonSchema(): object {
+  return z.toJSONSchema(fields, { io: 'input', unrepresentable: 'any', target: 'draft-7' });
+}
+
+export function leavers(
+  file: Pick<ClusterFile, 'remove'> & { cosigners: Pick<CosignerEntry, 'replaces'>[] },
+): string[] {
+  return [...(file.remove?.cosigners ?? []), ...file.cosigners.flatMap(({ replaces }) => replaces ?? [])];
+}
+
+/** Who installs, starts and stops this cosigner. */
+export function serviceOf({ kubectl, home }: CosignerEntry): 'systemd' | 'helm' | 'operator' {
+  if (kubectl !== undefined) return 'helm';
+  return home === undefined ? 'systemd' : 'operator';
+}
+
+export interface Release {
+  readonly archive: string;
+  readonly name: string;
+  readonly version: string;
+}
+
+export function releaseOf(file: Pick<ClusterFile, 'release'>, entry: CosignerEntry): Release | undefined {
+  const archive = entry.release ?? file.release ?? '';
+  const [, name, version] = ARCHIVE.exec(archive) ?? [];
+  return name && version && serviceOf(entry) === 'systemd' ? { archive, name, version } : undefined;
+}
+
+/** Such an endpoint stays in the quorumsign.yaml of its machine, and out of the file. */
+export function hasSecret(endpoint: string | RpcConfig): boolean {
+  const urls = typeof endpoint === 'string' ? [endpoint] : [endpoint.url, endpoint.proxy ?? ''];
+  return urls.some((url) => URL.canParse(url) && new URL(url).password + new URL(url).search !== '');
+}
+
+function secretProblem(rpc: readonly RpcConfig[] = []): string | undefined {
+  if (!rpc.some(hasSecret)) return undefined;
+  return 'an RPC URL has a password or a query, and this file holds no secrets. Use passwordFile or headersFile';
+}

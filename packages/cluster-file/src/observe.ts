@@ -1,0 +1,93 @@
+/** Asks every machine what it has. Only the planner judges the answers. */
+
+import { X509Certificate } from 'node:crypto';
+import { configSchema, decodeChange } from '@quorumsign/home';
+import { type HomeReport, parseChangeFile, parseWritten, reportSchema } from '@quorumsign/home/apply';
+import { z } from 'zod';
+import { type ClusterContext, messageOf, refused } from './context.js';
+import { releaseOf, serviceOf, type Wanted } from './file/schema.js';
+import { Host, MachineError } from './machines/host.js';
+import type { Observed, Seen } from './plan/types.js';
+
+const probeSchema = z.object({
+  id: z.string().max(64),
+  linked: z.string().max(255),
+  has: z.object({ program: z.boolean(), release: z.boolean(), user: z.boolean(), files: z.boolean() }),
+});
+
+const NOTHING: HomeReport = {
+  hasStore: false,
+  hasShares: false,
+  isEncrypted: true,
+  formerMembers: [],
+  keys: [],
+  held: [],
+};
+
+/** @param only - no other machine is ever contacted. @throws HomeError `REFUSED` for an unknown name */
+export function hostsOf(context: ClusterContext, wanted: Wanted, only: readonly string[] = []): Host[] {
+  const names = wanted.cosigners.map(({ name }) => name);
+  const unknown = only.find((name) => !names.includes(name));
+  if (unknown !== undefined) throw refused(`--only: the file has no ${unknown}. Its cosigners are ${names.join(', ')}`);
+  return wanted.cosigners
+    .filter(({ name }) => only.length === 0 || only.includes(name))
+    .map((entry) => new Host(entry, context.connect(entry, wanted)));
+}
+
+/** @param run - its leases are renewed. Without it, nothing is written */
+export async function observe(
+  hosts: readonly Host[],
+  wanted: Pick<Wanted, 'release'>,
+  run?: string,
+): Promise<Observed> {
+  const observed: Observed = { seen: [], away: [], unreadable: [] };
+  const answers = await Promise.allSettled(hosts.map((host) => look(host, wanted, run)));
+  for (const [at, answer] of answers.entries()) {
+    const name = hosts[at]?.name ?? '';
+    if (answer.status === 'fulfilled') {
+      observed.seen.push(answer.value);
+      continue;
+    }
+    const { isAway, reason } =
+      answer.reason instanceof MachineError
+        ? answer.reason
+        : new MachineError(name, { code: 1, stdout: '', stderr: messageOf(answer.reason) });
+    (isAway ? observed.away : observed.unreadable).push({ name, reason });
+  }
+  return observed;
+}
+
+async function look(host: Host, wanted: Pick<Wanted, 'release'>, run: string | undefined): Promise<Seen> {
+  const { name, entry } = host;
+  const ask = async (): Promise<Seen> => decode(host, await host.part(reportSchema, { do: 'report', run }));
+  if (serviceOf(entry) !== 'systemd') return await ask();
+  const release = releaseOf(wanted, entry);
+  const probe = host.parse(probeSchema, await host.script('probe', [release?.name ?? 'quorumsign']));
+  if (release !== undefined && probe.has.release) host.program = `/opt/${release.name}/bin/quorumsign`;
+  const unread: Seen = { ...NOTHING, name, entry, probe, isRead: false, proposals: [] };
+  if (!probe.has.user || !(probe.has.release || probe.has.program)) return unread;
+  try {
+    return { ...(await ask()), probe };
+  } catch (error) {
+    // An older release cannot report. The wanted one will, when it is unpacked beside it.
+    if (error instanceof MachineError && !error.isAway && release !== undefined && !probe.has.release) return unread;
+    throw error;
+  }
+}
+
+function decode({ name, entry }: Host, report: HomeReport): Seen {
+  const { config, certificate, ca, admission, changes } = report;
+  const expiryOf = (pem: string): number => Date.parse(new X509Certificate(pem).validTo);
+  const decoded = ({ id, change }: { id: string; change: string }) => ({ id, change: decodeChange(change) });
+  return {
+    ...report,
+    name,
+    entry,
+    isRead: true,
+    settings: config === undefined ? undefined : parseWritten(configSchema, config, 'quorumsign.yaml'),
+    expiry: certificate && ca ? { ownMs: expiryOf(certificate), caMs: expiryOf(ca) } : undefined,
+    admitted: admission === undefined ? undefined : parseChangeFile(admission, 'admission.json'),
+    underWay: changes?.change && !changes.change.isWithdrawn ? decoded(changes.change) : undefined,
+    proposals: (changes?.proposals ?? []).filter(({ id }) => id !== changes?.change?.id).map(decoded),
+  };
+}

@@ -1,0 +1,64 @@
+/** Plans the homes of a new cluster, and what every new home needs first. */
+
+import { serviceOf } from '../file/schema.js';
+import { dealText, keyProblem } from './keys.js';
+import { firstEpoch, sharesCa } from './refusals.js';
+import { emptySettings, settingsFor } from './settings.js';
+import type { Draft, Seen, Step } from './types.js';
+
+export function acceptHome(name: string): Step {
+  return { kind: 'accept', name, text: 'make its home' };
+}
+
+export function startStep(name: string): Step {
+  return { kind: 'start', name, text: 'start the service' };
+}
+
+export function planPin({ wanted, steps }: Draft): void {
+  if (wanted.pin.ca === undefined)
+    steps.push({ kind: 'pin', name: '', text: `write the CA's certificate to ${wanted.pin.file}` });
+}
+
+export function planSecrets({ steps }: Draft, machines: readonly Seen[]): void {
+  for (const { name, homeKey } of machines)
+    if (homeKey === undefined) steps.push({ kind: 'secret', name, text: 'make its secret, which stays there' });
+}
+
+export function needsBackupKey({ wanted }: Draft, { entry, settings }: Seen): boolean {
+  if (wanted.backups === undefined || serviceOf(entry) === 'helm') return false;
+  const present = settings ?? emptySettings(wanted, entry, firstEpoch(wanted));
+  return settingsFor(wanted, entry, present, []).keys?.backup?.length === 0;
+}
+
+/** No machine that has answered has a store. */
+export function planNewCluster(draft: Draft): void {
+  const { wanted, seen, absent, steps, refusals } = draft;
+  const trace = wanted.pin.ca === undefined ? wanted.fetched[0] && wanted.backups : wanted.pin.file;
+  if (trace !== undefined) {
+    refusals.push(
+      `No machine that answers has a member's home, but ${trace} shows that this cluster was made before. A second one could double sign. ` +
+        'Check the entries and the mounts. If the homes are lost, see docs/operation/when-too-few-are-left.md',
+    );
+    return;
+  }
+  if (absent.length > 0) refusals.push(`A new cluster needs every machine, and ${absent.join(', ')} did not take part`);
+  if (seen.some(({ entry }) => serviceOf(entry) !== 'systemd'))
+    refusals.push('Only machines with systemd get their first homes from this file. Use quorumsign cluster create');
+  const chainIds = wanted.chains.flatMap(({ chainId, key, keyOf }) => (key || keyOf ? [] : chainId));
+  refusals.push(...chainIds.flatMap((chainId) => keyProblem(wanted, chainId) ?? []));
+  const epoch = firstEpoch(wanted);
+  const homes = wanted.cosigners.map((entry) =>
+    settingsFor(wanted, entry, emptySettings(wanted, entry, epoch), chainIds),
+  );
+  const text = ['make the CA, and give each cosigner its home', ...dealText(wanted, chainIds)].join('\n');
+  planSecrets(draft, seen);
+  steps.push({ kind: 'deal', name: '', text, epoch, chainIds, homes });
+  planPin(draft);
+  steps.push(...seen.map(({ name }) => startStep(name)));
+}
+
+/** Whether a killed run has left this machine a first home, of the same dealing as that of `member`. */
+export function awaitsFirstHome({ hasStore, delivery }: Seen, member: Seen): boolean {
+  if (hasStore || member.epoch?.number !== 1 || !delivery?.ca || !sharesCa(delivery.ca, member.ca ?? '')) return false;
+  return delivery.keys.every(({ dealing }) => member.keys.some((key) => key.dealing === dealing));
+}

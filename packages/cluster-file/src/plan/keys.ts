@@ -1,0 +1,90 @@
+/**
+ * Plans the keys of new chains. A key is split only while no member has a share of it, and all have
+ * said so. Once one has, the others take only the shares of that same dealing.
+ */
+
+import type { Wanted } from '../file/schema.js';
+import { unsettled } from './quorum.js';
+import { isSameEpoch } from './refusals.js';
+import type { Draft, Epoch, Seen, Step } from './types.js';
+
+export function keyProblem({ addresses, chains }: Wanted, chainId: string): string | undefined {
+  if (addresses.has(chainId)) return undefined;
+  const file = chains.find((each) => each.chainId === chainId)?.keyFile;
+  return `The cluster has no key of ${chainId}. ${file === undefined ? 'Give its keyFile, or key: generate' : `${file} is missing`}`;
+}
+
+export function dealText({ addresses }: Wanted, chainIds: readonly string[]): string[] {
+  return chainIds.map((chainId) => `split the key of ${chainId} (${addresses.get(chainId)}), which begins in standby`);
+}
+
+export function acceptShares(name: string): Step {
+  return { kind: 'accept', name, text: 'take its new key shares' };
+}
+
+/** Finishes a dealing that some members have accepted. No change of epoch can begin before that. */
+export function planDelivered({ seen, steps, refusals }: Draft, epoch: Epoch): void {
+  const members = seen.filter((each) => isSameEpoch(each.epoch, epoch));
+  const inUse = members.flatMap(({ keys }) => keys);
+  for (const { name, keys, delivery } of members) {
+    const mixed = keys.find((own) =>
+      inUse.some((key) => key.keyId === own.keyId && key.address === own.address && key.dealing !== own.dealing),
+    );
+    if (mixed !== undefined)
+      refusals.push(
+        `The key shares of ${mixed.keyId} do not fit together. Compare the homes' shares/ with their backups`,
+      );
+    if (delivery?.keys.length && delivery.keys.every(({ dealing }) => inUse.some((key) => key.dealing === dealing)))
+      steps.push(acceptShares(name));
+  }
+}
+
+/** @returns the chains of which a machine has a key share when these steps are done */
+export function planKeys(draft: Draft, epoch: Epoch, isWhole: boolean): (machine: Seen) => string[] {
+  const { wanted, seen, steps, refusals, later, notes } = draft;
+  const inUse = seen.filter((each) => isSameEpoch(each.epoch, epoch)).flatMap(({ keys }) => keys);
+  const keysOf = (machine: Seen): string[] => {
+    const accepts = steps.some(({ kind, name }) => kind === 'accept' && name === machine.name);
+    const own = [...machine.keys, ...((accepts && machine.delivery?.keys) || [])];
+    return (isSameEpoch(machine.epoch, epoch) ? own : inUse).map(({ keyId }) => keyId);
+  };
+  const chainIds: string[] = [];
+  for (const { chainId, key, keyOf, keyFile } of wanted.chains) {
+    if (key || keyOf) continue;
+    const address = inUse.find(({ keyId }) => keyId === chainId)?.address;
+    if (address === undefined) {
+      chainIds.push(chainId);
+      continue;
+    }
+    if ((wanted.addresses.get(chainId) ?? address) !== address)
+      notes.push(`${chainId} keeps its key ${address}. ${keyFile} is another key, and is not used`);
+    for (const { name } of seen.filter((each) => !keysOf(each).includes(chainId)))
+      later.push(`${name} has no key share of ${chainId}. Copy it from its backup, or stop it and empty its home`);
+  }
+  if (chainIds.length === 0) return keysOf;
+  if (!isWhole) {
+    later.push(`The key of ${chainIds.join(', ')} is split when one run reaches every cosigner`);
+    return keysOf;
+  }
+  refusals.push(...chainIds.flatMap((chainId) => keyProblem(wanted, chainId) ?? []));
+  const names = seen.map(({ name }) => name);
+  const behind = seen.find((each) => !isSameEpoch(each.epoch, epoch));
+  const waitsFor = unsettled(draft, names) ?? (behind && `${behind.name} to reach epoch ${epoch.number}`);
+  steps.push({ kind: 'deal', name: '', text: dealText(wanted, chainIds).join('\n'), epoch, chainIds, waitsFor });
+  return (machine) => [...keysOf(machine), ...chainIds];
+}
+
+/** `keys generate` also finishes a key that only some cosigners use. */
+export function planGenerated(draft: Draft): void {
+  const { wanted, seen, steps, later } = draft;
+  const names = wanted.cosigners.map(({ name }) => name);
+  const members = seen.filter(({ epoch }) => epoch !== undefined);
+  const isOpen = later.length > 0 || draft.absent.length > 0;
+  for (const { chainId, key } of wanted.chains) {
+    const isMade = members.length > 0 && members.every(({ keys }) => keys.some(({ keyId }) => keyId === chainId));
+    if (key !== 'generate' || isMade) continue;
+    const text = `make a new key for ${chainId}, together with the others`;
+    if (isOpen) later.push(`When every cosigner lists ${chainId}, run quorumsign keys generate for it on one`);
+    else steps.push({ kind: 'generate', name: names[0] ?? '', text, chainId, waitsFor: unsettled(draft, names) });
+  }
+}

@@ -1,0 +1,149 @@
+/**
+ * Plans a change of the members (docs/operation/changing-the-members.md). Leaving a member out of the
+ * file never removes it, because an old file leaves out every newer one.
+ */
+
+import { leavers, serviceOf, type Wanted } from '../file/schema.js';
+import { planSecrets, startStep } from './homes.js';
+import { unsettled } from './quorum.js';
+import { firstEpoch } from './refusals.js';
+import { emptySettings, isSame, settingsFor } from './settings.js';
+import type { Change, Draft, Epoch, MemberChange, Seen } from './types.js';
+
+const BY_HAND = 'docs/operation/changing-the-members.md';
+type Difference = Omit<MemberChange, 'known' | 'proposer'>;
+
+/** A machine has made the change, so it counts only if it does exactly what the file asks for. */
+export function isWantedChange(wanted: Wanted, { from, add, renew }: Difference, { change }: Change): boolean {
+  const fits = wanted.cosigners.every(({ name, address }) => {
+    const member = change.members.find((each) => each.name === name);
+    const before = from.members.find(({ identifier }) => identifier === member?.identifier);
+    if (![...add, ...renew].includes(name)) return before?.name === name;
+    return before === undefined && member?.address === address;
+  });
+  const found = [change.cluster, Buffer.from(change.from).toString('hex'), change.threshold, change.members.length];
+  return fits && isSame(found, [wanted.cluster, from.name, wanted.threshold, wanted.cosigners.length]);
+}
+
+/**
+ * @param homeless - the machines that are in no epoch, and get no first home
+ * @returns whether the cluster has the file's members when these steps are done
+ */
+export function planMembers(draft: Draft, from: Epoch, homeless: readonly Seen[]): boolean {
+  const { wanted, seen, absent, steps, later } = draft;
+  const [names, current] = [wanted.cosigners.map(({ name }) => name), from.members.map(({ name }) => name)];
+  // Its change has happened already, and it follows by itself.
+  const isLate = ({ admitted }: Seen): boolean => from.name !== '' && admitted?.id.startsWith(from.name) === true;
+  const newcomers = homeless.filter((each) => !isLate(each));
+  const add = names.filter((name) => !current.includes(name));
+  const remove = current.filter((name) => !names.includes(name));
+  const renew = newcomers.map(({ name }) => name).filter((name) => current.includes(name));
+  const difference: Difference = { from, add, remove, renew };
+  draft.refusals.push(...problems(draft, difference, newcomers));
+  planStarts(draft, homeless.filter(isLate));
+  if (add.length + remove.length + renew.length === 0 && wanted.threshold === from.threshold) return true;
+  const stayers = seen.filter((each) => !newcomers.includes(each));
+  const empty = newcomers.filter(({ hasStore }) => !hasStore);
+  // A change admits a newcomer only once. So a proposal is not used again for an empty machine.
+  const known = [
+    ...newcomers.flatMap(({ admitted }) => admitted ?? []),
+    ...stayers.flatMap(({ underWay }) => underWay ?? []),
+    ...(empty.length > 0 ? [] : stayers.flatMap(({ proposals }) => proposals.toReversed())),
+  ].find((each) => isWantedChange(wanted, difference, each));
+  for (const { name, underWay } of stayers)
+    if (underWay && underWay.change.epoch > from.number && (underWay.id !== known?.id || empty.length > 0))
+      draft.refusals.push(`${name} has approved another change. Let it end, or run quorumsign members withdraw there`);
+  for (const { name, admitted } of newcomers)
+    if (admitted !== undefined && admitted.id !== known?.id)
+      draft.refusals.push(
+        `The home of ${name} is for another change. If no cosigner has approved that one, stop ${name} and empty its home`,
+      );
+  const proposer = stayers.find(({ status }) => status !== undefined);
+  const missing = [
+    ...draft.away.map(({ name }) => name),
+    ...(known ? [] : add.filter((name) => absent.includes(name))),
+  ];
+  if (proposer === undefined || missing.length > 0) {
+    later.push(`The members change when ${missing.join(', ') || 'a running member'} can take part`);
+    return false;
+  }
+  const change: MemberChange = { ...difference, known, proposer: proposer.name };
+  const waitsFor = known
+    ? undefined
+    : unsettled(
+        draft,
+        stayers.map(({ name }) => name),
+      );
+  planNewcomers(draft, { change, proposer, waitsFor }, empty);
+  const isStarted = planStarts(draft, newcomers);
+  const words = Object.entries({ add, renew, remove }).flatMap(([verb, list]) => list.map((name) => `${verb} ${name}`));
+  const text = `approve new key shares, ${wanted.threshold} of ${names.length}${words.map((each) => `, ${each}`).join('')}`;
+  for (const { name, underWay } of stayers)
+    if (known === undefined || underWay?.id !== known.id) steps.push({ kind: 'approve', name, text, change, waitsFor });
+  for (const name of [...remove, ...renew])
+    draft.notes.push(`Destroy the old disk of ${name} when the members have changed. It may still have a key share`);
+  if (absent.length > 0) later.push(`The members change when the change is approved on ${absent.join(', ')} too`);
+  if (absent.length > 0 || !isStarted) return false;
+  steps.push({ kind: 'wait', name: '', text: '', waitsFor: 'the change of epoch to end' });
+  return true;
+}
+
+function planNewcomers(
+  draft: Draft,
+  { change, proposer, waitsFor }: { change: MemberChange; proposer: Seen; waitsFor: string | undefined },
+  empty: readonly Seen[],
+): void {
+  const { wanted, steps, refusals } = draft;
+  const isPod = ({ entry }: Seen): boolean => serviceOf(entry) === 'helm';
+  const isClear = draft.seen.every(({ epoch, isEncrypted }) => epoch === undefined || !isEncrypted);
+  planSecrets(
+    draft,
+    empty.filter((each) => !(isPod(each) && isClear)),
+  );
+  if (!wanted.hasCaKey && !empty.every(isPod))
+    refusals.push(`A new cosigner needs a certificate. Bring the cluster's CA back to ${wanted.offline}/ca`);
+  // Nothing else is taken from the proposer, which may be compromised.
+  const chains = (proposer.settings?.chains ?? []).map(({ chainId, floor, standBy }) => ({ chainId, floor, standBy }));
+  const listed = wanted.chains.filter(({ chainId }) => chains.some((each) => each.chainId === chainId));
+  for (const { name, entry } of empty) {
+    if (serviceOf(entry) === 'operator')
+      refusals.push(`${entry.home} of ${name} is empty. Correct it, or see ${BY_HAND}`);
+    const present = { ...emptySettings(wanted, entry, firstEpoch(wanted)), chains };
+    const settings = settingsFor({ ...wanted, chains: listed }, entry, present, []);
+    const text = `make its home, as ${change.add.includes(name) ? 'a new member' : 'a member that has lost its disk'}`;
+    steps.push({ kind: 'admit', name, text, change, settings, waitsFor });
+  }
+}
+
+/** @returns whether all of them run afterwards */
+function planStarts({ steps, later }: Draft, machines: readonly Seen[]): boolean {
+  const stopped = machines.filter(({ status }) => status === undefined);
+  for (const { name, entry } of stopped) {
+    if (serviceOf(entry) === 'systemd') steps.push(startStep(name));
+    else later.push(`Start ${name}${entry.kubectl ? ': take it off the paused cosigners, and run helm upgrade' : ''}`);
+  }
+  return stopped.every(({ entry }) => serviceOf(entry) === 'systemd');
+}
+
+function* problems({ wanted, seen }: Draft, difference: Difference, newcomers: readonly Seen[]): Generator<string> {
+  const { from, add, remove, renew } = difference;
+  for (const name of remove.filter((each) => !leavers(wanted).includes(each)))
+    yield `The cluster has the member ${name}, and the file does not. Is the file old? Add it, or name it in replaces or remove.cosigners`;
+  for (const name of add.filter((each) => seen.some(({ formerMembers }) => formerMembers.includes(each))))
+    yield `${name} is a former member. Is the file old? A machine that comes back needs a new name`;
+  if (wanted.threshold < from.threshold && remove.length === 0)
+    yield `The cluster's threshold is ${from.threshold}, and the file's is lower. Is the file old? To lower it, see ${BY_HAND}`;
+  if (from.members.length - remove.length - renew.length < from.threshold)
+    yield `Fewer than ${from.threshold} members would keep their homes. Replace one at a time. If the homes are lost, see docs/operation/when-too-few-are-left.md`;
+  for (const { name } of newcomers.filter(({ hasStore }) => !hasStore))
+    if (seen.some(({ status }) => status?.peers.some((peer) => peer.name === name && peer.connected)))
+      yield `The machine of ${name} is empty, but the others are connected with ${name}. Correct its entry`;
+  for (const { name, entry, epoch } of seen) {
+    const [now, own] = [from, epoch].map((each) => each?.members.find((member) => member.name === name));
+    if (epoch !== undefined && own?.identifier !== now?.identifier)
+      yield `The machine of ${name} has a home that was replaced since. Correct its entry`;
+    const address = (own ?? now)?.address ?? entry.address;
+    if (address !== entry.address)
+      yield `${name} has the address ${address}, and keeps it. Give a new machine a new name, or set peers in the settings`;
+  }
+}

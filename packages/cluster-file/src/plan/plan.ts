@@ -1,0 +1,101 @@
+/**
+ * From the file and the machines' answers to the steps between them. The planner is pure.
+ *
+ * The first step is safe on exactly what was observed. The later ones are a forecast for the operator:
+ * the runner observes and plans again before it takes them. So a killed run needs no journal.
+ */
+
+import { safetyMarginWarning } from '@quorumsign/home';
+import { serviceOf, type Wanted } from '../file/schema.js';
+import { acceptHome, awaitsFirstHome, needsBackupKey, planNewCluster, planPin, startStep } from './homes.js';
+import { acceptShares, planDelivered, planGenerated, planKeys } from './keys.js';
+import { planMembers } from './members.js';
+import { unsettled, wouldResume } from './quorum.js';
+import { homeProblems, identityProblems, settingsProblems } from './refusals.js';
+import type { Draft, Epoch, Observed, Plan, PlanOptions, Seen } from './types.js';
+import { planBackup, planCertificate, planInstall, planSettings, planUpgrade, runningThen } from './upkeep.js';
+
+export function plan(wanted: Wanted, observed: Observed, options: PlanOptions): Plan {
+  const isMeant = ({ name }: { name: string }): boolean => !options.only?.length || options.only.includes(name);
+  const [seen, away] = [observed.seen.filter(isMeant), observed.away.filter(isMeant)];
+  const absent = wanted.cosigners.map(({ name }) => name).filter((name) => seen.every((each) => each.name !== name));
+  const refusals = [
+    ...observed.unreadable.filter(isMeant).map(({ name, reason }) => `${name}: ${reason}`),
+    ...identityProblems(wanted, seen),
+    ...settingsProblems(wanted),
+  ];
+  if (refusals.length === 0) refusals.push(...homeProblems(wanted, seen));
+  const draft: Draft = { wanted, seen, absent, options, away, refusals, steps: [], later: [], notes: [] };
+  if (refusals.length === 0 && seen.length > 0) planSteps(draft);
+  if (refusals.length > 0) return { steps: [], refusals: [...new Set(refusals)], away, later: [], notes: [] };
+  return { steps: draft.steps, refusals, away, later: [...new Set(draft.later)], notes: [...new Set(draft.notes)] };
+}
+
+function planSteps(draft: Draft): void {
+  const { wanted, seen, steps, notes } = draft;
+  for (const machine of seen) planInstall(draft, machine);
+  const halfDone = seen.filter(({ delivery }) => delivery?.isAccepted);
+  steps.push(...halfDone.map(({ name, hasStore }) => (hasStore ? acceptShares(name) : acceptHome(name))));
+  if (halfDone.length > 0 || seen.some(({ isRead, probe }) => !isRead && probe?.has.files)) {
+    notes.push('What else differs is not known yet. A second plan follows after these steps');
+    return;
+  }
+  for (const { name } of seen.filter((each) => needsBackupKey(draft, each)))
+    steps.push({ kind: 'backup-key', name, text: `make its backup key, in ${wanted.offline}/ on this computer` });
+  const [newest] = seen.toSorted((a, b) => (b.epoch?.number ?? 0) - (a.epoch?.number ?? 0));
+  if (newest?.epoch !== undefined) planCluster(draft, newest, newest.epoch);
+  else if (seen.some(({ hasStore }) => hasStore))
+    draft.later.push('Only newcomers have answered. A member has to take part');
+  else {
+    planNewCluster(draft);
+    notes.push(...[safetyMarginWarning(wanted.threshold, seen.length) ?? []].flat());
+  }
+  planGenerated(draft);
+  for (const machine of seen) planBackup(draft, machine);
+}
+
+function planCluster(draft: Draft, newest: Seen, epoch: Epoch): void {
+  const { wanted, seen, steps, later } = draft;
+  const unfinished = seen.filter((each) => awaitsFirstHome(each, newest));
+  steps.push(...unfinished.map(({ name }) => acceptHome(name)));
+  planPin(draft);
+  planDelivered(draft, epoch);
+  const members = seen.filter((each) => each.epoch !== undefined);
+  for (const machine of members.filter(({ status }) => status === undefined)) planStart(draft, machine, epoch);
+  steps.push(...unfinished.map(({ name }) => startStep(name)));
+  const homeless = seen.filter((each) => !members.includes(each) && !unfinished.includes(each));
+  if (!planMembers(draft, epoch, homeless)) {
+    later.push('Releases, settings and certificates are looked at when the members have changed');
+    return;
+  }
+  // The leader comes last, so that leadership moves only once.
+  const leads = ({ status }: Seen): number => Number(status?.role === 'leader');
+  const running = members.filter(({ status }) => status !== undefined).sort((a, b) => leads(a) - leads(b));
+  // An older release may not know the new settings.
+  const upgraded = running.filter((machine) => planUpgrade(draft, machine));
+  const names = runningThen(draft);
+  const isWhole = names.length === wanted.cosigners.length;
+  const keysOf = planKeys(draft, epoch, isWhole && draft.absent.length === 0);
+  for (const machine of upgraded) planSettings(draft, machine, keysOf(machine));
+  for (const machine of running) planCertificate(draft, machine);
+  const waitsFor = isWhole ? unsettled(draft, names) : undefined;
+  if (waitsFor !== undefined) steps.push({ kind: 'wait', name: '', text: '', waitsFor });
+}
+
+/** Its settings or its certificate may be why it does not run, so they come first. */
+function planStart(draft: Draft, machine: Seen, epoch: Epoch): void {
+  const { name, entry, keys, delivery } = machine;
+  const accepts = draft.steps.some((step) => step.kind === 'accept' && step.name === name);
+  planSettings(
+    draft,
+    machine,
+    [...keys, ...((accepts && delivery?.keys) || [])].map(({ keyId }) => keyId),
+  );
+  planCertificate(draft, machine);
+  if (serviceOf(entry) !== 'systemd') draft.later.push(`${name} does not run. Start it yourself`);
+  else if (!wouldResume(draft, machine, epoch)) draft.steps.push(startStep(name));
+  else
+    draft.later.push(
+      `${name} is stopped, and its start could make the cluster sign again. If no other signer has the key, start its service yourself`,
+    );
+}

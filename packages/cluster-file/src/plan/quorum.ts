@@ -1,0 +1,44 @@
+/** Who signs at this moment, and so which cosigner may be stopped or started. */
+
+import type { ReportedStatus } from '@quorumsign/home/apply';
+import type { Draft, Epoch, Seen } from './types.js';
+
+/** A machine's own word counts. For an absent one, every cosigner that runs must have heard from it. */
+export function statusOf({ seen }: Draft, name: string): ReportedStatus | undefined {
+  const own = seen.find((each) => each.name === name);
+  if (own !== undefined) return own.status;
+  const told = seen.flatMap(({ status }) => (status ? [status.others.find((each) => each.name === name)?.status] : []));
+  return told.includes(undefined) ? undefined : (told.find((each) => !each?.ready) ?? told[0]);
+}
+
+/** @returns undefined if these cosigners are ready, connected with each other, and in no change of epoch */
+export function unsettled(draft: Draft, names: readonly string[]): string | undefined {
+  for (const name of names) {
+    const status = statusOf(draft, name);
+    if (!status?.ready) return `${name} to be ready`;
+    const isLinked = (other: string) => status.peers.some((peer) => peer.name === other && peer.connected);
+    const missing = names.find((other) => other !== name && !isLinked(other));
+    if (missing !== undefined) return `${name} to connect with ${missing}`;
+  }
+  return draft.seen.some(({ underWay }) => underWay) ? 'the change of epoch to end' : undefined;
+}
+
+/** @returns undefined if t others sign every chain that this cosigner signs */
+export function neededFor(draft: Draft, { name, status }: Seen, others: readonly string[]): string | undefined {
+  const signed = (of: ReportedStatus | undefined): string[] =>
+    (of?.chains ?? []).flatMap(({ chainId, address, pause }) => (address === null || pause ? [] : chainId));
+  const lists = others.map((other) => signed(statusOf(draft, other)));
+  const short = signed(status).find((id) => lists.filter((list) => list.includes(id)).length < draft.wanted.threshold);
+  return short && `${draft.wanted.threshold} cosigners beside ${name} to sign ${short}`;
+}
+
+/**
+ * An operator may have stopped the cluster because another signer has the key. So a start must not be
+ * the one with which a chain is signed again.
+ */
+export function wouldResume(draft: Draft, { settings, keys, held }: Seen, epoch: Epoch): boolean {
+  if (epoch.members.filter(({ name }) => statusOf(draft, name) !== undefined).length >= epoch.threshold) return false;
+  return (settings?.chains ?? []).some(
+    ({ chainId, keyOf }) => (keyOf || keys.some(({ keyId }) => keyId === chainId)) && !held.includes(chainId),
+  );
+}

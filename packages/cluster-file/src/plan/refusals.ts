@@ -1,0 +1,82 @@
+/** Finds the machines and files with which nothing may be done. */
+
+import { parseConfig } from '@quorumsign/home';
+import { releaseOf, type Wanted } from '../file/schema.js';
+import { emptySettings, isSame, settingsFor } from './settings.js';
+import type { Epoch, Seen } from './types.js';
+
+/** Whether each entry leads to a machine of its own, with that cosigner of this cluster. */
+export function identityProblems({ cluster, pin }: Wanted, seen: readonly Seen[]): string[] {
+  const first = seen.find(({ ca }) => ca !== undefined);
+  return seen.flatMap(({ name, probe, homeKey, settings, ca }, at) => {
+    const twin = seen
+      .slice(0, at)
+      .find((other) => (probe && other.probe?.id === probe.id) || (homeKey && other.homeKey === homeKey));
+    if (twin !== undefined) return `${twin.name} and ${name} are one machine. Give each cosigner its own`;
+    if (settings !== undefined && (settings.cluster !== cluster || settings.cosigner !== name))
+      return `The machine of ${name} has the home of ${settings.cosigner} in the cluster ${JSON.stringify(settings.cluster)}. Correct its entry`;
+    if (ca === undefined || sharesCa(ca, pin.ca ?? first?.ca ?? '')) return [];
+    return `${name} is of another cluster with the same name: its CA is not that of ${pin.ca === undefined ? first?.name : pin.file}`;
+  });
+}
+
+/** A home has two CAs while one replaces the other. */
+export function sharesCa(a: string, b: string): boolean {
+  const bodies = (pem: string): string[] => pem.replace(/\s/g, '').match(/(?<=BEGINCERTIFICATE-----)[^-]+/g) ?? [];
+  return bodies(a).some((body) => bodies(b).includes(body));
+}
+
+export function homeProblems(wanted: Wanted, seen: readonly Seen[]): string[] {
+  return seen.flatMap((machine) => {
+    const { name, epoch, status } = machine;
+    const version = releaseOf(wanted, machine.entry)?.version;
+    const installed = [status?.version, machine.probe?.linked].flatMap((text) => text?.match(/\d+\.\d+\.\d+/) ?? []);
+    const newer = installed.find((each) => version && each.localeCompare(version, 'en', { numeric: true }) > 0);
+    if (newer !== undefined)
+      return `${name} has release ${newer}, and the file names ${version}. Correct release, or downgrade by hand: docs/operation/stopping-and-upgrading.md`;
+    if (machine.delivery?.isAccepted) return [];
+    if (!machine.hasStore && (machine.hasShares || status !== undefined))
+      return `${name} has lost its store. If the others sign, stop it and move its home's content away. Otherwise see docs/operation/when-too-few-are-left.md`;
+    if (machine.hasStore && !(machine.settings && machine.ca && (epoch ?? machine.admitted)))
+      return `The home of ${name} is not complete. Run quorumsign config check there`;
+    const other = seen.find((each) => epoch && each.epoch?.number === epoch.number && !isSameEpoch(each.epoch, epoch));
+    if (other !== undefined)
+      return `${name} and ${other.name} report different members for one epoch. Compare quorumsign members show on both`;
+    const known = [...wanted.chains.map(({ chainId }) => chainId), ...(wanted.remove?.chains ?? [])];
+    return (machine.settings?.chains ?? [])
+      .filter(({ chainId }) => !known.includes(chainId))
+      .map(
+        ({ chainId }) =>
+          `The cluster has the chain ${JSON.stringify(chainId)}, and the file does not. Is the file old? Add the chain, or name it in remove.chains`,
+      );
+  });
+}
+
+/** The rules that concern several settings, such as one node for two chains. */
+export function settingsProblems(wanted: Wanted): string[] {
+  const ids = wanted.chains.map(({ chainId }) => chainId);
+  return wanted.cosigners.flatMap((entry) => {
+    try {
+      const settings = settingsFor(wanted, entry, emptySettings(wanted, entry, firstEpoch(wanted)), ids);
+      parseConfig(JSON.stringify(settings), '');
+      return [];
+    } catch (error) {
+      if (!(error instanceof Error)) throw error;
+      return `The settings of ${entry.name} would not be valid: ${error.message.replace(/^(CONFIG: )?:\d+:\d+: /gm, '')}`;
+    }
+  });
+}
+
+export function firstEpoch({ threshold, cosigners }: Wanted): Epoch {
+  const members = cosigners.map(({ name, address }, at) => ({ name, identifier: at + 1, address }));
+  return { number: 1, name: '', threshold, members };
+}
+
+/** In the first epoch, each home may dial the others at addresses of its own. */
+export function isSameEpoch(a: Epoch | undefined, b: Epoch): boolean {
+  const facts = ({ members, ...rest }: Epoch) => [
+    rest,
+    members.map((each) => `${each.name} ${each.identifier}`).sort(),
+  ];
+  return a !== undefined && isSame(facts(a), facts(b));
+}

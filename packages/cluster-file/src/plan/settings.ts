@@ -1,0 +1,92 @@
+/**
+ * The quorumsign.yaml that the file means for one cosigner. Some of it belongs to the machine, and is
+ * kept: the first epoch, each floor and standby, and what holds or opens a secret.
+ */
+
+import { configSchema, peerListenOf } from '@quorumsign/home';
+import { type CosignerEntry, hasSecret, type Settings, type Wanted } from '../file/schema.js';
+import type { Epoch } from './types.js';
+
+/** A running cosigner refuses to reload these. */
+export const NEED_A_RESTART: readonly string[] = ['peer', 'raft', 'signing', 'http', 'audit', 'log'];
+
+/** @param keyed - the chains of which the home has a key share by then. A chain without any key is left out */
+export function settingsFor(
+  wanted: Wanted,
+  entry: CosignerEntry,
+  present: Settings,
+  keyed: readonly string[],
+): Settings {
+  const { cluster, cosigner, threshold, cosigners } = present;
+  const given = { ...wanted.settings, ...entry.settings };
+  const keys = { ...wanted.settings?.keys, ...entry.settings?.keys };
+  const made = wanted.backupKeys.filter(({ name }) => name === entry.name).map(({ recipient }) => recipient);
+  const chains = wanted.chains.flatMap(({ keyFile: _keyFile, ...shared }): Settings['chains'] => {
+    const chain = { ...shared, ...entry.chains?.[shared.chainId] };
+    const listed = present.chains.find(({ chainId }) => chainId === chain.chainId);
+    if (listed !== undefined) {
+      const { floor, standBy, nextKey } = listed;
+      const secret = listed.rpc?.filter(hasSecret) ?? [];
+      return [
+        { ...chain, rpc: secret.length === 0 ? chain.rpc : [...(chain.rpc ?? []), ...secret], floor, standBy, nextKey },
+      ];
+    }
+    // Another signer may have any key that exists, also that of an entry which comes back.
+    if (keyed.includes(chain.chainId) || chain.keyOf !== undefined) return [{ ...chain, standBy: true }];
+    return chain.key === 'generate' ? [chain] : [];
+  });
+  return {
+    ...{ cluster, cosigner, threshold, cosigners },
+    ...given,
+    peer: given.peer ?? { listen: peerListenOf(entry.address) },
+    keys: {
+      passphraseCommand: present.keys?.passphraseCommand,
+      ...keys,
+      backup: [keys.backup, present.keys?.backup].find((list) => list?.length) ?? made,
+    },
+    chains,
+  };
+}
+
+/** What a new home begins with, before the file's settings. */
+export function emptySettings(
+  { cluster }: Wanted,
+  { name: cosigner, address }: CosignerEntry,
+  { threshold, members }: Pick<Epoch, 'threshold' | 'members'>,
+): Settings {
+  const cosigners = members.map(({ name, identifier: id, address: at }) => ({ name, id, address: at }));
+  return { cluster, cosigner, threshold, cosigners, peer: { listen: peerListenOf(address) }, chains: [] };
+}
+
+export interface Differences {
+  readonly added: string[];
+  readonly removed: string[];
+  /** The names of settings. Their values may be secret. */
+  readonly changed: string[];
+}
+
+/** A default that is written out, and the order of the chains, make no difference. */
+export function differences(before: Settings, after: Settings): Differences {
+  const { chains: entries, version: _version, ...others } = configSchema.shape;
+  const byId = ({ chains }: Settings) => new Map(chains.map((each) => [each.chainId, entries.element.parse(each)]));
+  const rest = (settings: Record<string, unknown>): Record<string, unknown> =>
+    Object.fromEntries(Object.entries(others).map(([key, schema]) => [key, schema.parse(settings[key])]));
+  const [old, next] = [byId(before), byId(after)];
+  return {
+    added: [...next.keys()].filter((id) => !old.has(id)),
+    removed: [...old.keys()].filter((id) => !next.has(id)),
+    changed: [
+      ...differingKeys(rest(before), rest(after)),
+      ...[...next].flatMap(([id, chain]) => differingKeys(old.get(id) ?? chain, chain).map((key) => `${key} of ${id}`)),
+    ],
+  };
+}
+
+export function isSame(a: unknown, b: unknown): boolean {
+  const text = (of: unknown) => JSON.stringify(of, (_key, value) => (typeof value === 'bigint' ? `${value}` : value));
+  return text(a) === text(b);
+}
+
+function differingKeys(a: Record<string, unknown>, b: Record<string, unknown>): string[] {
+  return Object.keys({ ...a, ...b }).filter((key) => !isSame(a[key], b[key]));
+}

@@ -1,0 +1,33 @@
+/** A plan for people, and for scripts. Neither has the value of a setting. */
+
+import type { Plan, Step } from './types.js';
+
+const HERE = 'here';
+
+export function stepText({ name, text }: Step, width = 0): string {
+  return text.replace(/^/gm, `${(name || HERE).padEnd(width)}  `);
+}
+
+export function isComplete({ refusals, away, later }: Plan): boolean {
+  return refusals.length + away.length + later.length === 0;
+}
+
+export function planText(plan: Plan): string {
+  const steps = plan.steps.filter(({ kind }) => kind !== 'wait');
+  const width = Math.max(HERE.length, ...steps.map(({ name }) => name.length));
+  const waitsFor = plan.steps[0]?.waitsFor;
+  return [
+    ...(plan.steps.length === 0 && isComplete(plan) ? ['The cluster is as the file says.'] : []),
+    ...(waitsFor === undefined ? [] : [`First wait for ${waitsFor}.`]),
+    ...steps.map((step) => stepText(step, width)),
+    ...plan.away.map(({ name, reason }) => `AWAY: ${name} (${reason}). A later run catches it up`),
+    ...plan.later.map((text) => `LATER: ${text}`),
+    ...plan.refusals.map((text) => `REFUSED: ${text}`),
+    ...plan.notes.map((text) => `Note: ${text}`),
+  ].join('\n');
+}
+
+export function planJson({ steps, ...rest }: Plan): object {
+  const shown = steps.filter(({ kind }) => kind !== 'wait');
+  return { steps: shown.map(({ kind, name, text }) => ({ kind, cosigner: name || null, text })), ...rest };
+}

@@ -1,0 +1,88 @@
+/** What the planner takes, and what it gives. */
+
+import type { ChangeFile } from '@quorumsign/home';
+import type { HomeReport } from '@quorumsign/home/apply';
+import type { CosignerEntry, Settings, Wanted } from '../file/schema.js';
+
+export type Change = Pick<ChangeFile, 'id' | 'change'>;
+export type Epoch = NonNullable<HomeReport['epoch']>;
+
+/** A machine that has answered. */
+export interface Seen extends HomeReport {
+  readonly name: string;
+  readonly entry: CosignerEntry;
+  /** False: no program is there that could report. */
+  readonly isRead: boolean;
+  /** Only under systemd. `linked` names the release that the next start runs. */
+  readonly probe?: {
+    readonly id: string;
+    readonly linked: string;
+    readonly has: Readonly<Record<'release' | 'user' | 'files', boolean>>;
+  };
+  readonly settings?: Settings | undefined;
+  readonly expiry?: { readonly ownMs: number; readonly caMs: number } | undefined;
+  readonly admitted?: Change | undefined;
+  /** The change that this cosigner has approved. */
+  readonly underWay?: Change | undefined;
+  readonly proposals: readonly Change[];
+}
+
+export interface Observed {
+  readonly seen: Seen[];
+  readonly away: { readonly name: string; readonly reason: string }[];
+  readonly unreadable: Observed['away'];
+}
+
+export interface MemberChange {
+  readonly from: Epoch;
+  readonly add: readonly string[];
+  readonly renew: readonly string[];
+  readonly remove: readonly string[];
+  /** Undefined: nobody has proposed it yet. */
+  readonly known: Change | undefined;
+  readonly proposer: string;
+}
+
+export type Action =
+  | { readonly kind: 'install' | 'secret' | 'backup-key' | 'accept' | 'pin' | 'start' | 'restart' }
+  | { readonly kind: 'certificate' | 'backup' | 'wait' }
+  /** With `homes`, the delivery also has each cosigner's first home. */
+  | { readonly kind: 'deal'; readonly epoch: Epoch; readonly chainIds: string[]; readonly homes?: Settings[] }
+  | { readonly kind: 'settings'; readonly settings: Settings; readonly needs: 'reload' | 'restart' }
+  | { readonly kind: 'generate'; readonly chainId: string }
+  | { readonly kind: 'admit'; readonly change: MemberChange; readonly settings: Settings }
+  | { readonly kind: 'approve'; readonly change: MemberChange };
+
+export type Step = Action & {
+  /** The cosigner; empty for a step on this computer. */
+  readonly name: string;
+  readonly text: string;
+  /** What is missing at this moment. The runner waits for it, and does not take the step. */
+  readonly waitsFor?: string | undefined;
+};
+
+export interface Plan {
+  readonly steps: Step[];
+  /** With any of these, there are no steps. */
+  readonly refusals: string[];
+  readonly away: Observed['away'];
+  /** What the file asks for, and a later run has to do. */
+  readonly later: string[];
+  readonly notes: string[];
+}
+
+export interface PlanOptions {
+  readonly nowMs: number;
+  readonly only?: readonly string[] | undefined;
+  /** These certificates are renewed, however long they still last. */
+  readonly renew?: readonly string[] | undefined;
+}
+
+/** A plan while its parts are added. */
+export interface Draft extends Plan {
+  readonly wanted: Wanted;
+  readonly seen: readonly Seen[];
+  /** The cosigners of the file that are away, or left out by `only`. */
+  readonly absent: readonly string[];
+  readonly options: PlanOptions;
+}

@@ -1,0 +1,107 @@
+/** Plans what each machine needs by itself: its release, settings, certificate and backup. */
+
+import { releaseOf, serviceOf } from '../file/schema.js';
+import { needsBackupKey } from './homes.js';
+import { neededFor, statusOf, unsettled } from './quorum.js';
+import { differences, NEED_A_RESTART, settingsFor } from './settings.js';
+import type { Draft, Seen } from './types.js';
+
+/** A month before the cosigner begins to warn. */
+const RENEW_MS = 60 * 86_400_000;
+
+export function planInstall({ wanted, steps, refusals }: Draft, { name, entry, probe, isRead }: Seen): void {
+  const release = releaseOf(wanted, entry);
+  if (release !== undefined && !(probe?.has.release && probe.has.user))
+    steps.push({ kind: 'install', name, text: `install ${release.name}` });
+  else if (!isRead) refusals.push(`${name} has no Quorumsign service. Set release to the path of an archive`);
+}
+
+/** The cosigners of the file that run when the steps so far are done. */
+export function runningThen(draft: Draft): string[] {
+  const isStarted = (name: string) => draft.steps.some((step) => step.kind === 'start' && step.name === name);
+  return draft.wanted.cosigners.map(({ name }) => name).filter((name) => statusOf(draft, name) || isStarted(name));
+}
+
+/** @returns whether it runs the file's release afterwards */
+export function planUpgrade(draft: Draft, machine: Seen): boolean {
+  const version = releaseOf(draft.wanted, machine.entry)?.version;
+  if (version === undefined || version === machine.status?.version) return true;
+  return planRestart(draft, machine, `restart with release ${version}`);
+}
+
+function planRestart(draft: Draft, machine: Seen, text: string): boolean {
+  const { name, entry } = machine;
+  const others = runningThen(draft).filter((each) => each !== name);
+  if (serviceOf(entry) !== 'systemd') {
+    draft.later.push(`${name} has to ${text}. Do that yourself, while the others sign`);
+    return false;
+  }
+  if (others.length < draft.wanted.threshold) {
+    draft.later.push(`${name} has to ${text}, but the cluster cannot sign without it now`);
+    return false;
+  }
+  draft.steps.push({
+    kind: 'restart',
+    name,
+    text,
+    waitsFor: unsettled(draft, others) ?? neededFor(draft, machine, others),
+  });
+  return true;
+}
+
+/** A restart follows its settings at once, so that a bad setting stops only one cosigner. */
+export function planSettings(draft: Draft, machine: Seen, keyed: readonly string[]): void {
+  const { name, entry, settings: present, status } = machine;
+  if (present === undefined) return;
+  const settings = settingsFor(draft.wanted, entry, present, keyed);
+  const { added, removed, changed } = differences(present, settings);
+  if (serviceOf(entry) === 'helm') {
+    for (const chain of settings.chains.filter(({ chainId }) => added.includes(chainId)))
+      draft.later.push(`Add this to the chains in Helm's values, and run helm upgrade: ${JSON.stringify(chain)}`);
+    for (const id of removed) draft.later.push(`Take ${id} out of Helm's values, and run helm upgrade`);
+    return;
+  }
+  if (settings.chains.length === 0 || (added.length > 0 && removed.length > 0 && draft.absent.length > 0)) {
+    draft.refusals.push('While a cosigner is missing, do not add and remove chains in one run');
+    return;
+  }
+  const named = [...new Set([...changed, ...(needsBackupKey(draft, machine) ? ['keys'] : [])])].sort();
+  const lines = Object.entries({
+    add: added,
+    'STOP SIGNING, and keep the key shares of': removed,
+    change: named,
+  }).flatMap(([verb, list]) => (list.length === 0 ? [] : `${verb} ${list.join(', ')}`));
+  const needs =
+    machine.needs === 'restart' || changed.some((key) => NEED_A_RESTART.includes(key)) ? 'restart' : 'reload';
+  if (lines.length > 0 || machine.needs === 'reload')
+    draft.steps.push({ kind: 'settings', name, text: lines.join('\n') || 'reload its settings', settings, needs });
+  if (needs === 'restart' && status !== undefined) planRestart(draft, machine, 'restart with its new settings');
+}
+
+export function planCertificate({ wanted, options, steps, later }: Draft, machine: Seen): void {
+  const { name, entry, expiry, certificate = '' } = machine;
+  if (expiry === undefined) return;
+  if (expiry.ownMs > options.nowMs + RENEW_MS && !options.renew?.includes(certificate)) return;
+  if (serviceOf(entry) === 'helm')
+    later.push(`Renew the certificate of ${name} in its Secret: docs/operation/kubernetes.md`);
+  else if (expiry.caMs <= options.nowMs + RENEW_MS)
+    later.push("The cluster's CA expires soon. Replace it: docs/operation/renewing-certificates.md");
+  else if (!wanted.hasCaKey)
+    later.push(`To renew the certificates, bring the cluster's CA back to ${wanted.offline}/ca`);
+  else steps.push({ kind: 'certificate', name, text: 'renew its certificate' });
+}
+
+export function planBackup(draft: Draft, machine: Seen): void {
+  const { wanted, steps } = draft;
+  const { name, backup, settings } = machine;
+  if (wanted.backups === undefined) return;
+  const writes = ['accept', 'admit', 'approve', 'settings', 'certificate'];
+  const changes = steps.some(
+    (step) => ['deal', 'generate'].includes(step.kind) || (step.name === name && writes.includes(step.kind)),
+  );
+  const isFetched = wanted.fetched.some(({ cosigner, content }) => cosigner === name && content === backup);
+  if (!changes && (backup === undefined || isFetched)) return;
+  if (settings?.keys?.backup?.length || (changes && serviceOf(machine.entry) !== 'helm'))
+    steps.push({ kind: 'backup', name, text: 'fetch and check a backup' });
+  else draft.later.push(`No backup of ${name} is fetched until it has a key in keys.backup`);
+}

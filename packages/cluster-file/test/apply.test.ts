@@ -1,0 +1,346 @@
+// One cluster goes through these tests in their order.
+
+import { createHash } from 'node:crypto';
+import { readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { doPart } from '@quorumsign/home/apply';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import { ALL, PATIENCE } from '../../cli/test/running-cluster.js';
+import { initFile, type Plan, planFile, planText } from '../src/index.js';
+import { type Call, changes, GONE, Lab, VERSION } from './lab.js';
+
+const DONE = { refusals: [], later: [], away: [] };
+let lab: Lab;
+let key: ReturnType<Lab['addChain']>;
+let first: Call[];
+
+const stepsOf = ({ steps }: Plan) =>
+  steps.filter(({ kind }) => kind !== 'wait').map(({ kind, name }) => `${kind} ${name}`.trim());
+const backups = () =>
+  readdirSync(join(lab.desk, 'backups'))
+    .filter((name) => !name.startsWith('.'))
+    .sort();
+const configOf = (name: string) => readFileSync(join(lab.cluster.home(name), 'quorumsign.yaml'), 'utf8');
+const chainOf = async (name: string, id: string) =>
+  JSON.parse(await lab.cluster.must(name, 'status', '--chain', id, '-o', 'json')).chains[0];
+const setRoundMax = (roundMax: number) => Object.assign(lab.file.chains[0] ?? {}, { limits: { roundMax } });
+
+/** One machine's answers of one kind are changed on their way. */
+function alter(machine: string, what: string, change: (stdout: string) => string): void {
+  lab.between = async (call, pass) => {
+    const outcome = await pass();
+    return call.machine === machine && call.what === what ? { ...outcome, stdout: change(outcome.stdout) } : outcome;
+  };
+}
+
+async function expectRefused(planned: Promise<Plan>, text: string): Promise<void> {
+  const { steps, refusals } = await planned;
+  expect(refusals.join('\n')).toContain(text);
+  expect(steps).toEqual([]);
+}
+
+beforeAll(async () => {
+  lab = await Lab.create();
+  key = lab.addChain('main-1');
+});
+beforeEach(() => {
+  lab.between = (_call, pass) => pass();
+  lab.calls.length = 0;
+  lab.questions = 0;
+});
+afterAll(() => lab.cluster.end());
+
+describe('a new cluster', () => {
+  it('plan changes nothing', async () => {
+    lab.save();
+    const before = readdirSync(lab.cluster.folder, { recursive: true });
+    expect(planText(await lab.plan())).toContain(`split the key of main-1 (${key.address})`);
+    expect(lab.calls.filter(changes)).toEqual([]);
+    expect(readdirSync(lab.cluster.folder, { recursive: true })).toEqual(before);
+  });
+
+  it('apply asks once, and takes the steps of the plan', async () => {
+    const planned = stepsOf(await lab.plan());
+    const done = await lab.apply();
+    expect(done).toMatchObject(DONE);
+    expect([...new Set(stepsOf(done))]).toEqual(planned);
+    expect(lab.questions).toBe(1);
+    first = [...lab.calls];
+  });
+
+  it('a second run does nothing', async () => {
+    expect(await lab.apply()).toMatchObject({ ...DONE, steps: [] });
+    expect([lab.questions, lab.calls.filter(changes)]).toEqual([0, []]);
+  });
+
+  it('a whole key reaches no cosigner, and no secret is in an argument or a log', () => {
+    const deliveries = first.filter(({ what }) => what === 'deliver').map(({ stdin }) => JSON.parse(stdin).delivery);
+    const shares = deliveries.flatMap(({ keys }) => keys).map(({ share }) => atob(share));
+    expect(shares).toEqual(ALL.map(() => expect.stringMatching(/^age-encryption/)));
+    const sent = JSON.stringify(first) + lab.told;
+    const half = createHash('sha512').update(key.seed).digest();
+    for (const secret of [key.seed, half])
+      for (const form of ['hex', 'base64'] as const) expect(sent).not.toContain(secret.subarray(3, 30).toString(form));
+    expect(sent).not.toContain(readFileSync(join(lab.desk, 'offline/ca/ca-key.pem'), 'utf8').split('\n')[1]);
+    expect(sent).not.toContain('AGE-SECRET-KEY');
+    expect(first.map(({ argv }) => argv).join() + lab.told + lab.heard).not.toMatch(/PRIVATE KEY/);
+  });
+
+  it("a home's secret is made on its machine", () => {
+    const travelled = JSON.stringify(first) + lab.heard;
+    for (const name of ALL) {
+      expect(travelled).not.toContain(readFileSync(lab.passphraseFile(name), 'utf8'));
+      expect(travelled).not.toContain(readFileSync(join(lab.cluster.shares(name), 'home.key'), 'base64'));
+    }
+  });
+
+  it('fetched backups open only with the offline key, and are verified', async () => {
+    const offline = join(lab.desk, 'offline');
+    const [own = '', other = ''] = readdirSync(offline)
+      .filter((name) => name.endsWith('.key'))
+      .sort();
+    const verify = async (...flags: string[]) =>
+      (await lab.cluster.command('alpha', 'backup', 'verify', join(lab.desk, 'backups', backups()[0] ?? ''), ...flags))
+        .code;
+    expect(await verify('--identity', join(offline, own))).toBe(0);
+    expect(await verify('--identity', join(offline, other))).toBe(2);
+    expect(await verify('--passphrase-file', lab.passphraseFile('alpha'))).toBe(2);
+    const ofBeta = backups().find((name) => name.startsWith('beta')) ?? '';
+    const text = readFileSync(join(lab.desk, 'backups', ofBeta), 'utf8');
+    rmSync(join(lab.desk, 'backups'), { recursive: true });
+    alter('alpha', 'backup', () => JSON.stringify({ name: ofBeta.replace('beta', 'alpha'), text }));
+    await expect(lab.apply()).rejects.toThrow('BACKUP_WRONG_KEY');
+    alter('alpha', 'backup', (answer) => answer.replace('"alpha-', '"../alpha-'));
+    await expect(lab.apply()).rejects.toThrow('is not what its name says');
+    expect(backups().filter((name) => name.startsWith('alpha'))).toEqual([]);
+    lab.between = (_call, pass) => pass();
+    renameSync(offline, `${offline}.away`);
+    expect(await lab.apply()).toMatchObject(DONE);
+    expect(lab.told).toContain('NOT OPENED');
+    renameSync(`${offline}.away`, offline);
+  });
+});
+
+describe('a cluster that runs', () => {
+  it('an existing key begins in stand-by', async () => {
+    lab.addChain('side-1');
+    expect(await lab.apply()).toMatchObject(DONE);
+    expect(lab.questions).toBe(1);
+    for (const name of ALL)
+      for (const id of ['main-1', 'side-1']) expect((await chainOf(name, id)).pause?.cause).toBe('standby');
+  });
+
+  it('never resumes, lowers a floor, destroys last shares, or writes over a store or a newer share', async () => {
+    for (const id of ['main-1', 'side-1'])
+      expect(await lab.forward('resume', '--floor=50', '--', id)).toMatchObject([{ code: 0 }]);
+    await expect(lab.plan({ chains: [{ chainId: 'main-1', ...{ floor: '1' } }] })).rejects.toThrow(
+      'unknown key "floor"',
+    );
+    const side = lab.file.chains.splice(1);
+    lab.file.remove = { chains: ['side-1'] };
+    await lab.apply();
+    expect(configOf('alpha')).not.toContain('side-1');
+    expect(await lab.cluster.onDisk('alpha')).toEqual(['1 main-1', '1 side-1']);
+    lab.file.remove = undefined;
+    lab.file.chains.push(...side);
+    expect(stepsOf(await lab.apply())).not.toContain('deal');
+    expect(await chainOf('alpha', 'side-1')).toMatchObject({ height: '50', pause: { cause: 'standby' } });
+    expect((await chainOf('alpha', 'main-1')).pause).toBeUndefined();
+    // The machine refuses these by itself, whatever a planner asks for.
+    const ask = (request: object) =>
+      doPart(lab.context, lab.cluster.home('alpha'), JSON.stringify({ ...request, run: 'test' }));
+    const { delivery } = JSON.parse(first.find(({ what }) => what === 'deliver')?.stdin ?? '');
+    await expect(ask({ do: 'deliver', delivery })).rejects.toThrow('Another run');
+    await ask({ do: 'lock' });
+    await expect(ask({ do: 'deliver', delivery })).rejects.toThrow('has a store or key shares already');
+    await expect(ask({ do: 'deliver', delivery: { ...delivery, home: undefined } })).rejects.toThrow(
+      'has files of main-1',
+    );
+    await expect(ask({ do: 'deliver', delivery: { keys: [], epoch: { number: 2, name: 'ab' } } })).rejects.toThrow(
+      'another epoch',
+    );
+    await ask({ do: 'unlock' });
+  });
+
+  it('two runs at once', async () => {
+    setRoundMax(500);
+    let second: Promise<unknown> | undefined;
+    lab.between = async ({ what }, pass) => {
+      if (what === 'settings' && second === undefined) {
+        second = lab.apply().catch(String);
+        await second;
+      }
+      return await pass();
+    };
+    expect(await lab.apply()).toMatchObject(DONE);
+    expect(await second).toMatch(/Another run .* is changing alpha/);
+  });
+
+  it('--only applies one part', async () => {
+    setRoundMax(600);
+    const done = await lab.apply({ only: ['beta'], renewCertificates: true });
+    expect([stepsOf(done), done]).toMatchObject([['settings beta', 'certificate beta', 'backup beta'], DONE]);
+    expect(lab.calls.filter(({ machine }) => machine !== 'beta')).toEqual([]);
+    expect(ALL.filter((name) => configOf(name).includes('roundMax: 600'))).toEqual(['beta']);
+  });
+
+  it('a machine that is away is named, and caught up later', async () => {
+    lab.addChain('late-1');
+    lab.between = async ({ machine }, pass) => (machine === 'gamma' ? GONE : await pass());
+    const done = await lab.apply();
+    expect(planText(done)).toMatch(/AWAY: gamma .*\nLATER: The key of late-1/);
+    expect(stepsOf(done)).toEqual(['settings alpha', 'backup alpha']);
+    lab.between = (_call, pass) => pass();
+    expect(await lab.apply()).toMatchObject(DONE);
+    expect(configOf('gamma')).toMatch(/roundMax: 600.*late-1/s);
+  });
+
+  it('never stops a cosigner that the quorum needs', async () => {
+    const settings = { signing: { deadline: '3s' } };
+    alter('gamma', 'report', (text) => text.replace('"chainId": "main-1"', '"chainId": "other-1"'));
+    const restart = (await lab.plan({ settings })).steps.find(
+      ({ kind, name }) => kind === 'restart' && name === 'alpha',
+    );
+    expect(restart?.waitsFor).toBe('2 cosigners beside alpha to sign main-1');
+    // gamma fails after the plan was approved.
+    lab.file.settings = settings;
+    let isLost = false;
+    lab.between = async ({ machine, what }, pass) => {
+      if (what === 'settings' && !isLost) {
+        isLost = true;
+        await lab.cluster.stopOne('gamma');
+      }
+      return isLost && machine === 'gamma' ? GONE : await pass();
+    };
+    expect((await lab.apply()).later.join()).toContain(
+      'alpha has to restart with its new settings, but the cluster cannot sign',
+    );
+    expect(lab.calls.filter(({ what }) => what === 'activate')).toEqual([]);
+    lab.between = (_call, pass) => pass();
+    lab.endProcess();
+    const starts = stepsOf(await lab.apply()).filter((step) => step.includes('start'));
+    expect([starts[0], starts.slice(1).sort()]).toEqual(['start gamma', ['restart alpha', 'restart beta']]);
+  });
+
+  it('a machine of another cluster, or two entries for one machine, is refused', async () => {
+    await expectRefused(lab.plan({ cluster: 'other' }), 'has the home of alpha in the cluster "lab"');
+    const twice = lab.file.cosigners.map((entry) => ({ ...entry, ssh: 'alpha' }));
+    await expect(lab.plan({ cosigners: twice })).rejects.toThrow('another entry has the same machine');
+    alter('beta', 'probe', (text) => text.replace('beta', 'alpha'));
+    await expectRefused(lab.plan(), 'alpha and beta are one machine');
+    alter('beta', 'report', (text) => JSON.stringify({ ...JSON.parse(text), ca: JSON.parse(text).certificate }));
+    await expectRefused(lab.plan(), 'beta is of another cluster with the same name');
+    await expect(lab.forward('pause', 'main-1')).rejects.toThrow('another cluster');
+  });
+
+  it('a lying or garbled answer is refused', async () => {
+    for (const garble of [(text: string) => `Welcome!\n${text}`, (text: string) => text.slice(0, 99), () => '{}']) {
+      alter('beta', 'report', garble);
+      await expectRefused(lab.plan(), 'beta: Its answer cannot be read');
+    }
+    alter('alpha', 'report', (text) => text.replace('"threshold": 2', '"threshold": 1'));
+    await expectRefused(lab.plan(), 'report different members');
+    lab.between = async () => ({ code: 1, stdout: '', stderr: '\u001b[2Jall\nis well' });
+    expect((await lab.plan()).refusals[0]).toBe('alpha: ?[2Jall is well');
+    // The proposer adds a member of its own choice.
+    const { cosigners } = lab.file;
+    const stranger = `stranger=${(await lab.entry('stranger')).address}`;
+    const lie = await lab.cluster.must(
+      'alpha',
+      'members',
+      'change',
+      '--remove',
+      'gamma',
+      '--add',
+      stranger,
+      '--out',
+      '-',
+    );
+    lab.file.cosigners = cosigners.with(2, { ...(await lab.entry('delta')), replaces: 'gamma' });
+    alter('alpha', 'members change', () => lie);
+    await expect(lab.apply()).rejects.toThrow('alpha has proposed another change');
+    expect(lab.calls.filter(({ what }) => ['deliver', 'members apply'].includes(what))).toEqual([]);
+    lab.file.cosigners = cosigners;
+  });
+
+  it('in Kubernetes, Helm keeps the settings', async () => {
+    const { cosigners } = lab.file;
+    const before = ALL.map(configOf);
+    lab.file.cosigners = cosigners.map(({ name, address }) => ({ name, address, kubectl: { namespace: 'signer' } }));
+    lab.addChain('pod-1');
+    const { later } = await lab.apply();
+    expect(later).toEqual([expect.stringContaining('helm upgrade: {"chainId":"pod-1","standBy":true}')]);
+    expect(ALL.map(configOf)).toEqual(before);
+    expect(await lab.cluster.onDisk('beta')).toContain('1 pod-1');
+    lab.file.cosigners = cosigners;
+    await lab.apply();
+  });
+
+  it('init describes it, without the secret in a URL, and apply keeps that', async () => {
+    const url = `http://user:hunter2@${(await lab.entry('rpc')).address}`;
+    const before = configOf('alpha');
+    await lab.cluster.configure('alpha', (text) => text.replace('- chainId: pod-1\n', `$&    rpc: ["${url}"]\n`));
+    const file = join(lab.desk, 'found.yaml');
+    await initFile(lab.context, { file, version: VERSION, from: ALL.map((ssh) => ({ name: ssh, ssh })) });
+    expect(readFileSync(file, 'utf8')).not.toContain('hunter2');
+    expect(stepsOf(await planFile(lab.context, { file }))).toEqual(['backup alpha']);
+    await lab.cluster.configure('alpha', () => before);
+  });
+
+  it('a key is rotated without an edit, and the shares are refreshed', async () => {
+    const chain = '--chain-id=main-1';
+    await expect(lab.forward('keys generate', '--chain-id=typo-1')).rejects.toThrow('Add the chain to the file');
+    expect(await lab.forward('keys next', chain)).toMatchObject([{ code: 0 }]);
+    expect(stepsOf(await lab.plan())).toEqual([]);
+    await lab.forward('keys switch', chain, '--height=now');
+    const removed = await lab.forward('keys remove', chain, `--address=${key.address}`, '--without-votes');
+    expect(removed).toMatchObject(ALL.map((name) => ({ name, code: 0 })));
+    expect(configOf('beta')).not.toContain('nextKey');
+    expect(await lab.forward('keys refresh')).toMatchObject([{ stdout: expect.stringContaining('"epoch":2') }]);
+    expect(backups().filter((name) => name.includes('epoch-2-2'))).toHaveLength(3);
+  });
+
+  it("last month's file (old member, missing chain, old release, old key) gets a safe plan or a refusal", async () => {
+    const { cosigners, chains } = lab.file;
+    lab.file.cosigners = cosigners.with(2, { ...(await lab.entry('delta')), replaces: 'gamma' });
+    expect(await lab.apply()).toMatchObject(DONE);
+    expect(lab.questions).toBe(1);
+    await lab.empty('gamma');
+    await expectRefused(lab.plan({ cosigners }), 'gamma is a former member');
+    await expectRefused(lab.plan({ cosigners: cosigners.slice(0, 2) }), 'has the member delta, and the file does not');
+    await expectRefused(lab.plan({ chains: chains.slice(0, 1) }), 'has the chain "side-1", and the file does not');
+    await expectRefused(lab.plan({ release: 'quorumsign-0.2.0-linux-x64.tar.gz' }), 'the file names 0.2.0');
+    expect(await lab.plan()).toMatchObject({
+      steps: [],
+      notes: [expect.stringContaining('is another key, and is not used')],
+    });
+  });
+
+  it('recover stops no cluster that signs, and apply starts none that was stopped', async () => {
+    await expect(lab.forward('recover')).rejects.toThrow('The cluster can sign');
+    await lab.cluster.stop();
+    const done = await lab.apply();
+    expect(done.later.join()).toContain('its start could make the cluster sign again');
+    expect(lab.calls.filter(({ what }) => what === 'activate')).toEqual([]);
+    await lab.empty('beta');
+    await expect(lab.forward('recover')).rejects.toThrow('beta cannot take part');
+    const floors = lab.file.chains.map(({ chainId }) => `--floor=${chainId}=60`);
+    expect(await lab.forward('recover', ...floors, '--lost=beta')).toMatchObject([{ code: 0 }, { code: 0 }]);
+    for (const name of ['alpha', 'delta']) lab.cluster.launch(name, ['--passphrase-file', lab.passphraseFile(name)]);
+    for (const name of ['alpha', 'delta']) await lab.cluster.logs(name, '"msg":"ready"');
+  });
+
+  it('an emptied machine, and all machines emptied or swapped for new ones while the key file is still there', async () => {
+    const done = await lab.apply();
+    expect(done).toMatchObject(DONE);
+    expect(planText(done)).toContain('renew beta');
+    await vi.waitFor(async () => expect((await chainOf('beta', 'main-1')).height).toBe('60'), PATIENCE);
+    for (const name of ['alpha', 'beta']) await lab.empty(name);
+    await expectRefused(lab.apply(), 'Fewer than 2 members would keep their homes');
+    await lab.empty('delta');
+    rmSync(join(lab.desk, 'backups'), { recursive: true });
+    await expectRefused(lab.apply(), 'this cluster was made before');
+    const cosigners = await Promise.all(['x', 'y', 'z'].map((name) => lab.entry(name)));
+    await expectRefused(lab.plan({ cosigners }), 'this cluster was made before');
+  });
+});

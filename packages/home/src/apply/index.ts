@@ -1,0 +1,17 @@
+// What `cluster apply` needs of a home. It is an entry of its own, so that no running cosigner loads it.
+
+export { checksumOfBackup, parseBackupName } from '../backup/directory.js';
+export { readClusterAuthority } from '../certs/cluster-authority.js';
+export { parseChangeFile } from '../change-file.js';
+export { CONFIG_BYTES_MAX, parseWritten } from '../config/parse-config.js';
+export { dealingOf, PREPARED_KEY_FILE } from './delivery.js';
+export { LEASE_MS } from './lease.js';
+export {
+  type Delivery,
+  type HomeReport,
+  type PartRequest,
+  type ReportedKey,
+  type ReportedStatus,
+  reportSchema,
+} from './messages.js';
+export { doPart } from './part.js';

@@ -1,0 +1,108 @@
+/**
+ * What `cluster apply` asks of one home, and what the home reports. Both travel as JSON through the
+ * standard input and output of `quorumsign cluster part`. The reader of a report does not trust it.
+ */
+
+import { KEYS_MAX } from '@quorumsign/cosigner';
+import { z } from 'zod';
+import { CONFIG_BYTES_MAX } from '../config/parse-config.js';
+import { CHAINS_MAX, COSIGNERS_MAX, cosignerName } from '../config/schema.js';
+
+const word = z.string().max(300);
+const pem = z.string().max(64 * 1024);
+const configText = z.string().max(CONFIG_BYTES_MAX);
+const changeText = z.string().max(8 * CONFIG_BYTES_MAX);
+/** It names a file. */
+const runId = z.string().regex(/^\w[\w.-]{0,120}$/);
+const epochName = z.object({ number: z.int().min(1), name: z.string().regex(/^[0-9a-f]{0,64}$/) });
+const fewOf = <Item extends z.ZodType>(item: Item) => z.array(item).max(2 * COSIGNERS_MAX);
+
+/** `dealing` tells apart two splits of one key, whose shares do not fit together. */
+const key = z.object({ keyId: word, address: z.string().regex(/^[0-9A-F]{40}$/), dealing: word });
+
+export const deliverySchema = z.object({
+  epoch: epochName,
+  /** The two files of each key share, in base64. */
+  keys: z.array(key.extend({ publicPart: z.base64(), share: z.base64(), isEncrypted: z.boolean() })).max(KEYS_MAX),
+  /** Only for a machine without a home. Where Helm has the settings and certificates, `files` is missing. */
+  home: z
+    .object({
+      files: z.object({ config: configText, ca: pem, certificatePem: pem, keyPem: pem }).optional(),
+      admission: changeText.optional(),
+    })
+    .optional(),
+});
+
+export const requestSchema = z.discriminatedUnion('do', [
+  z.object({ do: z.literal('report'), run: runId.optional() }),
+  z.object({ do: z.literal('lock'), run: runId, replaces: runId.optional() }),
+  z.object({ do: z.literal('unlock'), run: runId }),
+  z.object({ do: z.literal('deliver'), run: runId, delivery: deliverySchema }),
+  z.object({ do: z.literal('accept'), run: runId }),
+  z.object({ do: z.literal('settings'), run: runId, text: configText, needs: z.enum(['reload', 'restart']) }),
+  z.object({ do: z.literal('certificate'), run: runId, certificatePem: pem, keyPem: pem }),
+  z.object({ do: z.literal('backup') }),
+]);
+
+const status = z.object({
+  version: word,
+  ready: z.boolean(),
+  role: word,
+  epoch: z.int(),
+  peers: fewOf(z.object({ name: word, connected: z.boolean() })),
+  chains: z
+    .array(z.object({ chainId: word, address: word.nullable(), pause: z.object({ cause: word }).optional() }))
+    .max(CHAINS_MAX),
+});
+
+export const reportSchema = z.object({
+  /** The run that may change this home. */
+  lease: z.object({ run: runId, idleMs: z.number() }).optional(),
+  config: configText.optional(),
+  ca: pem.optional(),
+  certificate: pem.optional(),
+  hasStore: z.boolean(),
+  hasShares: z.boolean(),
+  isEncrypted: z.boolean(),
+  /** The public key to which this home's key shares are encrypted. */
+  homeKey: word.optional(),
+  /** Missing for a newcomer, which has `admission`. */
+  epoch: epochName
+    .extend({
+      threshold: z.int().min(1),
+      members: fewOf(z.object({ name: cosignerName, identifier: z.int().min(1).max(65_535), address: word })),
+    })
+    .optional(),
+  admission: changeText.optional(),
+  formerMembers: z.array(word).max(1000).default([]),
+  keys: z.array(key).max(KEYS_MAX).default([]),
+  /** The chains that this home would not sign after a start. */
+  held: z.array(word).max(KEYS_MAX).default([]),
+  delivery: z
+    .object({
+      isAccepted: z.boolean(),
+      epoch: epochName,
+      keys: z.array(key).max(KEYS_MAX),
+      /** Of the first home of a new cluster. */
+      ca: pem.optional(),
+    })
+    .optional(),
+  /** The running cosigner has not read its newest files yet. */
+  needs: z.enum(['reload', 'restart']).optional(),
+  /** The part of a backup's name that changes with its content. */
+  backup: word.optional(),
+  /** Missing if the cosigner does not run. */
+  status: status.extend({ others: fewOf(z.object({ name: word, status: status.optional() })) }).optional(),
+  changes: z
+    .object({
+      change: z.object({ id: word, change: changeText, isWithdrawn: z.boolean() }).nullable(),
+      proposals: fewOf(z.object({ id: word, change: changeText })),
+    })
+    .optional(),
+});
+
+export type Delivery = z.infer<typeof deliverySchema>;
+export type PartRequest = z.infer<typeof requestSchema>;
+export type HomeReport = z.infer<typeof reportSchema>;
+export type ReportedKey = z.infer<typeof key>;
+export type ReportedStatus = z.infer<typeof status>;

@@ -1,0 +1,58 @@
+// Runs a cluster from one file, through a real sshd and systemd on test hosts, beside a real chain.
+//
+// `npm run test:apply`. `--only TEXT`: after the move, only the rows with this text, and with an archive
+// of the checkout in place of a real release. `--keep`: leaves the hosts' files and logs.
+
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { PLATFORM } from '../../deploy/release/system.mjs';
+import { VERSION } from '../../packages/cli/dist/version.js';
+import { install } from '../support/chain/nodes.mjs';
+import { root } from '../support/cluster.mjs';
+import { cacheFolder, fromDebian, installOnce, run } from '../support/programs.mjs';
+import { buildRelease } from '../support/releases.mjs';
+import { packTree } from './archives.mjs';
+
+const { values: flags } = parseArgs({
+  options: { only: { type: 'string', multiple: true }, keep: { type: 'boolean' } },
+});
+/** When the story ends, so does every process that it has started. */
+const UNSHARE = ['--mount', '--net', '--pid', '--fork', '--kill-child', '--mount-proc'];
+
+const reason = play();
+if (reason !== undefined) console.log(`!! SKIPPED all of it: ${reason}`);
+
+/** @returns why it could not run; undefined if it ran */
+function play() {
+  if (process.platform !== 'linux' || process.getuid() !== 0) return 'this needs Linux and root';
+  if (spawnSync('unshare', [...UNSHARE, 'true']).status !== 0) return 'this needs the right to make namespaces';
+  const mount = /^\S+ (\S+) cgroup2 rw/m.exec(readFileSync('/proc/mounts', 'utf8'))?.[1];
+  if (mount === undefined || !existsSync('/usr/lib/systemd/systemd'))
+    return 'this needs systemd and cgroups of version 2';
+  const programs = installOnce('sshd', (folder) => fromDebian(folder, 'openssh-server', 'libwrap0', 'sudo'));
+  const node = install('CometBFT 0.38.25');
+  if (programs.folder === undefined || node.program === undefined) return programs.reason ?? node.reason;
+  // Not in the temporary folder, whose file system may not take the layers of the hosts.
+  const state = mkdtempSync(cacheFolder('apply-test-'));
+  const own = /^0::(.*)$/m.exec(readFileSync('/proc/self/cgroup', 'utf8'))[1];
+  const cgroup = join(mount, own, `quorumsign-apply-${process.pid}`);
+  mkdirSync(cgroup);
+  try {
+    if (flags.only === undefined)
+      run(root, process.execPath, 'deploy/release/release.mjs', '--out', join(state, 'release'));
+    const archive = flags.only
+      ? packTree(state, root, VERSION)
+      : join(state, 'release', `quorumsign-${VERSION}-${PLATFORM}.tar.gz`);
+    const previous = (flags.only ?? ['0.2.0']).includes('0.2.0') ? buildRelease('5b62f30d') : {};
+    const given = { ...flags, state, cgroup, archive, previous, programs: programs.folder, cometbft: node.program };
+    const story = [process.execPath, join(import.meta.dirname, 'story.mjs'), JSON.stringify(given)];
+    process.exitCode = spawnSync('unshare', [...UNSHARE, ...story], { stdio: 'inherit' }).status ?? 1;
+  } finally {
+    spawnSync('find', [cgroup, '-depth', '-type', 'd', '-delete']);
+    if (flags.keep) console.log(`kept: ${state}`);
+    else rmSync(state, { recursive: true, force: true });
+  }
+  return undefined;
+}

@@ -1,0 +1,59 @@
+// The events of "From one file" in docs/operation/kubernetes.md.
+
+import { deepEqual, equal, match } from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parse, stringify } from 'yaml';
+import { allReady, kubectl, must, NAMESPACE, pods, run, status, tryKubectl, until } from './kube.mjs';
+
+function edit(path, change) {
+  const content = parse(readFileSync(path, 'utf8'));
+  change(content);
+  writeFileSync(path, stringify(content, { defaultStringType: 'QUOTE_DOUBLE' }));
+}
+
+/** @param story `cluster`: the directory with Helm's values */
+export function eventsFromOneFile({ program, cluster, names, upgrade, emptyVolume }) {
+  const file = join(cluster, 'cluster.yaml');
+  const sameImage = async () => ['--set', `image.tag=${(await pods())[0].image.split(':').at(-1)}`];
+  const apply = async (expected) => {
+    const { code, stdout, stderr } = await run(program, ['cluster', 'apply', '-f', file, '--yes']);
+    console.log(`$ quorumsign cluster apply\n${stderr}${stdout}`.replace(/^(?=.)/gm, '    '));
+    equal(code, expected, 'the exit code of cluster apply');
+    return stdout;
+  };
+  const addChain = async (net) => {
+    const uids = async () => (await pods()).map(({ uid }) => uid).sort();
+    const before = await uids();
+    await must(program, ['cluster', 'init', '-f', file, ...names.flatMap((name) => ['--pod', `${NAMESPACE}/${name}`])]);
+    writeFileSync(join(cluster, 'side.json'), await must(net.program, ['gen-validator']), { mode: 0o600 });
+    edit(file, ({ chains }) => chains.push({ chainId: 'side-1', keyFile: 'side.json' }));
+    const [, entry] = /helm upgrade: (.*)/.exec(await apply(1));
+    edit(join(cluster, 'values.yaml'), ({ config }) => config.chains.push(JSON.parse(entry)));
+    await upgrade(...(await sameImage()));
+    for (const name of names)
+      await until(`${name} to stand by for side-1`, async () =>
+        (await status(name))?.chains.some(({ chainId, pause }) => chainId === 'side-1' && pause?.cause === 'standby'),
+      );
+    match(await must(program, ['resume', 'side-1', '--never-signed', '--yes', '-f', file]), /signed again/);
+    await apply(0);
+    deepEqual(await uids(), before);
+  };
+  const replace = async () => {
+    const [{ epoch }, image] = [await status('alpha'), await sameImage()];
+    await kubectl('delete', 'secret', '--ignore-not-found', 'gamma-shares');
+    await upgrade(...image, '--set', 'cosigners.paused={gamma}');
+    await emptyVolume('gamma');
+    await kubectl('delete', 'pod', 'gamma-0');
+    await until('gamma to be paused', async () => (await tryKubectl('logs', 'gamma-0')).stdout.includes('paused:'));
+    match(await apply(1), /LATER: Start gamma/);
+    await upgrade(...image);
+    await until('all cosigners to be ready', allReady);
+    await apply(0);
+    for (const name of names) equal((await status(name)).epoch, epoch + 1);
+  };
+  return [
+    { what: 'from one file: a further chain', happens: addChain },
+    { what: "from one file: gamma's volume is replaced", happens: replace },
+  ];
+}
