@@ -61,6 +61,25 @@ export class Prometheus {
     return (await this.#get(`query?${new URLSearchParams({ query: expression })}`)).result.map(({ metric }) => metric);
   }
 
+  /**
+   * @param {string} expression
+   * @param {number} sinceMs
+   * @returns {Promise<{ labels: Record<string, string>, atMs: number }[]>} each time that a series appeared, oldest first
+   */
+  async beginnings(expression, sinceMs) {
+    const [start, end] = [sinceMs, Date.now()].map((ms) => `${Math.ceil(ms / 1000)}`);
+    const { result } = await this.#get(
+      `query_range?${new URLSearchParams({ query: expression, start, end, step: '1' })}`,
+    );
+    return result
+      .flatMap(({ metric, values }) =>
+        values
+          .filter(([second], at) => values[at - 1]?.[0] !== second - 1)
+          .map(([second]) => ({ labels: metric, atMs: second * 1000 })),
+      )
+      .sort((one, other) => one.atMs - other.atMs);
+  }
+
   /** @returns {Promise<string[]>} the rules whose last evaluation failed */
   async brokenRules() {
     const rules = (await this.#get('rules')).groups.flatMap((group) => group.rules);

@@ -62,6 +62,11 @@ export const SUITES = [
     long: [1800, 'npm run test:redis-failovers'],
   },
   { name: 'monitoring', shows: 'a real Prometheus raises the alerts', both: [600, 'npm run test:monitoring'] },
+  {
+    name: 'sdk',
+    shows: 'jail, upgrades, a rotation and a tombstone on a Cosmos SDK chain, and the alerts for each',
+    long: [3600, 'npm run test:sdk'],
+  },
   { name: 'browser', shows: 'the page in Chromium', both: [400, 'npm run test:browser'] },
   {
     name: 'chaos',
