@@ -103,6 +103,23 @@ describe('a halt', () => {
     expect(shown(withChains(chain)).codes[0]).toBe('no-votes');
   });
 
+  it('names the upgrade when the chain goes on without us', () => {
+    const judge = createJudge();
+    judge(withChains(upgradeAt('100')));
+    const onChain = MISSING.onChain && {
+      ...MISSING.onChain,
+      height: '109',
+      endpoints: [{ name: 'a', state: 'live', height: '110' }],
+    };
+    const first = (untilJailMs: number) => {
+      const validator = { ...ACTIVE, height: '110', slashing: { window: 1000, missed: 9, left: 491, untilJailMs } };
+      return judge(withChains({ ...PLAIN, ...NODE_DOWN, onChain, validator })).findings?.[0];
+    };
+    const cause = expect.stringContaining('without us after the upgrade "v2"');
+    expect(first(3_000_000)).toMatchObject({ code: 'no-votes', cause });
+    expect(first(500_000)).toMatchObject({ code: 'near-jail', cause, reason: 'upgrade' });
+  });
+
   it('is not expected of an upgrade that was cancelled', () => {
     const judge = createJudge();
     judge(withChains(upgradeAt('100')));
@@ -134,6 +151,15 @@ describe('status', () => {
     const { text } = shown({ ...withChains({ ...MISSING, ...chain, validator }), ...cluster });
     expect(text).toContain(`NEAR JAIL on one, in about 20 min: ${words}`);
     expect(text).toContain('300 missed in the window of 1000 blocks, and 200 more are allowed');
+  });
+
+  it('a silence is near jail from its first miss on, so that it does not page twice', () => {
+    const progress = { quietMs: 0, signed: null, gapMs: 6000, unsigned: null };
+    const codes = (left: number) => {
+      const validator = { ...ACTIVE, slashing: { window: 2 * left, missed: 0, left, untilJailMs: null } };
+      return shown(withChains(watching('sssm').chain({ ...NODE_DOWN, progress, validator }))).codes;
+    };
+    expect([codes(50), codes(5000)]).toEqual([['near-jail'], ['no-votes']]);
   });
 
   it('status --chain headlines that chain', () => {

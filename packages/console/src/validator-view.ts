@@ -48,7 +48,7 @@ export function factLines(seen: readonly Told[]): Line[] {
 function validatorWords({ moniker, valcons, state, jailedUntil, height }: Validator): string {
   const names = [...(moniker === null ? [] : [JSON.stringify(moniker)]), ...(valcons === null ? [] : [valcons])];
   const until = state === 'jailed' && jailedUntil !== null ? `. Unjailing works from ${timeInWords(jailedUntil)}` : '';
-  return `${[...names, STATE_WORDS.get(state) ?? state].join(', ')} at height ${height}${until}`;
+  return `${[...names, STATE_WORDS.get(state) ?? state].join(', ')} (read at height ${height})${until}`;
 }
 
 function slashingWords({ missed, window, left, untilJailMs }: NonNullable<Validator['slashing']>): string {

@@ -85,9 +85,12 @@ function nearJail(chain: ChainFacts, facts: RunningFacts): Found | undefined {
   const before = memory.jailReason;
   memory.jailReason = undefined;
   if (validator?.state !== 'active' || validator.slashing === null || onChain === undefined) return undefined;
-  const { missed, left, untilJailMs } = validator.slashing;
+  const { window, missed, left } = validator.slashing;
+  const untilJailMs =
+    validator.slashing.untilJailMs ?? (missed + left < window ? silentUntilJailMs(chain, left) : null);
   if (untilJailMs === null) return undefined;
-  const isNear = left <= missed || (untilJailMs <= NEAR_MS && onChain.missedInARow >= PAGED_IN_A_ROW);
+  const isOutage = onChain.missedInARow >= (chain.silence ? 1 : PAGED_IN_A_ROW);
+  const isNear = left <= missed || (untilJailMs <= NEAR_MS && isOutage);
   if (!isNear) return undefined;
   const fault = knownFault(chain, facts);
   // The reason is a label of the alert. If it changed when the fault ends, that would be a new page.
@@ -98,4 +101,10 @@ function nearJail(chain: ChainFacts, facts: RunningFacts): Found | undefined {
     detail: `It has missed ${missed} blocks, and can miss ${left} more${chain.silence ? `. ${chain.silence.text}` : ''}`,
     ...(fault === undefined ? {} : { next: fault.next }),
   };
+}
+
+/** With slow blocks, a silence pages before its misses make a rate. Near jail would then be a second page. */
+function silentUntilJailMs({ silence, live, seen }: ChainFacts, left: number): number | null {
+  const [gapMs] = seen.flatMap(({ progress }) => progress?.gapMs ?? []);
+  return silence && live?.missedInARow && gapMs !== undefined ? (left + 1) * gapMs : null;
 }

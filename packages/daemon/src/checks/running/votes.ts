@@ -111,15 +111,31 @@ export const VOTE_CHECKS: readonly RunningCheck[] = [
   },
 ];
 
+interface Fault {
+  readonly code: string;
+  readonly words: string;
+  readonly next: string;
+}
+
 /** Why the cluster does not sign a chain at this moment. Undefined: it knows of no fault. */
-export function knownFault(
-  chain: ChainFacts,
-  { canSign }: RunningFacts,
-): { code: string; words: string; next: string } | undefined {
+export function knownFault(chain: ChainFacts, { canSign }: RunningFacts): Fault | undefined {
   if (chain.pause) return { code: 'paused', words: 'signing is paused', next: chain.pause.text };
   const reason = !canSign ? 'no-quorum' : chain.lacksNode ? 'no-node' : chain.silence?.cause;
-  if (reason === undefined) return undefined;
+  const late = missedUpgrade(chain, reason);
+  if (late !== undefined || reason === undefined) return late;
   return { code: reason, words: CAUSE_WORDS.get(reason) ?? reason, next: belowMark(chain)?.next ?? nextStep(reason) };
+}
+
+/** The last vote was for the block of an upgrade, and the cluster itself has failed no request since. */
+function missedUpgrade({ memory: { upgrade }, signed, tip }: ChainFacts, code = 'not-asked'): Fault | undefined {
+  if (upgrade === undefined || (code !== 'not-asked' && code !== 'no-node')) return undefined;
+  const height = BigInt(upgrade.height);
+  if (signed < height - 1n || signed > height || tip <= height) return undefined;
+  return {
+    code: 'upgrade',
+    words: `the chain has gone on without us after the upgrade ${JSON.stringify(upgrade.name)}`,
+    next: 'Start the node with the new program, or read its log',
+  };
 }
 
 function nextStep(reason: string): string {
@@ -131,7 +147,9 @@ function noVotes(chain: ChainFacts, { own }: RunningFacts): Found | undefined {
   const silence = own.epoch > 0 ? chain.silence : chain.seen.find((each) => each.silence)?.silence;
   if (!silence) return undefined;
   const { cause: reason, text: detail } = silence;
-  const found = { reason, detail, cause: headlineOf(silence), next: nextStep(reason) };
+  const late = missedUpgrade(chain, reason);
+  const cause = late === undefined ? headlineOf(silence) : `NO VOTES for ${chain.chainId}: ${late.words}`;
+  const found = { reason, detail, cause, next: late?.next ?? nextStep(reason) };
   if (silence.cause !== 'refused') return { ...found, hides: [...LOST_VOTES, ...LOST_NODES] };
   return { ...found, next: heights(chain)?.next ?? found.next, ...belowMark(chain) };
 }
