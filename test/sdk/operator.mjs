@@ -84,7 +84,7 @@ export class Operator {
     await this.untilSeries(`timestamp(quorumsign:validator:ready) > ${Date.now() / 1000}`);
   }
 
-  /** Exactly these pages have begun since the last call. One that ends and comes again counts twice. */
+  /** Exactly these pages, each with its cause, have begun since the last call. One that comes again counts twice. */
   async wasPaged(...names) {
     const all = await this.prometheus.beginnings(PAGES, performance.timeOrigin);
     const pages = all.slice(this.#judged);
@@ -93,7 +93,9 @@ export class Operator {
       say(
         `paged at ${Math.round((atMs - performance.timeOrigin) / 1000)} s: ${labels.alertname} ${labels.cause ?? ''}`,
       );
-    const found = pages.map(({ labels }) => labels.alertname.replace('Quorumsign', ''));
+    const found = pages.map(({ labels }) =>
+      `${labels.alertname.replace('Quorumsign', '')} ${labels.cause ?? ''}`.trim(),
+    );
     this.expect(found.join() === names.join(), `expected the pages [${names}], and got [${found}]`);
   }
 

@@ -11,7 +11,7 @@ import { Prometheus } from '../monitoring/prometheus.mjs';
 import { Cluster, freePorts, HEIGHT_JUMP, program } from '../support/cluster.mjs';
 import { fromDebian, installOnce } from '../support/programs.mjs';
 import { Operator, say } from './operator.mjs';
-import { CHAIN_ID, installNode, NODES, SdkNet } from './sdk-net.mjs';
+import { CHAIN_ID, edit, installNode, NODES, SdkNet } from './sdk-net.mjs';
 import { STEPS } from './steps.mjs';
 
 const { only = Object.keys(STEPS), pictures } = parseArgs({
@@ -77,6 +77,9 @@ async function moveKeyToCluster() {
     more: ['ours', 'first'].flatMap((name) => ['--rpc', net.url(name)]),
   });
   rmSync(keyFile);
+  // On a busy machine, the default would have the cosigners elect all the time.
+  for (const name of cluster.names)
+    edit(join(cluster.home(name), 'quorumsign.yaml'), (text) => text.replace('election: 300ms', 'election: 1500ms'));
   // A node accepts one peer id, so the cosigners share theirs.
   const identityOf = (name) => join(cluster.home(name), 'tls', 'node-identity.key');
   for (const name of ['beta', 'gamma']) copyFileSync(identityOf('alpha'), identityOf(name));

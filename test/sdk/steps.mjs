@@ -30,7 +30,7 @@ async function signing({ net, cluster, operator }) {
     await net.run('ours', 'comet', 'show-validator'),
   ];
   assert.notEqual(JSON.parse(dummy).key, JSON.parse(ours).key);
-  await operator.reads('signing', /sdk-1/);
+  await operator.reads('signing', /signs, with 3 of 3/i);
   await operator.wasPaged();
 }
 
@@ -40,11 +40,11 @@ async function nearJail({ net, operator }) {
   await operator.compare(
     await operator.sees('a time until jail', ({ validator }) => validator.slashing.untilJailMs > 0),
   );
-  await operator.reads('near-jail', /jail/i);
+  await operator.reads('near-jail', /NEAR JAIL.*no node is connected/);
   await net.start('ours');
   await operator.compare(await operator.seesVotes());
   await operator.untilNoPage();
-  await operator.wasPaged('NearJail');
+  await operator.wasPaged('NearJail no-node');
 }
 
 async function jailed({ net, operator, prometheus }) {
@@ -71,7 +71,7 @@ async function jailed({ net, operator, prometheus }) {
   await operator.compare(await operator.seesVotes());
   await operator.untilNoPage();
   await operator.reads('unjailed', /^(?![\s\S]*unjail)/i);
-  await operator.wasPaged('NearJail', 'Jailed');
+  await operator.wasPaged('NearJail no-node', 'Jailed');
 }
 
 /** The chain jails at the first miss with no block left, or at the end of the first window. */
@@ -102,7 +102,9 @@ async function upgrade({ net, operator, prometheus }) {
     (chain) => chain.validator.upgrade && chain.onChain.halt,
   );
   assert.deepEqual(validator.upgrade, { name: 'v2', height: `${height}` });
-  await operator.untilAlert('UpgradePlanned');
+  await operator.untilAlert('ChainHalted');
+  // Without the upgrade, this silence would page.
+  await operator.sees('a silence', ({ silence }) => silence);
   await operator.untilEvaluated();
   await operator.reads('upgrade', /upgrade.*v2/i);
   await assertDashboardShows(prometheus, ['Planned upgrade', 'Halted chains', 'Blocks left before jail']);
@@ -116,15 +118,16 @@ async function upgrade({ net, operator, prometheus }) {
 
 async function lateUpgrade({ net, operator }) {
   await haltForUpgrade(net, 'v3');
+  await operator.sees('the plan', ({ validator }) => validator.upgrade?.name === 'v3');
   await net.stop(...OTHERS);
   await net.start(...OTHERS);
   await operator.untilAlert('NearJail');
-  await operator.reads('late-upgrade', /jail/i);
+  await operator.reads('late-upgrade', /without us after the upgrade "v3"/);
   await net.stop('ours');
   await net.start('ours');
   await operator.compare(await operator.seesVotes());
   await operator.untilNoPage();
-  await operator.wasPaged('NearJail');
+  await operator.wasPaged('NearJail upgrade');
 }
 
 async function haltForUpgrade(net, name) {
@@ -160,7 +163,7 @@ async function rotation({ net, cluster, operator }) {
     (chain) => chain.rotation.switched && chain.validator.valcons !== before.validator.valcons,
   );
   await operator.compare(await operator.seesVotes());
-  await operator.reads('rotation', /sdk-1/);
+  await operator.reads('rotation', /signs, with 3 of 3/i);
   await operator.untilEvaluated();
   await operator.wasPaged();
 }
