@@ -125,7 +125,7 @@ describe('a pause', () => {
   it('for a second signer is the first line, also if only another cosigner has it', () => {
     const { text, page } = shown(PLAIN, { ...PLAIN, pause: SECOND_SIGNER }, PLAIN);
     expect(text).toMatch(
-      /^Cluster my-validator {2}PAUSED for one on beta: a second signer has its key\n {2}Next: stop it, then run quorumsign resume one /,
+      /^Cluster my-validator {2}PAUSED for one on beta: a second signer has its key\n {2}Next: Find the other signer and stop it for good, then run quorumsign resume one /,
     );
     expect(page).toMatch(/<\/h1><p id="headline" class="bad">PAUSED for one/);
   });

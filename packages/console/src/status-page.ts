@@ -29,7 +29,7 @@ i.signed{border:1px solid var(--ok);color:var(--ok);background:light-dark(#dff3e
 i.missed{border:1px solid var(--bad);background:var(--bad);color:light-dark(#fff,#161616)}.key i{display:inline-block;width:1rem}.key span{white-space:nowrap;margin-right:.8rem}
 table{border-collapse:collapse;width:100%;font-variant-numeric:tabular-nums}th,td{text-align:left;padding:.3rem .8rem .3rem 0;border-bottom:1px solid var(--line)}
 tbody th{overflow-wrap:anywhere}td{white-space:nowrap}td.bad,td.warn{font-weight:600}a{color:inherit}td .strip{grid-template-columns:repeat(20,.75rem);gap:1px;margin:0}
-@media(max-width:48rem){tr{display:flex;flex-wrap:wrap;border-bottom:1px solid var(--line);padding:.3rem 0}th,td{border:0;padding:0 .8rem 0 0}td:empty,thead{display:none}tbody th{flex:1 1 55%}}`;
+@media(max-width:48rem){tr{display:flex;flex-wrap:wrap;border-bottom:1px solid var(--line);padding:.3rem 0}th,td{border:0;padding:0 .8rem 0 0}td:empty,thead{display:none}tbody th{flex:1 1 55%}td:nth-child(4)::after{content:" nodes"}}`;
 
 const SCRIPT = `
 setInterval(async () => {

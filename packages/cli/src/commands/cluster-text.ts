@@ -34,9 +34,11 @@ export function clusterText(view: ClusterView, hasColours: boolean): string {
   const table = tabulate(view);
   const { warnings } = table ?? view;
   const { worst, further = [] } = view.judged ?? {};
-  // One chain is shown in full, with the text of its silence.
+  // One chain is shown in full, with the text of its silence or its pause.
   const steps = ({ code, detail, next }: Problem, indent: string): string[] => [
-    ...(detail === undefined || (table === undefined && code === 'no-votes') ? [] : [oneLine(`${indent}${detail}`)]),
+    ...(detail === undefined || (table === undefined && ['no-votes', 'second-signer'].includes(code))
+      ? []
+      : [oneLine(`${indent}${detail}`)]),
     oneLine(`${indent}Next: ${next} [${code}]`),
   ];
   const also = further.flatMap((each) => [

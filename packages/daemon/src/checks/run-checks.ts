@@ -60,7 +60,7 @@ export function checkRunning(
   });
   const hiderOf = hiderAmong(found);
   return [...found, ...ofHome]
-    .map((finding) => ({ ...finding, hiddenBy: hiderOf(finding)?.code }))
+    .map((finding) => ({ hiddenBy: hiderOf(finding)?.code, ...finding }))
     .sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
 }
 

@@ -14,9 +14,13 @@ import { askOthers, type Other, sharedFor } from './others.js';
 
 /** This cosigner asks the others for their status at most once in this time. */
 const OTHERS_MS = 900;
+/** The checks of so many chains hold up a vote for about a millisecond. */
+const QUICK_CHAINS_MAX = 32;
 
 export interface Reports {
   status(): ConsoleStatus;
+  /** For the peers, which ask again and again. With many chains, its warnings may be a few seconds old. */
+  quickStatus(): ConsoleStatus;
   /** Asks the other cosigners, and judges from their answers whether a chain is silent. */
   others(): Promise<readonly Other[]>;
   lastAnswers(): readonly Other[];
@@ -41,19 +45,26 @@ export function createReports(
 ): Reports {
   const { cosigner, problems, history, health, silence, backups, rotation, tally, now } = parts;
   let lastAnswers: readonly Other[] = [];
+  let warnings: ConsoleStatus['warnings'] = [];
   const unjudged = (own: CosignerStatus): ConsoleStatus => {
     const chains = parts.validators.addTo(tally.addTo(silence.chainsOf(own)));
     const backup = backups.status(own);
-    return { ...about, ...own, chains, warnings: [], backup, badChains: problems.all, recent: history.recent() };
+    return { ...about, ...own, chains, warnings, backup, badChains: problems.all, recent: history.recent() };
   };
-  const status = (): ConsoleStatus => {
-    const own = cosigner.status();
-    return health.judge(unjudged(own), lastAnswers, {
+  const judge = (own: CosignerStatus): ConsoleStatus => {
+    const judged = health.judge(unjudged(own), lastAnswers, {
       chains: own.chains,
       redisProblem: history.redisProblem(),
       backupProblems: backups.warnings(own),
       keyProblems: rotation.heights.warnings,
     });
+    warnings = judged.warnings;
+    return judged;
+  };
+  const status = (): ConsoleStatus => judge(cosigner.status());
+  const quickStatus = (): ConsoleStatus => {
+    const own = cosigner.status();
+    return own.chains.length <= QUICK_CHAINS_MAX ? judge(own) : unjudged(own);
   };
   const others = sharedFor(OTHERS_MS, now, async () => {
     const answers = await askOthers(cosigner, now);
@@ -61,5 +72,5 @@ export function createReports(
     await silence.lookInTurns(status(), answers);
     return answers;
   });
-  return { status, others, lastAnswers: () => lastAnswers };
+  return { status, quickStatus, others, lastAnswers: () => lastAnswers };
 }

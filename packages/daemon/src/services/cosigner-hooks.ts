@@ -34,7 +34,7 @@ export class CosignerHooks {
       voting: (chainId, height) => this.#parts.rotation.finder.voting(chainId, height),
       look: (chainId, height) => this.#parts.rotation.finder.look(chainId, height),
     },
-    refreshWaitsFor: () => refreshWaitsFor(this.#parts.reports.status(), this.#parts.reports.lastAnswers()),
+    refreshWaitsFor: () => refreshWaitsFor(this.#parts.reports.quickStatus(), this.#parts.reports.lastAnswers()),
   };
 
   connect(parts: Answering): void {
@@ -49,7 +49,7 @@ export class CosignerHooks {
 
 function answer(question: Uint8Array, parts: Answering): Promise<Uint8Array> | Uint8Array {
   const { watch, rotation, historyDirectory: history, now } = parts;
-  const { status } = parts.reports;
+  const { quickStatus: status } = parts.reports;
   const blockDeps = { watch, status, clock: systemClock };
   return answerOther(question, {
     status,

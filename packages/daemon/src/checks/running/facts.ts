@@ -19,7 +19,7 @@ export interface Inside {
 }
 
 /** This cosigner's chain, with `onChain` and `validator` of the cosigner that sees best. */
-export interface ChainFacts extends Chain {
+export interface ChainFacts extends Omit<Chain, 'publicKey' | 'rotation' | 'round' | 'step' | 'resetNumber'> {
   /** What each cosigner says of it, this one first. */
   readonly seen: readonly (Chain & { readonly cosigner: string })[];
   readonly core: CoreChain | undefined;
@@ -58,7 +58,7 @@ export function runningFacts(
   const others = given.others.filter(({ name }) => connected.includes(name) || own.epoch === 0);
   const reports = [own, ...others.flatMap(({ name, status }) => (status ? { ...status, cosigner: name } : []))];
   const hearsAll = reports.length > connected.length;
-  const told = reports.flatMap(({ cosigner, chains }) => chains.map((chain) => ({ ...chain, cosigner })));
+  const told = reports.flatMap(({ cosigner, chains }) => chains.map((chain) => ({ cosigner, ...chain })));
   const byId = groupBy(told, ({ chainId }) => chainId);
   const cores = new Map(inside.chains?.map((chain) => [chain.chainId, chain]));
   memory.begin(nowMs, new Set(own.chains.map(({ chainId }) => chainId)));
@@ -67,12 +67,22 @@ export function runningFacts(
     const [onChain, validator] = [bestSight(seen)?.onChain, bestValidator(seen)];
     const signed = highest(seen);
     const endpoints = seen.flatMap((each) => each.onChain?.endpoints ?? []);
-    const best = { ...chain, onChain, validator };
+    // Spreading the chain would take several times as long, and votes wait meanwhile.
+    const { chainId, address, height, nodes, nonces, pause, progress, silence } = chain;
     return {
-      ...best,
+      chainId,
+      address,
+      height,
+      nodes,
+      nonces,
+      pause,
+      progress,
+      silence,
+      onChain,
+      validator,
       seen,
       core: cores.get(chain.chainId),
-      memory: memory.see(best),
+      memory: memory.see({ chainId, silence, onChain, validator }),
       live: onChain && hasLiveEndpoint(onChain) ? onChain : undefined,
       signed,
       isFloor: seen.some(({ height, round }) => round === FLOOR_ROUND && height === String(signed)),
@@ -87,11 +97,15 @@ export function runningFacts(
 export function eachChain(
   check: (chain: ChainFacts, facts: RunningFacts) => Found | readonly Found[] | undefined,
 ): (facts: RunningFacts) => Found[] {
-  return (facts) =>
-    facts.chains.flatMap((chain) => {
+  return (facts) => {
+    const all: Found[] = [];
+    for (const chain of facts.chains) {
       const found = check(chain, facts);
-      return found === undefined ? [] : [found].flat().map((each) => ({ ...each, chainId: chain.chainId }));
-    });
+      if (found === undefined) continue;
+      for (const each of 'cause' in found ? [found] : found) all.push({ chainId: chain.chainId, ...each });
+    }
+    return all;
+  };
 }
 
 /** @returns 0 if none has a height */

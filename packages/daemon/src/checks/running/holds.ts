@@ -5,7 +5,7 @@ import { shellWord } from '@quorumsign/home';
 import type { RunningCheck } from '../check.js';
 import type { Found } from '../found.js';
 import { type ChainFacts, eachChain } from './facts.js';
-import { LOST_NODES, LOST_VOTES } from './votes.js';
+import { endOfPause, LOST_NODES, LOST_VOTES } from './votes.js';
 
 const REFUSALS = ['no-votes', ...LOST_VOTES, ...LOST_NODES];
 const NEXT = 'See docs/operation/pausing-and-resuming.md';
@@ -74,7 +74,8 @@ function pauseOf({ chainId, seen }: ChainFacts, isMeant: (cause: string) => bool
   return {
     reason: WORDS.has(pause.cause) ? pause.cause : 'unknown',
     cause: `PAUSED for ${chainId}${where}: ${WORDS.get(pause.cause) ?? pause.cause}`,
-    next: pause.text,
+    detail: pause.cause === 'second-signer' ? pause.text : undefined,
+    next: endOfPause(chainId, pause),
     // Another cosigner may lie, so its word silences nothing here.
     ...(holding[0] === seen[0] ? {} : { hides: [] }),
   };
@@ -91,6 +92,6 @@ function nobodyVotes({ chainId, pause, silence, seen }: ChainFacts): Found | und
     reason: pause.cause,
     state: isStandby ? 'NO VOTES' : 'PAUSED',
     cause: `${what}, and no other signer is seen to vote`,
-    next: pause.text,
+    next: endOfPause(chainId, pause),
   };
 }

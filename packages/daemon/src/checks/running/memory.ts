@@ -45,7 +45,12 @@ export class Memory {
     asked.set(node, { height: height > before ? height : before, atMs });
   }
 
-  see({ chainId, validator, onChain, silence }: StatusJson['chains'][number]): ChainMemory {
+  see({
+    chainId,
+    validator,
+    onChain,
+    silence,
+  }: Pick<StatusJson['chains'][number], 'chainId' | 'validator' | 'onChain' | 'silence'>): ChainMemory {
     const memory = this.#of(chainId);
     const isCancelled = validator !== undefined && BigInt(validator.height) < BigInt(memory.upgrade?.height ?? 0);
     memory.upgrade = validator?.upgrade ?? (isCancelled ? undefined : memory.upgrade);

@@ -119,7 +119,7 @@ interface Fault {
 
 /** Why the cluster does not sign a chain at this moment. Undefined: it knows of no fault. */
 export function knownFault(chain: ChainFacts, { canSign }: RunningFacts): Fault | undefined {
-  if (chain.pause) return { code: 'paused', words: 'signing is paused', next: chain.pause.text };
+  if (chain.pause) return { code: 'paused', words: 'signing is paused', next: endOfPause(chain.chainId, chain.pause) };
   const reason = !canSign ? 'no-quorum' : chain.lacksNode ? 'no-node' : chain.silence?.cause;
   const late = missedUpgrade(chain, reason);
   if (late !== undefined || reason === undefined) return late;
@@ -136,6 +136,15 @@ function missedUpgrade({ memory: { upgrade }, signed, tip }: ChainFacts, code = 
     words: `the chain has gone on without us after the upgrade ${JSON.stringify(upgrade.name)}`,
     next: 'Start the node with the new program, or read its log',
   };
+}
+
+/** What to do about a pause. The rarer ones need their whole text. */
+export function endOfPause(chainId: string, { cause, text }: NonNullable<ChainFacts['pause']>): string {
+  const resume = `run quorumsign resume ${shellWord(chainId)}`;
+  if (cause === 'second-signer') return `Find the other signer and stop it for good, then ${resume}`;
+  return cause === 'operator' || cause === 'standby'
+    ? `Make sure that no other signer has the key, then ${resume}`
+    : text;
 }
 
 function nextStep(reason: string): string {
@@ -187,7 +196,7 @@ function heights({ chainId, core }: ChainFacts): Found | undefined {
 }
 
 function unservedNodes({ seen, lacksNode }: ChainFacts): { name: string; words: string }[] {
-  const nodes = seen.flatMap(({ cosigner, nodes: list }) => list.map((node) => ({ ...node, cosigner })));
+  const nodes = seen.flatMap(({ cosigner, nodes: list }) => list.map((node) => ({ cosigner, ...node })));
   return [...groupBy(nodes, ({ address }) => address)]
     .map(([address, alike]) => nodeLine(address, alike, !lacksNode, false))
     .filter(({ isFine }) => !isFine);
