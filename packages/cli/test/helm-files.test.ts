@@ -3,10 +3,16 @@
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { copyAddedShares, copyMountedFiles, FIRST_EPOCH, loadConfig, parseConfig } from '@quorumsign/home';
+import {
+  beginMountedHome,
+  copyAddedShares,
+  copyMountedFiles,
+  FIRST_EPOCH,
+  loadConfig,
+  parseConfig,
+} from '@quorumsign/home';
 import { afterAll, expect, it } from 'vitest';
 import { parseAllDocuments, parse as parseYaml, stringify } from 'yaml';
-import { beginMountedHome } from '../../home/src/mounted-home.js';
 import { run } from '../src/index.js';
 import { testContext } from './context.js';
 import { KEY } from './validator-key.js';

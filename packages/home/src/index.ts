@@ -111,6 +111,7 @@ export { admitNewcomers, isNewName, planAdmission } from './members/admit.js';
 export { planProposalFile, writeProposalFile } from './members/proposal-file.js';
 export { findMountedShares } from './mounted-files.js';
 export {
+  beginMountedHome,
   copyAddedShares,
   copyFirstShares,
   copyMountedFiles,
