@@ -5,7 +5,7 @@ import { CHECKS } from '@quorumsign/daemon';
 import { describe, expect, it } from 'vitest';
 import { clusterText } from '../../packages/cli/src/commands/cluster-text.js';
 import { renderStatusPage } from '../../packages/console/src/status-page.js';
-import { HALT_MS_MAX } from '../../packages/daemon/src/checks/running/halts.js';
+import { HALT_MS_MAX, UNWITNESSED_MS_MAX } from '../../packages/daemon/src/checks/running/halts.js';
 import { PLAIN, STANDBY, statusOf, watching } from '../../packages/daemon/test/watched-chain.js';
 import { fleetStatus } from '../support/fleet-status.mjs';
 import { ACTIVE, agreeing, createJudge, judged } from '../support/judged-status.mjs';
@@ -76,11 +76,18 @@ describe('a halt', () => {
     validator: { ...ACTIVE, height: '90', upgrade: { name: 'v2', height } },
   });
 
+  it('pages sooner in an upgrade if the only endpoint may be our node', () => {
+    const chain = withChains({ ...upgradeAt('100'), onChain: halted({ names: ['a'] }).onChain });
+    expect(shown(chain, { nowMs: UNWITNESSED_MS_MAX - 1 }).codes).toEqual(['upgrade-halt']);
+    expect(shown(chain, { nowMs: UNWITNESSED_MS_MAX }).codes[0]).toBe('no-votes');
+  });
+
   it('pages nobody for an hour', () => {
+    const witnessed = { ...upgradeAt('100'), onChain: halted().onChain };
     for (const [chain, code] of [
       [halted(), 'chain-halted'],
-      [upgradeAt('100'), 'upgrade-halt'],
-      [{ ...upgradeAt('100'), ...refusedAt(100) }, 'upgrade-halt'],
+      [witnessed, 'upgrade-halt'],
+      [{ ...witnessed, ...refusedAt(100) }, 'upgrade-halt'],
     ] as const) {
       expect(shown(withChains(chain), { nowMs: HALT_MS_MAX - 1 }).codes).toEqual([code]);
       expect(shown(withChains(chain), { nowMs: HALT_MS_MAX }).codes[0]).toBe('no-votes');

@@ -6,7 +6,7 @@ import { Ledger, speakers } from './ledger.js';
 import type { News } from './news.js';
 import { ProblemLog } from './problem-log.js';
 import type { Asked } from './questions.js';
-import { type Finding, isUsable, type Reading } from './reading.js';
+import { type Finding, isUsable, type Reading, unreadOf } from './reading.js';
 import { Recent } from './recent.js';
 import { Source, type SourceDeps } from './source.js';
 import { ValidatorKeys } from './validator-keys.js';
@@ -93,6 +93,7 @@ export class ChainReader {
       log.take(reading);
       const { state, height, problem, askedMs } = reading;
       const { endpoint, readBy } = source;
+      const unread = unreadOf(reading);
       const isStill = state === 'stale' && problem?.cause === 'stale';
       return {
         name: endpoint.name,
@@ -102,6 +103,7 @@ export class ChainReader {
         readBy,
         askedMs,
         ...(isStill && { isStill }),
+        ...(unread && { unread }),
       };
     });
     if (this.hasKeys && this.#power.isDue && sources.some(({ reading }) => isUsable(reading)))

@@ -71,6 +71,8 @@ export interface EndpointView {
   readonly readBy: string | undefined;
   /** It is stale because its height stays the same, and not because it lags. */
   readonly isStill?: boolean | undefined;
+  /** How many commits below `height` it still owes. While it does, their signatures may be unseen. */
+  readonly unread?: number | undefined;
 }
 
 export interface ChainView {

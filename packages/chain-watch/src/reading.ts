@@ -8,6 +8,8 @@ import type { Problem } from './problem.js';
 export const READ_BACK = 20n;
 /** After a gap, at most this many. It is also the number of blocks in a view. */
 export const CATCH_UP_MAX = 100n;
+/** Behind a load balancer, a request may reach a node that is this far behind. */
+export const LAG_MAX = 2n;
 /** Stands for the block time until it is known. */
 export const BLOCK_MS_DEFAULT = 1000;
 export const BLOCK_MS_MAX = 600_000;
@@ -72,6 +74,12 @@ export function unknownReading(nowMs: number): Reading {
 /** Whether it answers well, on a chain that runs or is halted. */
 export function isUsable({ state }: Reading): boolean {
   return state === 'live' || state === 'stale';
+}
+
+/** @returns undefined if it owes no more than any balancer does */
+export function unreadOf({ height, readTo }: Reading): number | undefined {
+  const unread = (height ?? 0n) - 1n - (readTo ?? 0n);
+  return unread > LAG_MAX ? Number(unread) : undefined;
 }
 
 /** Without a new block for this long, an endpoint is stale. A failed round alone takes some seconds. */

@@ -116,9 +116,8 @@ export class Views {
     const before = chain.endpoints;
     chain.endpoints = endpoints;
     chain.atMs = this.#clock.nowMs() - waitedMs;
-    if (
-      endpoints.some(({ height, state }, index) => height !== before[index]?.height || state !== before[index]?.state)
-    )
-      this.#events.changed?.(chainId);
+    const differs = ({ height, state, unread }: EndpointView, old: EndpointView | undefined): boolean =>
+      height !== old?.height || state !== old?.state || unread !== old?.unread;
+    if (endpoints.some((each, index) => differs(each, before[index]))) this.#events.changed?.(chainId);
   }
 }

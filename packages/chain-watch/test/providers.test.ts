@@ -45,10 +45,24 @@ it('the tip alone makes it live, and the commits come when they can', async () =
   });
   const alpha = await world.start();
   await world.run(3);
-  expect(alpha.endpoint()).toMatchObject({ state: 'live', problem: 'it is slow' });
+  expect(alpha.endpoint()).toMatchObject({
+    state: 'live',
+    problem: 'it is slow',
+    unread: expect.toSatisfy((count) => count > 20),
+  });
   isLimited = false;
   await world.run(3);
+  expect(alpha.endpoint()?.unread).toBeUndefined();
   expect(alpha.verdicts(30).slice(0, 3)).toEqual(['30 signed', '31 signed', '32 signed']);
+});
+
+it('a first look that a rate limit cuts short has shown the newest signature', async () => {
+  const world = new World();
+  world.chain.add('missed');
+  before(world, () => {
+    if (world.endpoint().calls.length >= 3) throw new EndpointError('rate-limit', 'it limits', 10_000);
+  });
+  expect((await world.start()).precommits).toMatchObject([{ height: 30n }]);
 });
 
 it('the first look lasts until the last commits are read, though the endpoint is live before', async () => {

@@ -3,6 +3,7 @@ export { FLOOR_ROUND } from './chain-table.js';
 export { causeWords, type Finding, findingText, hiderAmong, type Problem, sentences } from './findings.js';
 export { groupBy } from './names.js';
 export { isServed, nodeLine } from './node-view.js';
+export { keepsUp } from './on-chain.js';
 export { MISSED_IN_A_ROW_MIN, partStandby } from './sight-view.js';
 export { CAUSE_WORDS, headlineOf } from './silence.js';
 export { LIST_MAX, statusSchema, text as statusText } from './status-schema.js';

@@ -13,6 +13,8 @@ export type Inclusion = (typeof INCLUSIONS)[number];
 export const RPC_WARNING = 'rpc';
 const LETTERS: Readonly<Record<Inclusion, string>> = { signed: 's', nil: 'n', missed: 'm', outside: 'o' };
 const BY_LETTER: ReadonlyMap<string, Inclusion> = new Map(INCLUSIONS.map((each) => [LETTERS[each], each]));
+/** Twice the commits that a start reads back. */
+const UNREAD_MAX = 40;
 const UNKNOWN_LETTER = '?';
 
 export type OnChain = JsonOf<typeof schema.onChain>;
@@ -41,6 +43,11 @@ export function decodeStrip({ height, blocks }: Pick<OnChain, 'height' | 'blocks
   if (height === null) return [];
   let next = BigInt(height) - BigInt(blocks.length - 1);
   return blocks.split('').map((letter) => ({ height: next++, inclusion: BY_LETTER.get(letter) }));
+}
+
+/** Whether its verdicts follow the chain. One that gives only its newest block is live too. */
+export function keepsUp({ state, unread = 0 }: EndpointJson): boolean {
+  return state === 'live' && unread <= UNREAD_MAX;
 }
 
 export function hasLiveEndpoint({ endpoints }: OnChain): boolean {
@@ -73,7 +80,7 @@ const STATE_WORDS: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** What an endpoint does, to follow its name. */
-export function endpointWords({ state, height, problem }: EndpointJson): string {
-  const words = STATE_WORDS.get(state) ?? `is ${state}`;
+export function endpointWords({ state, height, problem, unread }: EndpointJson): string {
+  const words = STATE_WORDS.get(state) ?? `is ${state}${unread === undefined ? '' : `, but owes ${unread} commits`}`;
   return `${words}${height === null ? '' : `, at height ${height}`}${problem === undefined ? '' : `: ${problem}`}`;
 }

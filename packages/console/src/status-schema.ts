@@ -90,6 +90,8 @@ export const endpoint = z.object({
   problem: text.optional(),
   /** The cosigner that polls it for the cluster. Absent: this one. */
   readBy: text.optional(),
+  /** How many commits below `height` it still owes. */
+  unread: count.optional(),
 });
 
 export const onChain = z.object({
@@ -106,6 +108,8 @@ export const onChain = z.object({
   endpoints: z.array(endpoint).max(LIST_MAX),
   /** Of the `m` in `blocks`, how many are blocks that many other validators missed too. */
   missedWithOthers: count.optional(),
+  /** The same of `missedInARow`. */
+  withOthersInARow: count.optional(),
   /** Absent unless endpoints answer, and none of them has had a new block for a long time. */
   halt: z
     .object({
@@ -113,8 +117,6 @@ export const onChain = z.object({
       height,
       /** The validator has a third of the power or more, so it may be the cause. Null: not known. */
       needsUs: z.boolean().nullable(),
-      /** How many endpoints stay at that height. One alone may just be a node that is stuck. */
-      endpoints: count.optional(),
     })
     .optional(),
 });

@@ -142,7 +142,7 @@ describe('explain does not guess', () => {
 it('a chain counts as halted only if no endpoint advances, or has been further', () => {
   const still = { state: 'stale', isStill: true, height: 9n };
   const beside = (other) => haltOf({ endpoints: [still, other], isNeeded: false });
-  expect(beside(still)).toEqual({ height: '9', needsUs: false, endpoints: 2 });
+  expect(beside(still)).toEqual({ height: '9', needsUs: false });
   for (const other of [
     { state: 'live', height: 8n },
     { state: 'stale', height: 5n },

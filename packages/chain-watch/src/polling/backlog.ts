@@ -1,12 +1,10 @@
 /** Reads the canonical commits below the newest one, in rising order and within bounds. */
 
 import { asEndpointError, EndpointError, type Problem } from '../problem.js';
-import { CATCH_UP_MAX, highest, READ_BACK } from '../reading.js';
+import { CATCH_UP_MAX, highest, LAG_MAX, READ_BACK } from '../reading.js';
 import type { Commit, EndpointReader } from '../rpc/endpoint-reader.js';
 
 const AT_ONCE = 4n;
-/** Behind a load balancer, a request may reach a node that is this far behind. */
-const LAG_MAX = 2n;
 
 export interface BacklogEvents {
   found(commit: Commit): void;
@@ -44,6 +42,8 @@ export class Backlog {
     const wanted = highest(1n, this.readTo === undefined ? tip - READ_BACK : this.readTo + 1n, tip - CATCH_UP_MAX);
     const first = earliest <= tip ? highest(wanted, earliest) : wanted;
     if (first > wanted) this.#events.lacks(pruned(first - 1n));
+    // A floor is checked against the newest signature, and a rate limit may end the first look early.
+    if (this.readTo === undefined && first < tip) await this.#readOne(tip - 1n, isWanted);
     this.readTo = first - 1n;
     const end = first + READ_BACK < tip ? first + READ_BACK : tip;
     for (let from = first; from < end; from += AT_ONCE) {

@@ -42,7 +42,8 @@ export class BlockTally implements Pick<ChainWatchEvents, 'block'> {
     // The view goes first, because a late signature corrects it.
     const inView = blocks.length - 1 - blocks.findLastIndex(({ inclusion }) => inclusion !== 'missed');
     const isLonger = inView > 0 && inView === blocks.length;
-    const missedWithOthers = blocks.filter(({ isWithOthers }) => isWithOthers).length;
+    const sharedOf = (some: readonly Block[]): number => some.filter(({ isWithOthers }) => isWithOthers).length;
+    const missedWithOthers = sharedOf(blocks);
     const halt = haltOf(view);
     return {
       active: isActive ?? null,
@@ -50,7 +51,10 @@ export class BlockTally implements Pick<ChainWatchEvents, 'block'> {
       missedInARow: isLonger ? Math.max(inView, run?.length ?? 0) : inView,
       counts: { ...counts },
       endpoints: endpoints.map(endpointJson),
-      ...(missedWithOthers > 0 && { missedWithOthers }),
+      ...(missedWithOthers > 0 && {
+        missedWithOthers,
+        withOthersInARow: sharedOf(blocks.slice(blocks.length - inView)),
+      }),
       ...(halt && { halt }),
     };
   }
@@ -71,15 +75,16 @@ export function haltOf({ endpoints, isNeeded }: ChainView): OnChain['halt'] {
   const ofChain = endpoints.filter(({ state }) => state !== 'other-chain');
   const tip = ofChain.reduce((max, { height = 0n }) => (height > max ? height : max), 0n);
   const still = ofChain.filter(({ state, height }) => state === 'stale' && height === tip);
-  return still.length === 0 ? undefined : { height: String(tip), needsUs: isNeeded ?? null, endpoints: still.length };
+  return still.length === 0 ? undefined : { height: String(tip), needsUs: isNeeded ?? null };
 }
 
-function endpointJson({ name, state, height, problem, readBy }: EndpointView): EndpointJson {
+function endpointJson({ name, state, height, problem, readBy, unread }: EndpointView): EndpointJson {
   return {
     name,
     state,
     height: height?.toString() ?? null,
     ...(problem === undefined ? {} : { problem: problem.slice(0, PROBLEM_CHARACTERS_MAX) }),
     ...(readBy === undefined ? {} : { readBy }),
+    ...(unread === undefined ? {} : { unread }),
   };
 }

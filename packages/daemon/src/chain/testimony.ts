@@ -9,9 +9,10 @@ const FIRST_LOOK_MS_MAX = 2000;
 /** Each of 8 endpoints shows its last 20 commits at first. */
 const EARLY_MAX = 256;
 
+/** An endpoint that owes commits is no witness, because it may have a signature that nobody has seen. */
 export function testimonyOf(view: ChainView | undefined): Testimony {
-  const readings = (view?.endpoints ?? []).flatMap(({ state, height, ageMs }) =>
-    state === 'live' && height !== undefined ? { height, ageMs } : [],
+  const readings = (view?.endpoints ?? []).flatMap(({ state, height, ageMs, unread }) =>
+    state === 'live' && height !== undefined && unread === undefined ? { height, ageMs } : [],
   );
   return { readings, blockMs: view?.blockMs };
 }

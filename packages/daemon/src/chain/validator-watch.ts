@@ -4,6 +4,7 @@ import type { ChainWatch } from '@quorumsign/chain-watch';
 import type { ConsoleChain } from '@quorumsign/console';
 import { ValidatorReader } from '@quorumsign/cosmos-sdk';
 import type { Clock, Logger } from '@quorumsign/runtime';
+import { hasOutrunEndpoints } from './outrun.js';
 
 export const VALIDATOR_LOOK_MS = 2000;
 /** Spreads the requests of many chains, which may share one provider of endpoints. */
@@ -61,7 +62,7 @@ export class ValidatorWatch {
     return chains.map((chain) => {
       const view = this.#watch.view(chain.chainId);
       const validator = view && this.#entries.get(chain.chainId)?.reader.report(keysOf(chain), view);
-      return validator === undefined ? chain : { ...chain, validator };
+      return validator === undefined || hasOutrunEndpoints(chain) ? chain : { ...chain, validator };
     });
   }
 

@@ -120,7 +120,7 @@ function whyNoCommit({ haltedAt, upgrade, problem }: BlockReport): string {
     upgrade === undefined
       ? 'The chain has halted or was rolled back, or these nodes are stuck'
       : `The chain stops there for the upgrade ${JSON.stringify(upgrade)}`;
-  return `not decided yet, because the RPC endpoints stay at height ${haltedAt}. ${why}`;
+  return `not ${upgrade === undefined ? 'known' : 'decided yet'}, because the RPC endpoints stay at height ${haltedAt}. ${why}`;
 }
 
 function whoSigned(asked: readonly Request[], block: BlockReport, isWhole: boolean): Conclusion {

@@ -5,6 +5,7 @@
  */
 
 import { bestSight, type OnChain, type Progress, type StatusJson } from '@quorumsign/console';
+import { keepsUp } from '@quorumsign/console/internal';
 import { floorMark, type Hrs } from '@quorumsign/sign-state';
 import { type ChainReport, FAULT_MS, judgeSilence, parseHrs, signedAgeMs, type Verdict } from './judge-silence.js';
 import { MarkRises } from './mark-rises.js';
@@ -180,5 +181,5 @@ function aged({ signed, unsigned, ...report }: ChainReport, ms: number): ChainRe
 
 /** In the last five blocks, so that the switch itself is no silence. No endpoint can make a signature up. */
 function isVotedFor(onChain: OnChain | undefined): boolean {
-  return onChain?.endpoints.some(({ state }) => state === 'live') === true && /[sn]/.test(onChain.blocks.slice(-5));
+  return onChain?.endpoints.some(keepsUp) === true && /[sn]/.test(onChain.blocks.slice(-5));
 }

@@ -64,7 +64,10 @@ export async function watchReset(
         return mayBeRepeated && watch.view(chainId)?.isNeeded ? verdict : undefined;
       }),
     );
-    return { refused: verdicts.find((each) => each !== undefined), isChecked: usable.length > 0 };
+    return {
+      refused: verdicts.find((each) => each !== undefined),
+      isChecked: usable.some(({ unread }) => unread === undefined),
+    };
   } finally {
     await watch.stop();
     names.close();

@@ -3,7 +3,7 @@
  * stopped cosigner has none.
  */
 
-import { type ChainWatch, HttpRpcClient } from '@quorumsign/chain-watch';
+import { type ChainWatch, HttpRpcClient, PacedClient } from '@quorumsign/chain-watch';
 import { type ConfiguredHome, readEndpoints } from '@quorumsign/home';
 import { systemClock as clock } from '@quorumsign/runtime';
 import type { DaemonContext } from '../context.js';
@@ -32,7 +32,7 @@ export async function askEachEndpoint<T>(
   const { addressBook, close } = openNames(context);
   const asked = endpoints.map(async (each): Promise<T | Unanswered> => {
     const endpoint = each.name;
-    const client = new HttpRpcClient(each, { clock, addressBook });
+    const client = new PacedClient(new HttpRpcClient(each, { clock, addressBook }), clock);
     AbortSignal.timeout(ASK_MS_MAX).addEventListener('abort', () => client.close());
     try {
       return await ask({

@@ -1,8 +1,9 @@
 /** Checks the recent blocks of each chain, and the RPC endpoints that show them. */
 
-import { endpointWords, hasLiveEndpoint, RPC_WARNING } from '@quorumsign/console';
-import { MISSED_IN_A_ROW_MIN } from '@quorumsign/console/internal';
+import { endpointWords, RPC_WARNING } from '@quorumsign/console';
+import { keepsUp, MISSED_IN_A_ROW_MIN } from '@quorumsign/console/internal';
 import { shellWord } from '@quorumsign/home';
+import { BEHIND_MAX } from '../../chain/outrun.js';
 import type { RunningCheck } from '../check.js';
 import type { Found } from '../found.js';
 import { type ChainFacts, eachChain } from './facts.js';
@@ -10,8 +11,6 @@ import { PAGED_IN_A_ROW } from './memory.js';
 
 /** A tenth of the 100 blocks that a status has. */
 const MISSES_MIN = 10;
-/** The mark is at the height that is being decided, and an endpoint at the one before. */
-const BEHIND_MAX = 2n;
 const EXPLAIN = 'Run quorumsign explain HEIGHT for a missed height';
 
 export const BLOCK_CHECKS: readonly RunningCheck[] = [
@@ -37,11 +36,11 @@ export const BLOCK_CHECKS: readonly RunningCheck[] = [
     hides: ['missing-blocks', 'miss-rate'],
     next: "Read the chain's announcements. These blocks count towards jail all the same",
     run: eachChain((chain) => {
-      const { missedWithOthers: shared = 0, missedInARow = 0 } = chain.live ?? {};
+      const { missedWithOthers: shared = 0, withOthersInARow = shared, missedInARow = 0 } = chain.live ?? {};
       if (shared === 0) return undefined;
       const misses = freshMisses(chain);
       if (missedInARow < MISSED_IN_A_ROW_MIN && misses < MISSES_MIN) return undefined;
-      if (missedInARow - shared >= PAGED_IN_A_ROW || misses - shared >= MISSES_MIN) return undefined;
+      if (missedInARow - withOthersInARow >= PAGED_IN_A_ROW || misses - shared >= MISSES_MIN) return undefined;
       return {
         cause: `${shared} recent blocks of ${chain.chainId} lack the votes of this validator and of many others`,
       };
@@ -101,9 +100,10 @@ function freshMisses({ live, memory: { outageHeight } }: ChainFacts): number {
 function uselessEndpoints({ chainId, height: signed, isFloor, seen }: ChainFacts): Found | undefined {
   const onChain = seen[0]?.onChain;
   if (onChain === undefined) return undefined;
-  const isLive = hasLiveEndpoint(onChain);
-  const bad = onChain.endpoints.filter(({ state, height }) => {
-    if (state !== 'stale') return state !== 'live' && state !== 'unknown';
+  const isLive = onChain.endpoints.some(keepsUp);
+  const bad = onChain.endpoints.filter((endpoint) => {
+    const { state, height } = endpoint;
+    if (state !== 'stale') return !keepsUp(endpoint) && state !== 'unknown';
     // On a halted chain, or one with blocks on demand, a stale endpoint is right.
     return isLive || (!isFloor && BigInt(signed ?? 0) > BigInt(height ?? 0) + BEHIND_MAX);
   });

@@ -12,6 +12,8 @@ import { LOST_NODES, LOST_VOTES } from './votes.js';
 
 /** Most upgrades take minutes, and most chains jail after many hours. */
 export const HALT_MS_MAX = 3_600_000;
+/** A single endpoint may be our own node, which would never show that the chain has gone on. */
+export const UNWITNESSED_MS_MAX = 900_000;
 const ENDPOINTS_MIN = 2;
 const STANDSTILL = ['near-jail', 'no-votes', ...LOST_VOTES, 'rpc'];
 
@@ -56,11 +58,15 @@ function upgradeHalt(chain: ChainFacts, facts: RunningFacts): Found | undefined 
   // The old program still votes for the upgrade's block. The new one waits for the others at the next.
   if (signed < height - 1n || signed > height + 1n) return undefined;
   if (tip >= height + BigInt(PAGED_IN_A_ROW) || !mayWait(chain, facts)) return undefined;
-  const answers = onChain?.endpoints.some(({ state }) => state === 'live' || state === 'stale');
+  const endpoints = chain.seen.flatMap((each) => each.onChain?.endpoints ?? []);
+  const isAlone = new Set(endpoints.map(({ name }) => name)).size < ENDPOINTS_MIN;
+  if (isAlone && silence && facts.nowMs - silence.sinceMs >= UNWITNESSED_MS_MAX) return undefined;
+  const answers = endpoints.some(({ state }) => state === 'live' || state === 'stale');
+  const doubt = answers ? isAlone && 'The only RPC endpoint may be stuck' : 'No RPC endpoint answers';
   return {
     reason: 'upgrade',
     cause: `${chainId} has stopped for the upgrade ${JSON.stringify(memory.upgrade.name)} at height ${height}`,
-    detail: answers ? undefined : 'No RPC endpoint answers, so it is not known whether the chain has gone on',
+    detail: doubt ? `${doubt}, so it is not known whether the chain has gone on` : undefined,
   };
 }
 
