@@ -75,6 +75,15 @@ async function look(host: Host, wanted: Pick<Wanted, 'release'>, run: string | u
   }
 }
 
+/** A cosigner runs on beside a typo in its file, and an operator must still be able to pause it. */
+function readSettings(config: string): Pick<Seen, 'settings' | 'settingsProblem'> {
+  try {
+    return { settings: parseWritten(configSchema, config, 'quorumsign.yaml') };
+  } catch (error) {
+    return { settingsProblem: new MachineError('', { code: 1, stdout: '', stderr: messageOf(error) }).reason };
+  }
+}
+
 function decode({ name, entry }: Host, report: HomeReport): Seen {
   const { config, certificate, ca, admission, changes } = report;
   const expiryOf = (pem: string): number => Date.parse(new X509Certificate(pem).validTo);
@@ -84,7 +93,7 @@ function decode({ name, entry }: Host, report: HomeReport): Seen {
     name,
     entry,
     isRead: true,
-    settings: config === undefined ? undefined : parseWritten(configSchema, config, 'quorumsign.yaml'),
+    ...(config === undefined ? {} : readSettings(config)),
     expiry: certificate && ca ? { ownMs: expiryOf(certificate), caMs: expiryOf(ca) } : undefined,
     admitted: admission === undefined ? undefined : parseChangeFile(admission, 'admission.json'),
     underWay: changes?.change && !changes.change.isWithdrawn ? decoded(changes.change) : undefined,

@@ -162,6 +162,19 @@ describe('a cluster that runs', () => {
     await ask({ do: 'unlock' });
   });
 
+  it("a typo in the homes' settings stops a plan, but no other command", async () => {
+    lab.between = async (_call, pass) => {
+      const outcome = await pass();
+      return { ...outcome, stdout: outcome.stdout.replace('standBy:', 'standbi:') };
+    };
+    await expectRefused(lab.plan(), 'standbi');
+    expect(await lab.forward('status')).toMatchObject([{ code: 0 }]);
+  });
+
+  it('does not raise the threshold until no machine may fail', async () => {
+    await expectRefused(lab.plan({ threshold: 3 }), 'one machine that fails');
+  });
+
   it('two runs at once', async () => {
     setRoundMax(500);
     let second: Promise<unknown> | undefined;

@@ -133,6 +133,8 @@ function* problems({ wanted, seen }: Draft, difference: Difference, newcomers: r
     yield `${name} is a former member. Is the file old? A machine that comes back needs a new name`;
   if (wanted.threshold < from.threshold && remove.length === 0)
     yield `The cluster's threshold is ${from.threshold}, and the file's is lower. Is the file old? To lower it, see ${BY_HAND}`;
+  if (wanted.threshold > from.threshold && wanted.threshold === wanted.cosigners.length)
+    yield `With the threshold ${wanted.threshold}, one machine that fails stops all signing. If you mean that, see ${BY_HAND}`;
   if (from.members.length - remove.length - renew.length < from.threshold)
     yield `Fewer than ${from.threshold} members would keep their homes. Replace one at a time. If the homes are lost, see docs/operation/when-too-few-are-left.md`;
   for (const { name } of newcomers.filter(({ hasStore }) => !hasStore))

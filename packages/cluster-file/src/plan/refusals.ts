@@ -8,7 +8,8 @@ import type { Epoch, Seen } from './types.js';
 /** Whether each entry leads to a machine of its own, with that cosigner of this cluster. */
 export function identityProblems({ cluster, pin }: Wanted, seen: readonly Seen[]): string[] {
   const first = seen.find(({ ca }) => ca !== undefined);
-  return seen.flatMap(({ name, probe, homeKey, settings, ca }, at) => {
+  return seen.flatMap(({ name, probe, homeKey, status, ca, ...machine }, at) => {
+    const settings = machine.settings ?? status;
     const twin = seen
       .slice(0, at)
       .find((other) => (probe && other.probe?.id === probe.id) || (homeKey && other.homeKey === homeKey));
@@ -29,6 +30,7 @@ export function sharesCa(a: string, b: string): boolean {
 export function homeProblems(wanted: Wanted, seen: readonly Seen[]): string[] {
   return seen.flatMap((machine) => {
     const { name, epoch, status } = machine;
+    if (machine.settingsProblem !== undefined) return `${name}: ${machine.settingsProblem}`;
     const version = releaseOf(wanted, machine.entry)?.version;
     const installed = [status?.version, machine.probe?.linked].flatMap((text) => text?.match(/\d+\.\d+\.\d+/) ?? []);
     const newer = installed.find((each) => version && each.localeCompare(version, 'en', { numeric: true }) > 0);

@@ -20,6 +20,8 @@ export interface Seen extends HomeReport {
     readonly has: Readonly<Record<'release' | 'user' | 'files', boolean>>;
   };
   readonly settings?: Settings | undefined;
+  /** Why its quorumsign.yaml cannot be read. */
+  readonly settingsProblem?: string | undefined;
   readonly expiry?: { readonly ownMs: number; readonly caMs: number } | undefined;
   readonly admitted?: Change | undefined;
   /** The change that this cosigner has approved. */

@@ -45,6 +45,8 @@ export const requestSchema = z.discriminatedUnion('do', [
 ]);
 
 const status = z.object({
+  cluster: word,
+  cosigner: word,
   version: word,
   ready: z.boolean(),
   role: word,
