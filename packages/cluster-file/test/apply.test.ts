@@ -175,6 +175,29 @@ describe('a cluster that runs', () => {
     await expectRefused(lab.plan({ threshold: 3 }), 'one machine that fails');
   });
 
+  it('an existing key never takes the place of one that was to be generated', async () => {
+    const before = configOf('beta');
+    await lab.cluster.configure('beta', (text) =>
+      text.replace('chains:\n', '$&  - { chainId: new-1, key: generate }\n'),
+    );
+    const planned = lab.plan({ chains: [...lab.file.chains, { chainId: 'new-1', keyFile: key.keyFile }] });
+    await expectRefused(planned, 'would not begin in standby').finally(() =>
+      lab.cluster.configure('beta', () => before),
+    );
+  });
+
+  it('a setting that a cosigner refuses goes to no other, and stays in the plan', async () => {
+    const { chains } = lab.file;
+    const rpc = [{ url: `https://${(await lab.entry('rpc')).address}`, caFile: 'missing.pem' }];
+    lab.file.chains = chains.with(1, { chainId: 'side-1', rpc });
+    await expect(lab.apply()).rejects.toThrow('missing.pem');
+    expect(ALL.filter((name) => configOf(name).includes('missing.pem'))).toHaveLength(1);
+    const text = planText(await lab.plan());
+    lab.file.chains = chains;
+    expect(await lab.apply()).toMatchObject(DONE);
+    expect(text).toMatch(/reload its settings.*cannot use its entry of "side-1"/s);
+  });
+
   it('two runs at once', async () => {
     setRoundMax(500);
     let second: Promise<unknown> | undefined;
@@ -318,6 +341,8 @@ describe('a cluster that runs', () => {
     lab.file.cosigners = cosigners.with(2, { ...(await lab.entry('delta')), replaces: 'gamma' });
     expect(await lab.apply()).toMatchObject(DONE);
     expect(lab.questions).toBe(1);
+    expect((await chainOf('delta', 'side-1')).pause?.cause).toBe('standby');
+    expect((await chainOf('delta', 'main-1')).pause).toBeUndefined();
     await lab.empty('gamma');
     await expectRefused(lab.plan({ cosigners }), 'gamma is a former member');
     await expectRefused(lab.plan({ cosigners: cosigners.slice(0, 2) }), 'has the member delta, and the file does not');

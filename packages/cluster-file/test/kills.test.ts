@@ -60,4 +60,13 @@ describe('after a kill at any step the same command finishes', () => {
     await lab.cluster.have(['alpha', 'beta', 'delta'], ['2 half-1', '2 main-1', '2 new-1', '2 side-1']);
     expect((await lab.plan()).steps).toEqual([]);
   });
+
+  it('a growth to 3 of 4 that separate administrators approve, after which a resume needs two', async () => {
+    lab.file.threshold = 3;
+    lab.file.cosigners.push(await lab.entry('epsilon'));
+    expect((await lab.apply({ only: ['alpha', 'epsilon'] })).later.join()).toContain('approved on beta, delta too');
+    for (const name of ['beta', 'delta']) expect((await lab.apply({ only: [name] })).steps[0]?.kind).toBe('approve');
+    expect(await lab.apply()).toMatchObject({ refusals: [], later: [] });
+    expect(await lab.forward('resume', '--floor=5', 'main-1')).toMatchObject([{ name: 'beta', code: 0 }]);
+  });
 });

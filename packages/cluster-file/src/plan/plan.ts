@@ -52,6 +52,9 @@ function planSteps(draft: Draft): void {
   }
   planGenerated(draft);
   for (const machine of seen) planBackup(draft, machine);
+  for (const { name, status } of seen)
+    for (const { chainId } of status?.badChains ?? [])
+      draft.later.push(`${name} cannot use its entry of ${JSON.stringify(chainId)}. quorumsign doctor says why`);
 }
 
 function planCluster(draft: Draft, newest: Seen, epoch: Epoch): void {

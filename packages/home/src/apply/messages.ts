@@ -55,6 +55,10 @@ const status = z.object({
   chains: z
     .array(z.object({ chainId: word, address: word.nullable(), pause: z.object({ cause: word }).optional() }))
     .max(CHAINS_MAX),
+  badChains: z
+    .array(z.object({ chainId: word }))
+    .max(CHAINS_MAX)
+    .optional(),
 });
 
 export const reportSchema = z.object({
