@@ -171,6 +171,12 @@ describe('a cluster that runs', () => {
     expect(await lab.forward('status')).toMatchObject([{ code: 0 }]);
   });
 
+  it('prints the key for a transaction', async () => {
+    expect(await lab.forward('keys pubkey', '--chain-id=main-1')).toMatchObject([
+      { code: 0, stdout: expect.stringContaining('ed25519.PubKey') },
+    ]);
+  });
+
   it('does not raise the threshold until no machine may fail', async () => {
     await expectRefused(lab.plan({ threshold: 3 }), 'one machine that fails');
   });

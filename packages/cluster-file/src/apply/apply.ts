@@ -117,7 +117,9 @@ function closingNotes({ wanted, observed }: Session): string[] {
   const held = [...new Set(chains.flatMap(({ chainId, pause }) => (pause ? chainId : [])))];
   const notes: string[] = [];
   if (held.length > 0)
-    notes.push(`Not signed: ${held.join(', ')}. Stop any other signer, then run quorumsign resume CHAIN --file FILE`);
+    notes.push(
+      `Not signed: ${held.join(', ')}. Stop any other signer, then run quorumsign resume CHAIN -f cluster.yaml`,
+    );
   if (wanted.hasCaKey || wanted.backupKeys.length > 0)
     notes.push(
       `Move the directory ${wanted.offline} off this computer. Its keys admit new cosigners, and open the backups`,

@@ -19,7 +19,7 @@ import type { Seen } from '../plan/types.js';
 /** `resume` may wait for 20 slow blocks. */
 const COMMAND_MS_MAX = 15 * 60_000;
 const URGENT: readonly string[] = ['pause', 'resume', 'recover'];
-const READS: readonly string[] = ['status', 'explain', 'doctor', 'keys show'];
+const READS: readonly string[] = ['status', 'explain', 'doctor', 'keys show', 'keys pubkey'];
 
 export interface ForwardRequest {
   readonly file: string;
