@@ -14,15 +14,22 @@ import { VERSIONS } from './peer-target.mjs';
 import { ownFaults } from './watch.mjs';
 
 const HONEST = ['beta', 'gamma'];
+/** Time for several connections in each protocol version. */
+const HALF_MS_MIN = 20_000;
 const RECOVERY_MS = 20_000;
 /** Errors that an honest cosigner is right to log about altered frames. */
 const LIAR_BLAMED = new RegExp(`"peer":"${LIAR}","reason":"(NEWER_RELEASE|.*"msg":"peer refused")`);
-/** This error must come when the liar lies about epochs, and never before. */
+/** This error must come when the liar lies about epochs, and never otherwise. */
 const blamesEpochLie = (line) =>
   line.includes(`"peer":"${LIAR}"`) && line.includes('"msg":"bad message in the change of epoch"');
 
-/** @param durationMs - counts from when its own cluster is ready */
+/** Each half has a cluster of its own, because a log keeps only a few kinds of errors of one peer apart. */
 export async function runCosigner(target, durationMs) {
+  for (const aboutEpochs of [false, true]) await runHalf(target, Math.max(HALF_MS_MIN, durationMs / 2), aboutEpochs);
+}
+
+/** @param durationMs - counts from when its own cluster is ready */
+async function runHalf(target, durationMs, aboutEpochs) {
   const node = new TestNode(
     // Lost votes are given up soon, because the liar may cost some.
     { listen: 'tcp://127.0.0.1:0', chainId: CHAIN, retries: 1, connectionWaitMs: 1000, readTimeoutMs: 3000 },
@@ -40,16 +47,11 @@ export async function runCosigner(target, durationMs) {
     const voting = vote(node, checker, votes);
     const bootId = randomBytes(16);
     const alive = () => HONEST.every((name) => cluster.processes.has(name));
-    const lie = async (aboutEpochs) => {
-      const endMs = performance.now() + durationMs / 2;
-      const lies = { bootId, aboutEpochs, goesOn: () => performance.now() < endMs && alive() };
-      return (await Promise.all(HONEST.map((name) => lieTo(target, cluster, name, lies)))).flat();
-    };
-    const epochErrors = () => HONEST.flatMap((name) => ownFaults(cluster.log(name))).filter(blamesEpochLie);
-    const answeredIn = await lie(false);
-    for (const line of epochErrors().slice(0, 3)) target.blame(target.cases, `before any such lie: ${line}`);
-    answeredIn.push(...(await lie(true)));
-    if (epochErrors().length === 0) target.blame(target.cases, 'no lie about a change of epoch was reported');
+    const endMs = performance.now() + durationMs;
+    const lies = { bootId, aboutEpochs, goesOn: () => performance.now() < endMs && alive() };
+    const answeredIn = (await Promise.all(HONEST.map((name) => lieTo(target, cluster, name, lies)))).flat();
+    if (aboutEpochs && !HONEST.some((name) => ownFaults(cluster.log(name)).some(blamesEpochLie)))
+      target.blame(target.cases, 'no lie about a change of epoch was reported');
     for (const version of VERSIONS.filter((each) => !answeredIn.includes(each)))
       target.blame(target.cases, `no lie was answered in protocol version ${version}, so the run says nothing of it`);
     votes.running = false;
@@ -72,7 +74,9 @@ export async function runCosigner(target, durationMs) {
       target.blame(target.cases, `${name} ended: ${cluster.log(name).slice(-1500)}`);
     for (const each of checker.problems()) target.blame(target.cases, each);
     for (const name of HONEST) {
-      const faults = ownFaults(cluster.log(name)).filter((line) => !LIAR_BLAMED.test(line) && !blamesEpochLie(line));
+      const faults = ownFaults(cluster.log(name)).filter(
+        (line) => !LIAR_BLAMED.test(line) && !(aboutEpochs && blamesEpochLie(line)),
+      );
       for (const line of faults.slice(0, 3)) target.blame(target.cases, line);
     }
   } finally {
