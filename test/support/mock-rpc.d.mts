@@ -25,7 +25,10 @@ export class MockChain {
    *
    * @returns its height
    */
-  add(inclusion?: MockInclusion, options?: { seen?: MockInclusion; timeMs?: number; set?: string; absent?: number }): number;
+  add(
+    inclusion?: MockInclusion,
+    options?: { seen?: MockInclusion; timeMs?: number; set?: string; absent?: number },
+  ): number;
   /** Makes blocks at this pace, the last of them now. */
   addPast(count: number, blockMs: number, inclusion?: MockInclusion): void;
 }
