@@ -181,12 +181,13 @@ describe('a cluster that runs', () => {
     await expectRefused(lab.plan({ threshold: 3 }), 'one machine that fails');
   });
 
-  it('an existing key never takes the place of one that was to be generated', async () => {
+  it.each(['keyFile', 'keyOf'])('a key from %s never takes the place of one that was to be generated', async (from) => {
+    const source = from === 'keyOf' ? { keyOf: 'main-1' } : { keyFile: key.keyFile };
     const before = configOf('beta');
     await lab.cluster.configure('beta', (text) =>
       text.replace('chains:\n', '$&  - { chainId: new-1, key: generate }\n'),
     );
-    const planned = lab.plan({ chains: [...lab.file.chains, { chainId: 'new-1', keyFile: key.keyFile }] });
+    const planned = lab.plan({ chains: [...lab.file.chains, { chainId: 'new-1', ...source }] });
     await expectRefused(planned, 'would not begin in standby').finally(() =>
       lab.cluster.configure('beta', () => before),
     );

@@ -53,11 +53,6 @@ export function planKeys(draft: Draft, epoch: Epoch, isWhole: boolean): (machine
     if (key || keyOf) continue;
     const address = inUse.find(({ keyId }) => keyId === chainId)?.address;
     if (address === undefined) {
-      // Only an entry that appears is held. One that is there, such as for a generated key, might sign at once.
-      if (seen.some(({ settings }) => settings?.chains.some((each) => each.chainId === chainId)))
-        refusals.push(
-          `The cluster lists ${chainId} without a key, so it would not begin in standby. Remove the chain first, and then add it`,
-        );
       chainIds.push(chainId);
       continue;
     }

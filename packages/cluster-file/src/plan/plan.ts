@@ -11,7 +11,7 @@ import { acceptHome, awaitsFirstHome, needsBackupKey, planNewCluster, planPin, s
 import { acceptShares, planDelivered, planGenerated, planKeys } from './keys.js';
 import { planMembers } from './members.js';
 import { unsettled, wouldResume } from './quorum.js';
-import { homeProblems, identityProblems, settingsProblems } from './refusals.js';
+import { homeProblems, identityProblems, settingsProblems, standbyProblems } from './refusals.js';
 import type { Draft, Epoch, Observed, Plan, PlanOptions, Seen } from './types.js';
 import { planBackup, planCertificate, planInstall, planSettings, planUpgrade, runningThen } from './upkeep.js';
 
@@ -24,7 +24,7 @@ export function plan(wanted: Wanted, observed: Observed, options: PlanOptions): 
     ...identityProblems(wanted, seen),
     ...settingsProblems(wanted),
   ];
-  if (refusals.length === 0) refusals.push(...homeProblems(wanted, seen));
+  if (refusals.length === 0) refusals.push(...homeProblems(wanted, seen), ...standbyProblems(wanted, seen));
   const draft: Draft = { wanted, seen, absent, options, away, refusals, steps: [], later: [], notes: [] };
   if (refusals.length === 0 && seen.length > 0) planSteps(draft);
   if (refusals.length > 0) return { steps: [], refusals: [...new Set(refusals)], away, later: [], notes: [] };

@@ -54,6 +54,18 @@ export function homeProblems(wanted: Wanted, seen: readonly Seen[]): string[] {
   });
 }
 
+/** Only an entry that appears is held. One that is there, such as for a generated key, might sign at once. */
+export function standbyProblems({ chains }: Wanted, seen: readonly Seen[]): string[] {
+  const members = seen.filter(({ epoch }) => epoch !== undefined);
+  return chains.flatMap(({ chainId, key, keyOf }) => {
+    if (key || members.some(({ keys }) => keys.some(({ keyId }) => keyId === chainId))) return [];
+    const listed = members.flatMap(({ settings }) => settings?.chains.find((each) => each.chainId === chainId) ?? []);
+    // An entry with keyOf gets its share only at the next start or reload.
+    if (listed.every((each) => keyOf !== undefined && each.keyOf === keyOf)) return [];
+    return `The cluster lists ${chainId} without a key, so it would not begin in standby. Remove the chain first, and then add it`;
+  });
+}
+
 /** The rules that concern several settings, such as one node for two chains. */
 export function settingsProblems(wanted: Wanted): string[] {
   const ids = wanted.chains.map(({ chainId }) => chainId);
