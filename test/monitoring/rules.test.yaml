@@ -303,7 +303,7 @@ tests:
       - { series: 'quorumsign_rpc_live{job="q", instance="gamma", chain="c", validator="A", endpoint="e"}', values: '1x2 0x20' }
     alert_rule_test:
       - { eval_time: 90s, alertname: QuorumsignMissingBlocks }
-      - eval_time: 165s
+      - eval_time: 150s
         alertname: QuorumsignMissingBlocks
         exp_alerts:
           - exp_labels: { severity: critical, chain: c, validator: A }

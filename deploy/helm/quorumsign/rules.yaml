@@ -88,9 +88,10 @@ groups:
           max by (chain, validator) (
             quorumsign_blocks_missed_in_a_row{} and quorumsign:cosigner:seeing{}
             unless on (job, instance, chain) quorumsign:hidden{code="missing-blocks"}
+            unless (quorumsign_blocks_missed_in_a_row{} offset 15s < 5 and on (job, instance) quorumsign_checked{} == 1)
           ) >= 5
-        # On a fast chain, five blocks are missed before the cause shows.
-        for: 45s
+        # On a fast chain, five blocks are missed before the cause shows. A cosigner that can name it gets 15 s more.
+        for: 30s
         labels: { severity: critical }
         annotations:
           summary: "The last {{ $value }} blocks of {{ $labels.chain }} lack the validator's vote: quorumsign explain HEIGHT"
