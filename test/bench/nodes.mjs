@@ -25,6 +25,7 @@ export const EXTENSION_BYTES = 256;
  * @property {number} phaseMs time of the first block
  * @property {number} [bytes] of the extension, or the raw bytes
  * @property {number} [conflictEvery] at one block in so many, each node asks for a block of its own
+ * @property {boolean} [asksAgain] for a request that got no answer, as a real node does
  *
  * @typedef {object} Sample
  * @property {number} chain
@@ -32,6 +33,7 @@ export const EXTENSION_BYTES = 256;
  * @property {number} atMs time of its block, since 1970
  * @property {number} [tookMs] absent if nothing was signed
  * @property {boolean} [isMissed] it failed, or was not back before the next block
+ * @property {boolean} [isAskedAgain]
  */
 
 /** Builds the program for the time of `work`. Without Go it says that `what` is skipped. */
@@ -55,6 +57,11 @@ export function votesOf(chains, blockMs, more = {}) {
   return chains.map(({ number }) => {
     return { chain: number, asks: 'votes', blockMs, phaseMs: Math.random() * blockMs, bytes: EXTENSION_BYTES, ...more };
   });
+}
+
+/** @param {Load[]} loads */
+export function askingAgain(loads) {
+  return loads.map((load) => ({ ...load, asksAgain: true }));
 }
 
 /** The times are of all that was signed, also too late. @param {Sample[]} samples */

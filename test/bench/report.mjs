@@ -75,6 +75,7 @@ all cosigners together. Key shares are not encrypted.
 - The **capacity** is the highest load at which at most one vote in a hundred is missed, in steps of 5 s.
   During a **refresh** all chains vote, with the block time that makes half of it. The steps go on until one
   vote in ten is missed, and **overload** is twice the most votes in time of any step.
+- A real node **asks again** when a vote gets no answer, up to 50 times. These nodes do so in the rows that say it.
 - **The CPUs are taken** by eight busy loops each.
 - **Raw bytes and the flood** use CometBFT's connection without its client, which cannot ask for them.
 `;

@@ -1,7 +1,7 @@
 // A cluster with as many chains as it may have: its start, its capacity, and what it does beyond that.
 
 import { CHAINS_MAX } from '@quorumsign/home';
-import { summary, votesOf } from '../nodes.mjs';
+import { askingAgain, summary, votesOf } from '../nodes.mjs';
 import { withRig } from '../rig.mjs';
 import { residentMiB } from '../usage.mjs';
 import { findCapacity } from './capacity.mjs';
@@ -30,9 +30,13 @@ export async function fullCluster({ program, quick }) {
     const overload = 2 * Math.round(best);
     const ofHigh = ({ samples }) => summary(samples.filter(({ chain }) => chain < HIGH));
     const twice = await rig.run(loadOf(overload), long);
-    const inTime = twice.samples.filter(({ isMissed }) => !isMissed).length / long;
     const flooded = await rig.run(loadOf(overload, votesOf(flooder, 0, { bytes: FLOOD_BYTES })), long);
+    const insisted = await rig.run(askingAgain(loadOf(overload)), long);
     const resident = Math.max(...[...cluster.processes.values()].map(residentMiB));
+    const mostInTime = (what, { samples }) => {
+      const inTime = samples.filter(({ isMissed }) => !isMissed).length / long;
+      return { what, ours: fixed(inTime), goal: '≥ 80 %', isMet: inTime >= 0.8 * best };
+    };
     const noneMissed = (what, found) => ({
       what,
       ours: missedAndP99(found),
@@ -41,13 +45,10 @@ export async function fullCluster({ program, quick }) {
     });
     return [
       { what: `${CHAINS_MAX} chains: most votes in time each second`, ours: fixed(best) },
-      {
-        what: `the same when ${overload} are asked for`,
-        ours: fixed(inTime),
-        goal: '≥ 80 %',
-        isMet: inTime >= 0.8 * best,
-      },
+      mostInTime(`the same when ${overload} are asked for`, twice),
+      mostInTime('the same when nodes also ask again', insisted),
       noneMissed(`${HIGH} chains of high priority there: missed votes, p99 in ms`, ofHigh(twice)),
+      noneMissed('the same when nodes ask again', ofHigh(insisted)),
       noneMissed('the same beside a flood of 1 MiB extensions', ofHigh(flooded)),
       {
         what: `${CHAINS_MAX} chains: memory of the largest cosigner, MiB`,

@@ -3,7 +3,7 @@
 import { sleep } from '../../support/cluster.mjs';
 import { refreshShares } from '../../support/members.mjs';
 import { NAMES } from '../fleet-cluster.mjs';
-import { summary, votesOf } from '../nodes.mjs';
+import { askingAgain, summary, votesOf } from '../nodes.mjs';
 import { withRig } from '../rig.mjs';
 import { findCapacity } from './capacity.mjs';
 import { BLOCK_MS, fixed } from './cells.mjs';
@@ -26,7 +26,7 @@ function refresh({ program, quick }, members) {
     const loadOf = (rate, voting = chains) => votesOf(voting, (2 * BLOCK_MS * voting.length) / rate);
     await rig.run(loadOf(50), quick ? 2 : 16);
     const { capacity } = await findCapacity(rig, (rate) => loadOf(rate, chains.slice(0, rate / 2)), quick ? 1 : 5);
-    const loads = loadOf(capacity / 2);
+    const loads = askingAgain(loadOf(capacity / 2));
     const [{ blockMs }] = loads;
     // Nodes that lost their connection in the last step get it back first.
     await rig.run(loads, 4);
@@ -36,12 +36,13 @@ function refresh({ program, quick }, members) {
     await rig.nodes.stop();
     const { samples } = await rig.nodes.take();
     const { missed, due } = summary(samples);
+    const again = samples.filter(({ isAskedAgain }) => isAskedAgain).length;
     const slowestMs = Math.max(...samples.map(({ tookMs = 0 }) => tookMs));
     const size = `${members.threshold}-of-${members.names.length}`;
     return [
       {
-        what: `refresh of ${CHAINS} chains, ${size}, blocks of ${fixed(blockMs / 1000)} s: missed votes, slowest in ms`,
-        ours: `${missed} of ${due}, ${fixed(slowestMs)}`,
+        what: `refresh of ${CHAINS} chains, ${size}, blocks of ${fixed(blockMs / 1000)} s: missed, asked again, slowest in ms`,
+        ours: `${missed} of ${due}, ${again}, ${fixed(slowestMs)}`,
         goal: '0 missed',
         isMet: missed === 0,
       },

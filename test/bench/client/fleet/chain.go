@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/cometbft/cometbft/crypto"
+	"github.com/cometbft/cometbft/privval"
 	cmtproto "github.com/cometbft/cometbft/proto/tendermint/types"
 	"github.com/cometbft/cometbft/types"
 )
@@ -23,6 +24,9 @@ const (
 	floodPause   = 10 * time.Millisecond
 	connectMax   = 120 * time.Second
 	connectPause = 100 * time.Millisecond
+	// What CometBFT's node gives its RetrySignerClient.
+	triesMax   = 50
+	triesPause = 100 * time.Millisecond
 )
 
 // load is described in test/bench/nodes.mjs.
@@ -33,6 +37,7 @@ type load struct {
 	PhaseMs       float64
 	Bytes         int
 	ConflictEvery int
+	AsksAgain     bool
 }
 
 type chain struct {
@@ -98,16 +103,21 @@ func (c *chain) advance(block time.Duration) {
 
 // askBlock returns whether its last request was signed.
 func (c *chain) askBlock(l load, payload []byte, due, end time.Time) bool {
-	request := func(ask func() (int, error)) bool {
+	request := func(ask func(made time.Time) (int, error)) bool {
 		start := time.Now()
 		// One prevote at a time is a measure of latency alone. It is never skipped.
 		if start.After(end) && l.Asks != "prevotes" {
 			c.ledger.count(sample{Chain: c.number, AtMs: sinceEpoch(due)}, errors.New("not asked: its block had passed"))
 			return false
 		}
-		asked, err := ask()
+		asked, err := ask(start)
+		tries := 1
+		for ; l.AsksAgain && tries < triesMax && isUnanswered(err); tries++ {
+			time.Sleep(triesPause)
+			asked, err = ask(start)
+		}
 		done := time.Now()
-		each := sample{Chain: c.number, Node: asked, AtMs: sinceEpoch(due)}
+		each := sample{Chain: c.number, Node: asked, AtMs: sinceEpoch(due), IsAskedAgain: tries > 1}
 		if err == nil {
 			each.TookMs = float64(done.Sub(start).Microseconds()) / 1000
 			if done.After(end) && l.Asks != "prevotes" {
@@ -120,13 +130,13 @@ func (c *chain) askBlock(l load, payload []byte, due, end time.Time) bool {
 	isContested := l.ConflictEvery > 0 && rand.IntN(l.ConflictEvery) == 0
 	vote := func(kind cmtproto.SignedMsgType, extension []byte) bool {
 		if isContested {
-			return request(func() (int, error) { return c.contest(kind, extension) })
+			return request(func(made time.Time) (int, error) { return c.contest(kind, made, extension) })
 		}
-		return request(func() (int, error) { return c.askAny(kind, extension) })
+		return request(func(made time.Time) (int, error) { return c.askAny(kind, made, extension) })
 	}
 	switch l.Asks {
 	case "raw":
-		return request(func() (int, error) { return 0, c.askRaw(payload) })
+		return request(func(time.Time) (int, error) { return 0, c.askRaw(payload) })
 	case "prevotes":
 		return vote(cmtproto.PrevoteType, nil)
 	}
@@ -134,13 +144,19 @@ func (c *chain) askBlock(l load, payload []byte, due, end time.Time) bool {
 	return vote(cmtproto.PrecommitType, payload)
 }
 
+// A refusal is an answer, and a node takes it as final.
+func isUnanswered(err error) bool {
+	var refusal *privval.RemoteSignerError
+	return err != nil && !errors.As(err, &refusal)
+}
+
 // askAny asks the first node, and the next one if that has no signer or fails. It returns the node that it asked last.
-func (c *chain) askAny(kind cmtproto.SignedMsgType, extension []byte) (asked int, err error) {
+func (c *chain) askAny(kind cmtproto.SignedMsgType, made time.Time, extension []byte) (asked int, err error) {
 	for at, each := range c.nodes {
 		if at < len(c.nodes)-1 && !each.IsConnected() {
 			continue
 		}
-		if asked, err = at, c.ask(each, kind, extension, 0); err == nil {
+		if asked, err = at, c.ask(each, kind, made, extension, 0); err == nil {
 			break
 		}
 	}
@@ -148,14 +164,14 @@ func (c *chain) askAny(kind cmtproto.SignedMsgType, extension []byte) (asked int
 }
 
 // contest has all nodes ask at once, each for a block of its own. One signature is a success.
-func (c *chain) contest(kind cmtproto.SignedMsgType, extension []byte) (asked int, err error) {
+func (c *chain) contest(kind cmtproto.SignedMsgType, made time.Time, extension []byte) (asked int, err error) {
 	results := make([]chan error, len(c.nodes))
 	rivals := 0
 	for at, each := range c.nodes {
 		if each.IsConnected() {
 			rivals++
 			results[at] = make(chan error, 1)
-			go func() { results[at] <- c.ask(each, kind, extension, at) }()
+			go func() { results[at] <- c.ask(each, kind, made, extension, at) }()
 		}
 	}
 	if rivals > 1 {
@@ -176,14 +192,14 @@ func (c *chain) contest(kind cmtproto.SignedMsgType, extension []byte) (asked in
 	return asked, err
 }
 
-func (c *chain) ask(asked node, kind cmtproto.SignedMsgType, extension []byte, variant int) error {
+func (c *chain) ask(asked node, kind cmtproto.SignedMsgType, made time.Time, extension []byte, variant int) error {
 	hash := sha256.Sum256(fmt.Append(nil, c.id, c.height, c.round, variant))
 	want := cmtproto.Vote{
 		Type:      kind,
 		Height:    c.height,
 		Round:     c.round,
 		BlockID:   cmtproto.BlockID{Hash: hash[:], PartSetHeader: cmtproto.PartSetHeader{Total: 1, Hash: hash[:]}},
-		Timestamp: time.Now().UTC(),
+		Timestamp: made.UTC(),
 		Extension: extension,
 	}
 	answer := want

@@ -18,8 +18,9 @@ type sample struct {
 	// AtMs is the time of its block.
 	AtMs float64 `json:"atMs"`
 	// TookMs is absent if nothing was signed.
-	TookMs   float64 `json:"tookMs,omitempty"`
-	IsMissed bool    `json:"isMissed,omitempty"`
+	TookMs       float64 `json:"tookMs,omitempty"`
+	IsMissed     bool    `json:"isMissed,omitempty"`
+	IsAskedAgain bool    `json:"isAskedAgain,omitempty"`
 }
 
 type slot struct {

@@ -5,7 +5,6 @@ package main
 import (
 	"bufio"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -80,7 +79,7 @@ func (n *bareNode) SignVote(chainID string, vote *cmtproto.Vote) error {
 		return privval.ErrUnexpectedResponse
 	}
 	if signed.Error != nil {
-		return errors.New(signed.Error.Description)
+		return &privval.RemoteSignerError{Code: int(signed.Error.Code), Description: signed.Error.Description}
 	}
 	vote.Timestamp, vote.Signature, vote.ExtensionSignature = signed.Vote.Timestamp, signed.Vote.Signature, signed.Vote.ExtensionSignature
 	return nil
