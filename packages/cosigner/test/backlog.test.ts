@@ -37,3 +37,13 @@ it('does all at once when asked to, or when it holds too much', () => {
   expect(add('d')).toBe('abc');
   expect(add('e', BACKLOG_BYTES_MAX)).toBe('abcde');
 });
+
+it('says how long the oldest piece has waited', () => {
+  const { backlog, add, turn } = busy();
+  add('abcde');
+  turn();
+  add('f');
+  expect(backlog.ageMs).toBe(SLICE_MS);
+  turn();
+  expect(backlog.ageMs).toBe(0);
+});

@@ -13,8 +13,9 @@ it('a signature that waits asks although a batch is on its way, and again after 
 
 it('a member that is late with its commitments is not asked for them twice', () => {
   const pool = new CommitmentPool();
+  pool.add('', SET, 2, batch);
   expect(pool.due(wanted(100), 32, 0).get(2)).toBe(32);
-  for (const nowMs of [900, 1800, 2700]) {
+  for (const nowMs of [900, 4000, 13_000]) {
     expect(pool.due(wanted(100), 32, nowMs).get(2)).toBeUndefined();
     pool.add('', SET, 2, batch);
     expect(pool.due(wanted(100), 32, nowMs).get(2)).toBe(4);
@@ -33,14 +34,10 @@ it('a new signer set gets commitments however many pools there were before', () 
   expect(pool.available('', SET)).toBe(4);
 });
 
-it('a member that is seconds behind is asked for few, until it answers', () => {
+it('a member is asked for few until it delivers, and again after ten silent seconds', () => {
   const pool = new CommitmentPool();
-  expect([0, 1000, 1050, 2000].map((nowMs) => pool.due(wanted(100), 100, nowMs).get(2))).toEqual([
-    100,
-    8,
-    undefined,
-    8,
-  ]);
+  const dueAt = (...times) => times.map((nowMs) => pool.due(wanted(100), 100, nowMs).get(2));
+  expect(dueAt(0, 1000, 1050, 2000)).toEqual([8, 8, undefined, 8]);
   pool.add('', SET, 2, batch);
-  expect(pool.due(wanted(100), 100, 2050).get(2)).toBe(92);
+  expect(dueAt(2050, 12_000, 12_050, 13_050)).toEqual([92, undefined, 8, 8]);
 });

@@ -263,11 +263,15 @@ export class CosignerCore {
     this.#step.end();
   }
 
-  /** Time has passed. Call it when {@link quietMs} is over, or earlier. */
-  tick(): void {
+  /**
+   * Time has passed. Call it when {@link quietMs} is over, or earlier.
+   *
+   * @param unreadMs - how long inputs have waited that this tick overtakes
+   */
+  tick(unreadMs: number = 0): void {
     const { signer, log, requests, coordinator, leaderless } = this.#components;
     const now = this.#deps.monotonicMs();
-    const lateMs = Math.max(0, now - Math.max(this.#tickedMs + this.#options.tickMs, this.#heardMs));
+    const lateMs = Math.max(unreadMs, now - Math.max(this.#tickedMs + this.#options.tickMs, this.#heardMs));
     const dueMs = this.#requestsDueMs ?? now + this.#options.tickMs;
     this.#tickedMs = now;
     log.tick(now, this.#strain.tick(now, now - dueMs));

@@ -229,9 +229,13 @@ export class EpochedCore {
     return this.#core.see((sight) => sight.resume(floor, () => this.#answer(durable)));
   }
 
-  /** Time has passed. Call it when {@link quietMs} is over, or earlier. */
-  tick(): void {
-    this.#core?.tick();
+  /**
+   * Time has passed. Call it when {@link quietMs} is over, or earlier.
+   *
+   * @param unreadMs - how long inputs have waited that this tick overtakes
+   */
+  tick(unreadMs: number = 0): void {
+    this.#core?.tick(unreadMs);
     this.#requests.expire(this.#deps.monotonicMs(), NO_LEADER);
     this.#ceremony.tick();
   }

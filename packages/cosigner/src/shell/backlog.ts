@@ -21,7 +21,7 @@ export interface BacklogDeps {
 
 export class Backlog {
   readonly #deps: BacklogDeps;
-  readonly #waiting: { readonly run: () => void; readonly bytes: number }[] = [];
+  readonly #waiting: { readonly run: () => void; readonly bytes: number; readonly sinceMs: number }[] = [];
   #bytes = 0;
   /** Undefined while this turn has had no work. */
   #endMs: number | undefined;
@@ -33,10 +33,16 @@ export class Backlog {
 
   /** Runs before this returns, unless the slice of this turn is used up. */
   add(run: () => void, bytes = 0): void {
-    this.#waiting.push({ run, bytes: bytes + PIECE_BYTES });
+    this.#waiting.push({ run, bytes: bytes + PIECE_BYTES, sinceMs: this.#deps.nowMs() });
     this.#bytes += bytes + PIECE_BYTES;
     if (this.#bytes > BACKLOG_BYTES_MAX) this.finish();
     else this.#slice();
+  }
+
+  /** How long the oldest piece has waited. */
+  get ageMs(): number {
+    const [oldest] = this.#waiting;
+    return oldest === undefined ? 0 : this.#deps.nowMs() - oldest.sinceMs;
   }
 
   /** Does all that waits. Call it before work that must not overtake it. */

@@ -136,7 +136,7 @@ export class CoreHost {
     this.#ticker = new Ticker({
       clock: systemClock,
       quietMs: () => this.#driver.core.quietMs,
-      tick: () => this.#run((core) => core.tick()),
+      tick: () => this.#run((core) => core.tick(this.#backlog.ageMs)),
     });
     this.#ticker.plan();
     this.#placeTimer = setInterval(() => {

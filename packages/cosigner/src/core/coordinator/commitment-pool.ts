@@ -22,8 +22,8 @@ interface Coming {
   sinceMs: number | undefined;
   /** When they were last requested for a signature that waits. */
   urgentMs: number | undefined;
-  /** Some count as lost, and none has arrived since. */
-  isSilent?: boolean;
+  /** Some have arrived, and none has counted as lost since. */
+  delivers?: boolean;
 }
 
 interface Pool {
@@ -41,11 +41,12 @@ export interface Wanted {
 /** A signature that waits asks again after this time. */
 const ASK_AGAIN_MS = 200;
 /**
- * Commitments count as lost if none has come for so long. A busy member is late with them, and to
- * ask it again would only make it busier.
+ * Commitments count as lost if none has come for so long. A member that delivers is far more likely to
+ * be busy. It would make all that are asked for again, and so be later still.
  */
-const LOST_MS = 1000;
-/** It may be later still, and then makes all that were asked for. So it is asked for few until some arrive. */
+const LOST_MS = 10_000;
+/** Any other may not have its key shares yet. It is asked again sooner, but for few. */
+const LOST_OF_SILENT_MS = 1000;
 const COMING_OF_SILENT_MAX = 2 * NONCES_PER_BATCH_MAX;
 /** Half of what a member keeps for one reservation, so that it never drops a pair that is queued here. */
 export const QUEUE_MAX = 256;
@@ -89,13 +90,14 @@ export class CommitmentPool {
    */
   due({ scope, signerSet, members, target }: Wanted, comingMax: number, nowMs: number): Map<number, number> {
     return this.#request(scope, signerSet, members, (queued, coming) => {
-      if (coming.count > 0 && coming.sinceMs !== undefined && nowMs - coming.sinceMs >= LOST_MS) {
+      const lostMs = coming.delivers ? LOST_MS : LOST_OF_SILENT_MS;
+      if (coming.count > 0 && coming.sinceMs !== undefined && nowMs - coming.sinceMs >= lostMs) {
         coming.count = 0;
-        coming.isSilent = true;
+        coming.delivers = false;
       }
       if (coming.count === 0 || coming.sinceMs === undefined) coming.sinceMs = nowMs;
       const missing =
-        Math.min(target - queued, comingMax, coming.isSilent ? COMING_OF_SILENT_MAX : target) - coming.count;
+        Math.min(target - queued, comingMax, coming.delivers ? target : COMING_OF_SILENT_MAX) - coming.count;
       return missing - (missing % NONCES_PER_BATCH_MAX);
     });
   }
@@ -134,7 +136,7 @@ export class CommitmentPool {
   add(scope: string, signerSet: readonly number[], member: number, commitments: readonly PooledCommitment[]): void {
     const pool = this.#pool(scope, signerSet);
     const count = Math.max(0, (pool.coming.get(member)?.count ?? 0) - commitments.length);
-    pool.coming.set(member, { count, sinceMs: undefined, urgentMs: undefined });
+    pool.coming.set(member, { count, sinceMs: undefined, urgentMs: undefined, delivers: true });
     const queue = pool.queues.get(member) ?? [];
     queue.push(...commitments.slice(0, Math.max(0, QUEUE_MAX - queue.length)));
     pool.queues.set(member, queue);

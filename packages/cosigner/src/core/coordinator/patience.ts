@@ -45,6 +45,12 @@ export class Patience {
     return nowMs - stuckSinceMs >= Math.min(HEDGE_MS_MAX, Math.max(HEDGE_MS_MIN, HEDGE_FACTOR * usualMs));
   }
 
+  /** Who holds up an incomplete session: its silent peers, or else this cosigner. */
+  awaited(session: SigningSession): string[] {
+    const silent = this.silent(session);
+    return silent.length > 0 ? silent : [this.#options.name];
+  }
+
   /**
    * Peers whose shares are missing in a session. This cosigner is not in the list: its own share
    * waits for its disk, and says nothing about the peers.

@@ -199,7 +199,7 @@ export class Sessions {
     const { pool, options, deps } = this.#deps;
     // A task that lacks something else must not keep the commitments from the tasks behind it.
     task.waitsForNonces = false;
-    if (task.isAbandoned) return;
+    if (task.isAbandoned || this.#isComplete(task)) return;
     if (task.sessionsStarted >= SESSIONS_PER_TASK_MAX && deps.monotonicMs() - task.lastSessionMs < HEDGE_MS_MAX) return;
     const willing = task.rules
       .willing()
@@ -207,10 +207,10 @@ export class Sessions {
     // If the first session has failed, the asker may be why.
     const asker = task.sessionsStarted === 0 ? task.rules.asker : undefined;
     const ordered = this.#ranking.withAsker(this.preferred(willing), asker, deps.monotonicMs());
-    const candidates = ordered.map((member) => member.identifier);
-    const running = [...task.sessions.values()].map((session) => session.signerSet.join());
-    const all = signerSets(candidates, options.threshold);
-    const sets = running.length === 0 ? all : all.filter((set) => !running.includes(set.join()));
+    // Members answer in order, so a second request to one that owes a share only adds to its work.
+    const awaited = [...task.sessions.values()].flatMap((session) => this.#patience.awaited(session));
+    const candidates = ordered.filter(({ name }) => !awaited.includes(name)).map(({ identifier }) => identifier);
+    const sets = signerSets(candidates, options.threshold);
     const best = sets[0];
     task.lastSessionMs = deps.monotonicMs();
     if (best === undefined) {
@@ -232,6 +232,11 @@ export class Sessions {
       task.waitsForNonces = false;
     }
     this.#openSession(task, ready ?? best);
+  }
+
+  /** All shares of a session are there, and it waits only for `mayFinish`. */
+  #isComplete({ sessions }: SigningTask): boolean {
+    return [...sessions.values()].some(({ shares, signerSet }) => shares.size === signerSet.length);
   }
 
   #scopeOf({ chain }: SigningTask, signerSet: readonly number[]): string {
