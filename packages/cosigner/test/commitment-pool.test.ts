@@ -41,3 +41,13 @@ it('a member is asked for few until it delivers, and again after ten silent seco
   pool.add('', SET, 2, batch);
   expect(dueAt(2050, 12_000, 12_050, 13_050)).toEqual([92, undefined, 8, 8]);
 });
+
+it('commitments for waiting signatures do not hide that batches were lost', () => {
+  const pool = new CommitmentPool();
+  pool.due(wanted(16), 8, 0);
+  for (const nowMs of [3000, 6000]) {
+    pool.dueNow(wanted(nowMs / 3000), nowMs);
+    pool.add('', SET, 2, batch.slice(0, 1));
+  }
+  expect(pool.due(wanted(16), 8, 10_000).get(2)).toBe(8);
+});

@@ -35,3 +35,22 @@ it.each([
   }
   expect(cluster.member('c1').events.some(({ kind }) => kind === 'hedged')).toBe(hedges);
 });
+
+it('a hedge that lacks a member begins as soon as that member has answered', async () => {
+  const { cluster, vote } = await five(['c2'], 5000);
+  cluster.slowDisks.set('c3', 150);
+  cluster.kill('c5');
+  cluster.run(100);
+  cluster.slowDisks.delete('c3');
+  cluster.run(80);
+  expect(vote.outcome?.kind).toBe('signed');
+});
+
+it.each([[[]], [['c3']]])('requests that a full connection dropped are made again; down: %j', async (down) => {
+  const cluster = await CoreCluster.create({ seed: 1, delayMs: 1 });
+  cluster.run(2000);
+  for (const name of down) cluster.kill(name);
+  const full = new Set(['c2', 'c3']);
+  cluster.isFull = (_from, to, { shareRequests }) => shareRequests.length > 0 && full.delete(to);
+  expect(cluster.ask('c1', cluster.vote({ height: 1n })).kind).toBe('signed');
+});

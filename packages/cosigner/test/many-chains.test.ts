@@ -164,3 +164,12 @@ it('a cosigner that signs nothing itself verifies the heights of a few chains at
   expect(Math.max(...counts)).toBeLessThanOrEqual(8);
   expect(counts.reduce((sum, count) => sum + count)).toBeGreaterThanOrEqual(chainIds.length);
 });
+
+it('a vote that is still queued at its deadline names the overload', async () => {
+  const { cluster, chainIds } = await fleet(30);
+  const asked = chainIds.map((chainId) => cluster.begin('c1', cluster.vote({ height: 1n, chainId })));
+  cluster.nowMs += 3000;
+  cluster.input('c1', (core) => core.tick());
+  expect(asked[0].outcome.reason).not.toContain('overloaded');
+  expect(asked.at(-1).outcome.reason).toContain('the leader is overloaded');
+});

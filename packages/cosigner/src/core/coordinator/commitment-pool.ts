@@ -18,7 +18,7 @@ export interface PooledCommitment {
 /** The commitments that were requested of a member, and have not arrived. */
 interface Coming {
   count: number;
-  /** Since when none has arrived; undefined: one just has. */
+  /** Since when no whole batch has arrived; undefined: one just has. */
   sinceMs: number | undefined;
   /** When they were last requested for a signature that waits. */
   urgentMs: number | undefined;
@@ -135,8 +135,11 @@ export class CommitmentPool {
 
   add(scope: string, signerSet: readonly number[], member: number, commitments: readonly PooledCommitment[]): void {
     const pool = this.#pool(scope, signerSet);
-    const count = Math.max(0, (pool.coming.get(member)?.count ?? 0) - commitments.length);
-    pool.coming.set(member, { count, sinceMs: undefined, urgentMs: undefined, delivers: true });
+    const before = pool.coming.get(member);
+    const count = Math.max(0, (before?.count ?? 0) - commitments.length);
+    // Those for a waiting signature overtake the whole batches, and say nothing of them.
+    const sinceMs = commitments.length < NONCES_PER_BATCH_MAX ? before?.sinceMs : undefined;
+    pool.coming.set(member, { count, sinceMs, urgentMs: undefined, delivers: true });
     const queue = pool.queues.get(member) ?? [];
     queue.push(...commitments.slice(0, Math.max(0, QUEUE_MAX - queue.length)));
     pool.queues.set(member, queue);

@@ -10,6 +10,8 @@ export const HEDGE_MS_MIN = 25;
 export const HEDGE_MS_MAX = 250;
 /** No member is excused for longer because it is behind. */
 const BEHIND_MS_MAX = 500;
+/** A full connection drops frames. So a session counts as lost after this time for each one that its task has. */
+const LOST_MS = 1000;
 
 export class Patience {
   readonly #options: CoreOptions;
@@ -45,10 +47,15 @@ export class Patience {
     return nowMs - stuckSinceMs >= Math.min(HEDGE_MS_MAX, Math.max(HEDGE_MS_MIN, HEDGE_FACTOR * usualMs));
   }
 
-  /** Who holds up an incomplete session: its silent peers, or else this cosigner. */
-  awaited(session: SigningSession): string[] {
-    const silent = this.silent(session);
-    return silent.length > 0 ? silent : [this.#options.name];
+  /**
+   * Who holds up the incomplete sessions of a task: their silent peers, or else this cosigner. Members
+   * answer in order, so another request to one of them would only add to its work.
+   */
+  awaited({ sessions }: SigningTask, nowMs: number): string[] {
+    return [...sessions.values()]
+      .filter(({ startedMs }) => nowMs - startedMs < LOST_MS * sessions.size)
+      .map((session) => this.silent(session))
+      .flatMap((silent) => (silent.length > 0 ? silent : this.#options.name));
   }
 
   /**

@@ -90,6 +90,7 @@ export class Sessions {
     this.#patience.answered(member.name, session.id, now);
     session.shares.set(member.identifier, reply.shares);
     this.#tryFinish(task, session);
+    if (task.lacksMembers && task.sessions.has(session.id)) this.#startSession(task);
   }
 
   /** Tries to finish all tasks again. Something that `mayFinish` waited for may have happened. */
@@ -207,12 +208,12 @@ export class Sessions {
     // If the first session has failed, the asker may be why.
     const asker = task.sessionsStarted === 0 ? task.rules.asker : undefined;
     const ordered = this.#ranking.withAsker(this.preferred(willing), asker, deps.monotonicMs());
-    // Members answer in order, so a second request to one that owes a share only adds to its work.
-    const awaited = [...task.sessions.values()].flatMap((session) => this.#patience.awaited(session));
+    const awaited = this.#patience.awaited(task, deps.monotonicMs());
     const candidates = ordered.filter(({ name }) => !awaited.includes(name)).map(({ identifier }) => identifier);
     const sets = signerSets(candidates, options.threshold);
     const best = sets[0];
     task.lastSessionMs = deps.monotonicMs();
+    task.lacksMembers = best === undefined;
     if (best === undefined) {
       // Nobody is left to ask. So ask again: the reason for a refusal may be gone by now.
       task.excluded.clear();

@@ -48,6 +48,8 @@ export interface SigningTask {
   lastSessionMs: number;
   /** At the last tick no node waited for it. It gets no session until one does. */
   isAbandoned: boolean;
+  /** Too few members were left for another session: the next share that arrives may free one. */
+  lacksMembers: boolean;
   /** No signer set had nonces: the next batch that arrives starts a session. */
   waitsForNonces: boolean;
   /** The signer set whose commitments were requested when the task began to wait. */
@@ -90,6 +92,7 @@ export function newTask(
     sessionsStarted: 0,
     lastSessionMs: startedMs,
     isAbandoned: false,
+    lacksMembers: false,
     waitsForNonces: false,
     waitsForSet: [],
   };
