@@ -1,5 +1,5 @@
-import { expect, it } from 'vitest';
-import { STARTS_PER_TURN } from '../src/core/requests/start-queue.js';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { STARTS_PER_TURN, StartQueue } from '../src/core/requests/start-queue.js';
 import { CHAIN, CoreCluster } from './core-cluster.js';
 
 async function fleet(count: number) {
@@ -172,4 +172,27 @@ it('a vote that is still queued at its deadline names the overload', async () =>
   cluster.input('c1', (core) => core.tick());
   expect(asked[0].outcome.reason).not.toContain('overloaded');
   expect(asked.at(-1).outcome.reason).toContain('the leader is overloaded');
+});
+
+it('a former leader forwards its queued votes without waiting for their turn', async () => {
+  const { cluster, chainIds } = await fleet(STARTS_PER_TURN + 4);
+  const noTurn = vi.spyOn(StartQueue.prototype, 'wantsTurn', 'get').mockReturnValue(false);
+  onTestFinished(() => noTurn.mockRestore());
+  const asked = chainIds.map((chainId) => cluster.begin('c1', cluster.vote({ height: 1n, chainId })));
+  cluster.run(100);
+  expect(asked.at(-1).outcome).toBeUndefined();
+  cluster.input('c1', (core) => core.transferLeadership('c2'));
+  cluster.run(500);
+  expect(asked.map(({ outcome }) => outcome?.kind)).toEqual(asked.map(() => 'signed'));
+});
+
+it('a signature that died with its leader is made again, until a later one rules it out', async () => {
+  for (const goesOn of [false, true]) {
+    const { cluster } = await fleet(0);
+    const vote = cluster.vote({ height: 1n });
+    expect(cluster.ask('c1', vote).kind).toBe('signed');
+    cluster.kill('c1');
+    if (goesOn) expect(cluster.ask('c2', cluster.vote({ height: 2n })).kind).toBe('signed');
+    expect(cluster.ask('c3', vote).kind).toBe(goesOn ? 'denied' : 'signed');
+  }
 });
