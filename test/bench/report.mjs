@@ -31,7 +31,8 @@ export function writeReport(rows, command) {
 ${markdown([['chains', 'block, s', 'CPUs used', 'MiB used', 'missed votes', 'give it'], ...sizes.map(sizeCells)])}
 
 These are the figures of the busiest cosigner of a 2-of-3 cluster in its first minute. Any cosigner can
-become the leader, so give all the same. Memory rises until each chain has had 128 blocks. The last column
+become the leader, so give all the same. Memory rises until each chain has had 128 blocks, and Node 24
+lets garbage pile up, so expect up to 100 MiB more than in the first minute. The last column
 leaves room for a command beside the cosigner, and for the 256 MiB that decrypting with a passphrase takes.
 One thread signs, so more than two CPUs do not help. A warning comes before that thread is full, and
 [priorities](../operation/many-chains.md#let-the-testnets-wait-first) say which chains then wait.

@@ -17,7 +17,7 @@ export const UPKEEP_CHECKS: readonly RunningCheck[] = [
     needs: 'running',
     kind: 'busy',
     what: 'CPU',
-    next: 'Give the chains that matter priority: high. Then use a faster CPU, or move chains to another cluster',
+    next: 'Check whether other programs or a CPU quota keep it waiting. If not, give the chains that matter priority: high. Then use a faster CPU, or move chains to another cluster',
     run: ({ own: { busy = 0, cosigner } }) =>
       busy > BUSY_MAX ? [{ cause: `the signing thread of ${cosigner} is ${Math.round(100 * busy)} % busy` }] : [],
   },
