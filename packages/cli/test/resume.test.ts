@@ -121,7 +121,8 @@ it('pause prints the state for another signer, and a mistyped floor is refused o
   expect(JSON.parse(state.cometbft).height).toBe(height);
   await everywhere({ cause: 'operator', height });
   expect((await resume('--floor', '9000000')).err).toMatch(/ABOVE_CHAIN.*--accept-floor 9000000/);
-  const [floor, typo] = [`${chain.height}`, `${chain.height + 80}`];
+  // The chain may not have reached the earlier floor yet, and no correction goes below that.
+  const [floor, typo] = [`${chain.height + 2}`, `${chain.height + 80}`];
   expect(await resume('--floor', typo)).toMatchObject({ code: 0, err: expect.stringContaining(`--replaces ${typo}`) });
   expect((await resume('--floor', floor)).err).toContain('--replaces');
   expect((await resume('--floor', floor, '--replaces', typo)).code).toBe(0);
