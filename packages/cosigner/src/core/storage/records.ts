@@ -399,7 +399,10 @@ export function foldRecords(records: readonly CoreRecord[]): RestoredStore {
       case RECORD_PAUSE: {
         const record = PauseRecord.decode(payload);
         pauses.set(record.chainId, readRecord(record));
-        if (record.voidsMark) marks.delete(record.chainId);
+        if (!record.voidsMark) break;
+        // The same check as in `Marks.lower`.
+        if (marks.get(record.chainId)?.signBytes !== undefined) throw damaged('a floor to correct', 'a signed message');
+        marks.delete(record.chainId);
         break;
       }
       default:
