@@ -129,6 +129,22 @@ it('pause prints the state for another signer, and a mistyped floor is refused o
   await everywhere({ cause: undefined, height: floor });
 });
 
+it('an old state that the chain has left behind gets its floor from the blocks', async () => {
+  const height = Number(JSON.parse(await cluster.must('beta', 'pause', 'main-1', '-o', 'json')).height) + 1;
+  const vote = { height: BigInt(height), round: 0, timestamp: { seconds: 1n, nanos: 0 }, chainId: 'main-1' };
+  const bytes = Buffer.from(encodeVoteSignBytes({ type: 'prevote', ...vote }));
+  const signed = { signature: sign(null, bytes, privateKey).toString('base64'), signbytes: bytes.toString('hex') };
+  const state = join(folder, 'old-state.json');
+  await writeFile(state, JSON.stringify({ height: `${height}`, round: 0, step: 2, ...signed }));
+  await vi.waitFor(async () => {
+    const [{ onChain }] = JSON.parse(await cluster.must('beta', 'status', '-o', 'json')).chains;
+    expect(Number(onChain.endpoints[0].height)).toBeGreaterThan(height + 22);
+  }, PATIENCE);
+  const said = JSON.parse(await cluster.must('beta', 'resume', 'main-1', '--state', state, '--yes', '-o', 'json'));
+  expect(Number(said.floor)).toBeGreaterThan(height + 22);
+  expect(said.warnings.join()).toContain('The chain has gone on');
+});
+
 it('recover reads its height from the chain', async () => {
   await cluster.stop();
   const last = chain.height;
