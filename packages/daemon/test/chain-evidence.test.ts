@@ -34,12 +34,21 @@ it('precommits wait until every endpoint has answered, and follow the heights', 
 });
 
 it.each([
-  [true, 1],
-  [undefined, 0],
-])('a start after votes waits for the endpoints only if the entry was gone: %s', async (hasReturned, wanted) => {
+  ['may sign', undefined, 1],
+  ['is held', { cause: 'operator' }, 0],
+])('a start waits for the endpoints only of a chain that may sign: it %s', async (_, pause, wanted) => {
   let looks = 0;
   const evidence = new Evidence(undefined, { view: () => ({ endpoints: [] }), firstLook: async () => void looks++ });
   const mark = { height: 5n, round: 0, step: 'precommit' };
-  await evidence.lookBeforeSigning({ chains: [{ chainId: 'main-1', mark, hasReturned }] });
+  await evidence.lookBeforeSigning({ chains: [{ chainId: CHAIN, mark, pause }] });
   expect(looks).toBe(wanted);
+});
+
+it('after that wait, a silent endpoint holds no precommit of another one back', async () => {
+  const told = [];
+  const watch = { view: () => ({ endpoints: [{ state: 'unknown' }] }), firstLook: async () => {} };
+  const evidence = new Evidence({ precommitSeen: (signBytes) => told.push(signBytes) }, watch);
+  await evidence.lookBeforeSigning({ chains: [{ chainId: CHAIN }] });
+  evidence.precommit({ chainId: CHAIN, signBytes: 'late' });
+  expect(told).toEqual(['late']);
 });

@@ -66,6 +66,25 @@ it('a cluster without a next key asks nothing', () => {
   expect([seen.asked, heights.warnings]).toEqual([0, []]);
 });
 
+it('a height that only the store has reaches the others', async () => {
+  const member = clusterOf({ a: [OLD, NEXT], b: [OLD, NEXT] });
+  member('a').seen.fromHeight = 7n;
+  member('a').heights.tick();
+  await member('a').heights.exchange();
+  expect([member('a').seen.fromHeight, member('b').seen.fromHeight]).toEqual([7n, 7n]);
+});
+
+it('a stored height stays while its chain is not served', async () => {
+  const [told, written] = [[], []];
+  const key = Buffer.from(NEXT);
+  const words = { given: { serial: 1, height: '7' }, found: { serial: 0, height: null } };
+  const stored = { chainId: CHAIN, key: key.toString('base64'), ...words };
+  const rotations = { of: () => undefined, setHeight: (...given) => told.push(given) };
+  const heights = new SwitchHeights([stored], { cosigner: { rotations }, write: async (all) => written.push(...all) });
+  await heights.forget('another-chain');
+  expect([told, written]).toEqual([[[CHAIN, 7n, key]], [stored]]);
+});
+
 it('a height that one cosigner finds reaches the others, and an operator overrules it on any', async () => {
   const member = clusterOf({ a: [OLD, NEXT], b: [OLD, NEXT], c: [OLD] });
   member('a').heights.found(CHAIN, 100n, 'next', 'e');

@@ -129,12 +129,15 @@ export function createComponents(
       marks: { latest: (chainId) => marks.latest(chainId), all: () => permission.permits.sureMarks() },
       raise: (mark) => permission.permits.signed(mark),
       admitted,
+      joined: () => {
+        for (const chainId of chains.keys()) permission.sight.review(chainId);
+      },
       wasReset: (peer, chainId) => coordinator.reports.wasReset(peer, chainId),
       ...common,
     },
     restored,
   );
-  const isAdmitted = (): boolean => ownStore.releases(deps.monotonicMs()) === 'yes';
+  const isAdmitted = (): boolean => ownStore.releases(deps.monotonicMs()) !== 'no';
   const permission: Permission = new Permission(
     {
       batches,

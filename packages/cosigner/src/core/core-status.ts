@@ -68,8 +68,8 @@ export function statusOf(
       mismatch: view.mismatch(chainId),
       leaderProblem: view.leaderProblem(log.leader, chainId),
       pause: permits.of(chainId),
-      ...(permits.record(chainId).returned && { hasReturned: true }),
-      seen: sight.judge.highest(chainId),
+      ...(permits.record(chainId).unsharedAbove && { hasReturned: true }),
+      seen: sight.sightings.highest(chainId),
     })),
   };
 }

@@ -148,10 +148,11 @@ export class CosignerCore {
     const { signer, coordinator, state, permission, announcements } = this.#components;
     if (before === undefined) {
       announcements.listChanged();
-      permission.sight.judge.added(chain.chainId);
+      permission.sight.sightings.added(chain.chainId);
     }
     if (before?.next !== undefined && chain.next === undefined) state.verifyAgain(chain.chainId);
     permission.loads.entry(chain, floor);
+    permission.sight.review(chain.chainId);
     const isFree = permission.permits.of(chain.chainId) === undefined;
     if (isFree && floor === undefined && before === undefined && chain.neverSigned === true)
       signer.addNeverSigned(chain.chainId);
@@ -206,7 +207,7 @@ export class CosignerCore {
 
   /** This core follows that of the epoch before. */
   inherit(before: CosignerCore): void {
-    this.#components.permission.sight.judge.inherit(before.#components.permission.sight.judge);
+    this.#components.permission.sight.sightings.inherit(before.#components.permission.sight.sightings);
   }
 
   /** This core gets no more input. Operators who wait for it are answered. */

@@ -349,7 +349,7 @@ export interface CoreStatus {
     /** Why the leader cannot have it signed, although another member could. */
     readonly leaderProblem?: string | undefined;
     readonly pause?: Pause | undefined;
-    /** Its entry was gone, and this cosigner has given no share since. */
+    /** Its entry was gone or others' votes have raised its mark, and this cosigner has given no share since. */
     readonly hasReturned?: true;
     /** The highest precommit of the key that the chain has shown. `timeMs`: since 1970, by its signer. */
     readonly seen?: { readonly height: bigint; readonly timeMs: number } | undefined;

@@ -3,7 +3,8 @@
  * raw bytes, a floor, and the height from which its next key counts.
  */
 
-import { isNextKeyId, type MarkRecord, nextKeyId } from '@quorumsign/sign-state';
+import { equalBytes, isNextKeyId, type MarkRecord, nextKeyId } from '@quorumsign/sign-state';
+import type { ChainRecords } from '../core/storage/chain-record.js';
 import type { CoreChain, KeyShareSet } from '../core/types.js';
 import type { ChainPolicy, ConfiguredChain } from './epoched-types.js';
 import { keyIn } from './key-share-sets.js';
@@ -13,10 +14,15 @@ export class ChainPolicies {
   listed: readonly string[] | undefined;
   readonly #policies: Map<string, ChainPolicy>;
   readonly #floors = new Map<string, MarkRecord>();
-  readonly #switches = new Map<string, bigint | undefined>();
+  /** `key`: the height is of this next key, and of no other. */
+  readonly #switches = new Map<
+    string,
+    { readonly fromHeight: bigint | undefined; readonly key?: Uint8Array | undefined }
+  >();
 
-  constructor(policies: ReadonlyMap<string, ChainPolicy>) {
+  constructor(policies: ReadonlyMap<string, ChainPolicy>, records?: ChainRecords) {
     this.#policies = new Map(policies);
+    for (const [chainId, { keys, nextKeyHeight }] of records ?? []) this.setSwitch(chainId, nextKeyHeight, keys[1]);
   }
 
   set(
@@ -32,8 +38,8 @@ export class ChainPolicies {
     this.#policies.delete(chainId);
   }
 
-  setSwitch(chainId: string, fromHeight: bigint | undefined): void {
-    this.#switches.set(chainId, fromHeight);
+  setSwitch(chainId: string, fromHeight: bigint | undefined, key?: Uint8Array): void {
+    this.#switches.set(chainId, { fromHeight, key });
   }
 
   /** The chains of a key share set that something is said of: the others are not signed for. */
@@ -46,7 +52,9 @@ export class ChainPolicies {
     const [chain, next] = [keyIn(shareSet, chainId), keyIn(shareSet, nextKeyId(chainId))];
     const policy = this.#policies.get(chainId);
     if (chain === undefined || policy === undefined || isNextKeyId(chainId)) return undefined;
-    const fromHeight = this.#switches.get(chainId);
+    const known = this.#switches.get(chainId);
+    const fromHeight =
+      next && known?.key && !equalBytes(known.key, next.group.groupKey) ? undefined : known?.fromHeight;
     // Every request and status comes here. V8 is slow to add fields behind a leading spread.
     return { next: next && { group: next.group, share: next.share, fromHeight }, ...chain, ...policy };
   }

@@ -87,8 +87,8 @@ export class EpochChains {
   }
 
   /** @param fromHeight - the first height of the chain's next key; undefined: not known */
-  setSwitch(chainId: string, fromHeight: bigint | undefined): void {
-    this.#deps.policies.setSwitch(chainId, fromHeight);
+  setSwitch(chainId: string, fromHeight: bigint | undefined, key?: Uint8Array): void {
+    this.#deps.policies.setSwitch(chainId, fromHeight, key);
     const signed = this.signedChain(chainId);
     if (signed !== undefined) this.#core?.setChain(signed);
   }

@@ -63,7 +63,7 @@ export class EpochedCore {
   constructor(options: EpochedOptions, deps: CoreDeps, restored: RestoredStore) {
     this.#options = options;
     this.#deps = deps;
-    this.#policies = new ChainPolicies(options.policies);
+    this.#policies = new ChainPolicies(options.policies, restored.pauses);
     this.#writes = new Writes(deps.emit);
     this.#shareSets = new KeyShareSets(options.shareSets, (epoch, chainIds, inUse) =>
       deps.emit({ kind: 'destroy-share-set', epoch, chainIds, inUse }),
@@ -149,8 +149,8 @@ export class EpochedCore {
   }
 
   /** See {@link EpochChains.setSwitch}. */
-  setSwitch(chainId: string, fromHeight: bigint | undefined): void {
-    this.#chains.setSwitch(chainId, fromHeight);
+  setSwitch(chainId: string, fromHeight: bigint | undefined, key?: Uint8Array): void {
+    this.#chains.setSwitch(chainId, fromHeight, key);
   }
 
   /** See {@link EpochChains.removeKey}. */

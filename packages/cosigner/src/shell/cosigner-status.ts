@@ -47,7 +47,7 @@ export interface CosignerStatus {
     readonly priority?: Priority | undefined;
     /** Undefined: the chain is signed. */
     readonly pause?: Pause | undefined;
-    /** Its entry was gone, and this cosigner has given no share since. */
+    /** Its entry was gone or others' votes have raised its mark, and this cosigner has given no share since. */
     readonly hasReturned?: true | undefined;
     /** The highest precommit of the key that the chain has shown. `timeMs`: since 1970, by its signer. */
     readonly seen?: { readonly height: bigint; readonly timeMs: number } | undefined;

@@ -22,8 +22,8 @@ export interface Rotation {
 export interface Rotations {
   /** Undefined if the chain has no next key. */
   of(chainId: string): Rotation | undefined;
-  /** Says from which height the next key counts. The caller keeps it over restarts. */
-  setHeight(chainId: string, fromHeight: bigint | undefined): void;
+  /** Says from which height the next key counts. The chain's record keeps it. @param key - default: any */
+  setHeight(chainId: string, fromHeight: bigint | undefined, key?: Uint8Array): void;
   /** As `Cosigner.generateKey`, for a chain with `nextKey: generate`. */
   generate(chainId: string): Promise<Uint8Array>;
   /**
@@ -56,7 +56,7 @@ export function createRotations(
         signsWithNext,
       };
     },
-    setHeight: (chainId, fromHeight) => core.input((each) => each.setSwitch(chainId, fromHeight)),
+    setHeight: (chainId, fromHeight, key) => core.input((each) => each.setSwitch(chainId, fromHeight, key)),
     generate: (chainId) => maker.generate(nextKeyId(chainId)),
     remove: (chainId, key) => {
       const problem = core.ask((each) => each.removeKey(chainId, key), 'stopping for safety: nothing can be removed');

@@ -80,6 +80,22 @@ describe('one mark for both keys', () => {
 });
 
 describe('the switch', () => {
+  it('is in the store, and counts after a restart without being told again', () => {
+    const { cluster, vote, switchAt } = rotating();
+    switchAt(3n);
+    cluster.run(100);
+    for (const name of ABC) cluster.kill(name);
+    for (const name of ABC) cluster.start(name);
+    cluster.run(3000);
+    expect([vote('a', 2n), vote('a', 3n)]).toEqual(['old', 'next']);
+  });
+
+  it('of another next key does not count', () => {
+    const { cluster, vote } = rotating();
+    for (const name of ABC) cluster.input(name, (core) => core.setSwitch(CHAIN, 2n, new Uint8Array(32)));
+    expect(vote('a', 2n)).toBe('old');
+  });
+
   it('goes by height if no key is named, and needs no agreement on that height', () => {
     const { keys, vote, switchAt } = rotating();
     switchAt(4n, ['a']);

@@ -283,13 +283,11 @@ describe('a cluster that stands by', () => {
 });
 
 describe('a new store', () => {
-  it('raises its mark to a signature that the chain shows, and leaves the next height out', () => {
+  it('raises its mark to a signature that the chain shows, and holds the chain', () => {
     const cluster = new SeeingCluster(THREE, 2).withNewStores(false);
     cluster.show(cluster.foreign(70n, -60_000));
-    expect(cluster.pauses()).toEqual(all('-'));
-    expect(cluster.answer('a', cluster.precommit(60n)).kind).toBe('denied');
-    expect(cluster.answer('a', cluster.precommit(71n))).toMatchObject({ message: expect.stringMatching(/left out/) });
-    cluster.own('a', 72n);
+    expect(cluster.pauses()).toEqual(all(PAUSED));
+    expect(THREE.map((name) => cluster.core(name).status().chains[0].mark.height)).toEqual([70n, 70n, 70n]);
   });
 
   it('ignores an old signature above a chain that is live', () => {
@@ -300,7 +298,7 @@ describe('a new store', () => {
   });
 });
 
-it('a signature from before its chain was added raises the mark, and only a later one pauses', () => {
+it('a signature from before its chain was added holds the chain', () => {
   const cluster = signing();
   const { limits, rawBytes } = cluster.core('a').signedChain(CHAIN) ?? expect.fail();
   for (const name of THREE) cluster.input(name, (core) => core.removeChain(CHAIN));
@@ -308,8 +306,5 @@ it('a signature from before its chain was added raises the mark, and only a late
   cluster.run(1000);
   for (const name of THREE) cluster.input(name, (core) => core.setChain({ chainId: CHAIN, limits, rawBytes }));
   cluster.show(earlier);
-  expect(cluster.pauses()).toEqual(all('-'));
-  expect(cluster.answer('a', cluster.precommit(4n)).kind).toBe('denied');
-  cluster.show(cluster.foreign(9n));
   expect(cluster.pauses()).toEqual(all(PAUSED));
 });

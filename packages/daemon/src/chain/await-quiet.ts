@@ -87,10 +87,10 @@ function evidenceOf(
   deps: QuietDeps,
 ): QuietEvidence {
   const nowMs = deps.now().getTime();
-  // The word moves with a clock that is set during the wait.
+  // The time of the command is counted back from now, because the clock may have been set since.
   const wordMs = nowMs - waitedMs;
   const last = deps.lastSigned();
-  // A signature that was known at the word is older than the word, whatever its node's clock says.
+  // This cosigner knew that signature before the command, so a later date in it comes from a wrong clock.
   const lastSigned = last && last.height === signedBefore ? { ...last, timeMs: Math.min(last.timeMs, wordMs) } : last;
   const history = blocks
     .filter(({ inclusion }) => inclusion !== 'outside')

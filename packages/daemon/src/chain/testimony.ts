@@ -2,10 +2,9 @@
 
 import type { ChainView, ChainWatch, ChainWatchEvents, SeenPrecommit, WatchedChain } from '@quorumsign/chain-watch';
 import type { CosignerSight, CosignerStatus, Testimony } from '@quorumsign/cosigner';
-import { isFloor } from '@quorumsign/sign-state';
 
-/** A node that starts waits 3 s for its signer. */
-const FIRST_LOOK_MS_MAX = 2000;
+/** An endpoint that hangs delays this cosigner's nodes for so long. One that refuses the connection does not. */
+const FIRST_LOOK_MS_MAX = 5000;
 /** Each of 8 endpoints shows its last 20 commits at first. */
 const EARLY_MAX = 256;
 
@@ -34,6 +33,8 @@ export class Evidence implements Pick<ChainWatchEvents, 'precommit' | 'changed'>
   readonly #early = new Map<string, SeenPrecommit[]>();
   /** The chains of a look ahead. Their precommits wait too. */
   #held: readonly string[] = [];
+  /** These chains may be signed by now, so a silent endpoint holds none of their precommits back. */
+  readonly #looked = new Set<string>();
 
   constructor(sight: CosignerSight | undefined, watch: Pick<ChainWatch, 'view' | 'firstLook'>) {
     this.#sight = sight;
@@ -51,17 +52,14 @@ export class Evidence implements Pick<ChainWatchEvents, 'precommit' | 'changed'>
     if (this.#haveAnswered(chainId)) this.#passOn(chainId);
   }
 
-  /**
-   * A store that has signed nothing may be an emptied one, and another signer may have had a chain whose
-   * entry was gone. So the cosigner first sees what these chains show.
-   */
+  /** Another signer may have had the chains while this cosigner was down. So it first sees what they show. */
   async lookBeforeSigning({ chains }: Pick<CosignerStatus, 'chains'>): Promise<void> {
-    const unsigned = chains.filter(
-      ({ mark, pause, hasReturned }) => pause === undefined && (hasReturned || mark === undefined || isFloor(mark)),
-    );
-    if (unsigned.every(({ chainId }) => this.#watch.view(chainId) === undefined)) return;
-    await this.#watch.firstLook(FIRST_LOOK_MS_MAX);
-    for (const { chainId } of unsigned) this.#passOn(chainId);
+    const free = chains.filter(({ chainId, pause }) => pause === undefined && this.#watch.view(chainId) !== undefined);
+    if (free.length > 0) await this.#watch.firstLook(FIRST_LOOK_MS_MAX);
+    for (const { chainId } of free) {
+      this.#looked.add(chainId);
+      this.#passOn(chainId);
+    }
   }
 
   /** The same for a reload. @param watch - begins to watch these chains; its result ends that */
@@ -88,6 +86,7 @@ export class Evidence implements Pick<ChainWatchEvents, 'precommit' | 'changed'>
         this.#held = [];
         endWatch();
         for (const chainId of chainIds) {
+          this.#looked.add(chainId);
           this.#early.set(chainId, this.#early.get(chainId)?.filter((seen) => !shown.has(seen)) ?? []);
           this.changed(chainId);
         }
@@ -96,6 +95,7 @@ export class Evidence implements Pick<ChainWatchEvents, 'precommit' | 'changed'>
   }
 
   #haveAnswered(chainId: string): boolean {
+    if (this.#looked.has(chainId)) return true;
     return (this.#watch.view(chainId)?.endpoints ?? []).every(({ state }) => state !== 'unknown');
   }
 

@@ -53,10 +53,10 @@ export class SwitchHeights {
   constructor(stored: readonly SwitchRecord[], deps: SwitchHeightsDeps) {
     this.#deps = deps;
     this.#records = new Map(stored.map((record) => [record.chainId, record]));
-    for (const { chainId } of stored) {
-      const record = this.recordOf(chainId);
-      if (record !== undefined) this.#apply(record);
-      else this.#records.delete(chainId);
+    // A chain that is not served now keeps its height, because its entry or its files may come back.
+    for (const record of stored) {
+      const { chainId } = record;
+      this.#apply(this.recordOf(chainId) ?? record);
       if (this.rotationOf(chainId)?.isSwitched) this.#switched.add(chainId);
     }
   }
@@ -70,17 +70,13 @@ export class SwitchHeights {
     const rotation = this.rotationOf(chainId);
     if (rotation === undefined) return undefined;
     const [key, known] = [base64(rotation.nextKey), this.#records.get(chainId)];
-    return known?.key === key ? known : newRecord(chainId, key);
+    return known?.key === key ? known : newRecord(chainId, key, rotation.fromHeight);
   }
 
   /** Call every {@link SWITCH_TICK_MS}. */
   tick(): void {
     const records = this.#all();
-    for (const record of records) {
-      // What a newcomer has heard before its shares came may have been of another key.
-      if (this.rotationOf(record.chainId)?.fromHeight !== switchHeightOf(record)) this.#apply(record);
-      this.#announce(record.chainId);
-    }
+    for (const { chainId } of records) this.#announce(chainId);
     if (records.length === 0) this.#peers = [];
     else if (this.#exchanges === 0) void this.exchange();
   }
@@ -212,7 +208,7 @@ export class SwitchHeights {
   }
 
   #apply(record: SwitchRecord): void {
-    this.#deps.cosigner.rotations?.setHeight(record.chainId, switchHeightOf(record));
+    this.#deps.cosigner.rotations?.setHeight(record.chainId, switchHeightOf(record), Buffer.from(record.key, 'base64'));
   }
 
   /** @returns whether that is news */

@@ -14,8 +14,9 @@ export const UPDATE_DELAY = 2n;
 
 const NO_WORD: Word = { serial: 0, height: null };
 
-export function newRecord(chainId: string, key: string): SwitchRecord {
-  return { chainId, key, given: NO_WORD, found: NO_WORD };
+/** @param recorded - the height that the store has. Any later word replaces it */
+export function newRecord(chainId: string, key: string, recorded?: bigint): SwitchRecord {
+  return { chainId, key, given: NO_WORD, found: { ...NO_WORD, height: recorded?.toString() ?? null } };
 }
 
 /** @param height - undefined: the operator takes the height back, and leaves it to the endpoints */

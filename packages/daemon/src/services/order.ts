@@ -10,7 +10,7 @@ export const ORDER = {
     // An address that is in use must end the start before anything is signed.
     'http',
     'admin',
-    // A store that has signed nothing looks at the chain before it serves a node.
+    // A cosigner looks at the chains before it serves a node.
     'chain-watch',
     'cosigner',
     // These read the cosigner's status, or ask its peers.

@@ -27,6 +27,8 @@ interface CreateFenceDeps {
   raise(floor: MarkRecord): void;
   /** The fence lets a peer in. */
   admitted(connection: Connection): void;
+  /** The others have admitted this store. */
+  joined(): void;
   wasReset(peer: string, chainId: string): void;
 }
 
@@ -48,6 +50,7 @@ export function createFence(
     marks,
     raise,
     admitted,
+    joined,
     wasReset,
   }: CreateFenceDeps,
   restored: RestoredCore,
@@ -67,6 +70,7 @@ export function createFence(
       admitted: () => {
         batches.write([admissionRecord(Admission.ADMITTED, ownStore)]);
         batches.waiting.callbacks.push(() => fence.announce(connections.keys()));
+        joined();
       },
       end: (reason, isNew) => {
         const stop = () => deps.emit({ kind: 'stop-for-safety', reason: fencedMessage(options.name, reason) });

@@ -37,7 +37,7 @@ import {
   refused,
   tooFew,
 } from './orders.js';
-import { afterResume, needsNumber, type Resume, storeResume } from './resuming.js';
+import { afterResume, isRefutedBelowFloor, needsNumber, type Resume, storeResume } from './resuming.js';
 
 /** Once t members have answered, the others that are connected get this long. */
 const STRAGGLERS_MS = 500;
@@ -161,7 +161,8 @@ export class Commands {
     const isCovered = [permits.mark(chainId), ...answers]
       .flatMap(typedFloors)
       .some((each) => each.height !== replaces && isAbove(each, floor));
-    const resume = { grant: verdict, keys, coveredClaim: isCovered ? floor : undefined };
+    const followsRefuted = [own, ...answers].some(isRefutedBelowFloor);
+    const resume = { grant: verdict, keys, followsRefuted, coveredClaim: isCovered ? floor : undefined };
     return { ...resume, number: hold + Number(needsNumber(resume)) };
   }
 

@@ -48,7 +48,11 @@ export function ownEvidence(context: PermissionContext, chainId: string): Eviden
 
 /** The highest verified signature that this cosigner knows of, whoever made it. */
 export function highestSigned({ sight, permits, state }: PermissionContext, chainId: string): Hrs | undefined {
-  return [sight.judge.highest(chainId), permits.record(chainId).foreign?.message, state.highestResult(chainId)?.message]
+  return [
+    sight.sightings.highest(chainId),
+    permits.record(chainId).foreign?.message,
+    state.highestResult(chainId)?.message,
+  ]
     .filter((each) => each !== undefined)
     .sort(compareHrs)
     .at(-1);

@@ -10,6 +10,7 @@ export interface Entry {
   readonly standBy: boolean;
   /** The public keys of the shares that were loaded. */
   readonly keys: readonly Uint8Array[];
+  readonly nextKeyHeight?: bigint | undefined;
   /** It has a floor, or says that the key has never signed. */
   readonly hasClaim: boolean;
   /** The members have made the key in this epoch, so no recovery has forgotten its votes. */
@@ -33,10 +34,12 @@ export interface EntryVerdict {
 
 export function judgeEntry(stored: ChainRecord | undefined, entry: Entry, facts: StoreFacts): EntryVerdict {
   const before = stored ?? { ...NO_RECORD, life: facts.life, entry: facts.isUpgrade ? 'unknown' : 'gone' };
+  const keys = keysAfter(before, entry, facts);
   const record: ChainRecord = {
     ...before,
     entry: entry.standBy ? 'standby' : 'listed',
-    keys: keysAfter(before, entry, facts),
+    keys,
+    nextKeyHeight: (keys === entry.keys ? entry : before).nextKeyHeight,
   };
   // A reset takes the mark away. A line that had no effect before it gets none by that.
   const isInUse = facts.hasSigned || (before.entry === 'standby' && before.hold === undefined);

@@ -14,7 +14,7 @@ import { believedWithdrawn, hasFloor, isAbove, sureMark } from './floors.js';
 import { askGate } from './gate.js';
 import { highestOf } from './highest-of.js';
 import { type Note, vouches } from './notes.js';
-import { storeResume } from './resuming.js';
+import { endsSecondSigner, storeResume } from './resuming.js';
 
 export function follow(context: PermissionContext, chainId: string, notes: readonly Note[]): void {
   if (notes.length === 0) return;
@@ -50,7 +50,7 @@ function followResume(context: PermissionContext, chainId: string, notes: readon
   const vouchers = notes.filter((note) => {
     if (!vouches(note) || note.number < own.number) return false;
     if (keys !== undefined) return note.number > own.number && isSameKey(note.keys[0], keys[0]);
-    return pause?.cause !== 'second-signer' || !isAbove(own.foreign?.message, note.resumed);
+    return pause?.cause !== 'second-signer' || endsSecondSigner(note, own);
   });
   const sure = believed(vouchers, liars);
   const note = sure ?? (pause && !keys ? vouchers.find((each) => isQuietAt(context, each.resumed)) : undefined);
@@ -61,7 +61,7 @@ function followResume(context: PermissionContext, chainId: string, notes: readon
   const floor = floors.filter((each) => each !== undefined).sort((a, b) => compareHrs(b, a))[sure ? liars : 0];
   if (pause === undefined && number === own.number && !isAbove(floor, own.resumed)) return;
   if (pause !== undefined && isOvertaken(context, chainId, notes, number)) return;
-  // A peer with this cosigner's own number may have missed that such a floor was right after all.
+  // A corrected floor can be given again. A peer may have missed that, so only a later resume corrects one here.
   const theirs = believedWithdrawn(number > own.number ? agreed.map((each) => each.withdrawn) : [], liars);
   const { own: mine, canBeAt } = ownEvidence(context, chainId);
   // An earlier correction may have put the right step in the place of a floor at the same height.
@@ -97,8 +97,9 @@ function isOvertaken(context: PermissionContext, chainId: string, notes: readonl
   // They sign without this cosigner anyway.
   if (notes.filter((note) => vouches(note) && !note.isOffer).length >= options.threshold) return false;
   if (notes.filter((note) => note.hold !== undefined && note.number > number).length > liars) return true;
-  const seen = sight.judge.highest(chainId);
-  const ours = highestOf([permits.mark(chainId).mark, ...notes.flatMap(({ mark, resumed }) => [mark, resumed])]);
+  const seen = sight.sightings.highest(chainId);
+  const theirs = notes.flatMap((note) => [(note.unsharedAbove ?? note).mark, note.resumed, note.fileFloor]);
+  const ours = highestOf([permits.mark(chainId).mark, ...theirs]);
   return isAbove(seen, ours) && isAbove(seen, state.highestResult(chainId)?.message);
 }
 
@@ -106,7 +107,7 @@ function isOvertaken(context: PermissionContext, chainId: string, notes: readonl
 function isQuietAt({ sight }: PermissionContext, floor: MarkRecord | undefined): boolean {
   const now = floor && sight.witnesses.of(floor.chainId);
   if (floor === undefined || now === undefined) return false;
-  const signed = sight.judge.highest(floor.chainId)?.height ?? 0n;
+  const signed = sight.sightings.highest(floor.chainId)?.height ?? 0n;
   return (
     signed + QUIET_BLOCKS <= floor.height && floor.height <= now.highest && now.highest <= floor.height + QUIET_BLOCKS
   );
@@ -117,9 +118,11 @@ function followSecondSigner(
   chainId: string,
   notes: readonly Note[],
 ): void {
+  const { resumed } = permits.record(chainId);
   const proofs = notes
     .flatMap(({ foreign }) => foreign ?? [])
-    .filter(({ message }) => !permits.isSettled(chainId, message) && !sight.judge.mayBeOurs(message))
+    .filter(({ message }) => isAbove(message, resumed) || sight.secondSigner.isAfterClaim(message))
+    .filter(({ message }) => !sight.secondSigner.mayBeOurs(message))
     .filter((proof) => permits.keyOf(proof) !== undefined && !permits.holdsKeyOf(proof))
     .sort((a, b) => compareHrs(a.message, b.message));
   // The lowest, because a Byzantine peer could name one that no floor can pass.
@@ -142,7 +145,7 @@ function takeVotes({ permits, liars, signer, deps }: PermissionContext, chainId:
   const canBeAt = (floor: MarkRecord): boolean => signer.heights.canBeAt(floor);
   const verdict = askGate({ chainId, by: 'peer', floor: undefined }, { peers, liars, canBeAt });
   if (verdict.kind === 'granted' && verdict.floor !== undefined)
-    permits.signed({ ...verdict.floor, timeMs: deps.wallMs() });
+    permits.signedElsewhere({ ...verdict.floor, timeMs: deps.wallMs() });
 }
 
 export function isSameKey(a: Uint8Array | undefined, b: Uint8Array | undefined): boolean {

@@ -8,7 +8,7 @@ import type { CoreChain } from '../types.js';
 import type { GateRefusal, GateVerdict } from './claims.js';
 import { isUntried, ownEvidence, type PermissionContext } from './context.js';
 import { judgeEntry } from './entries.js';
-import { hasFloor } from './floors.js';
+import { hasFloor, sureMark } from './floors.js';
 import { askGate, released } from './gate.js';
 import { refusalText } from './gate-words.js';
 import { highestOf } from './highest-of.js';
@@ -41,6 +41,7 @@ export class Loads {
       {
         standBy: chain.standBy === true,
         keys: keysOf(chain),
+        nextKeyHeight: chain.next?.fromHeight,
         hasClaim: floor !== undefined || chain.neverSigned !== false,
         isGenerated: chain.transcript !== undefined,
       },
@@ -59,11 +60,11 @@ export class Loads {
     const verdict = this.#ask(chainId, floor);
     if (verdict.kind === 'refused') this.#warn(chainId, refusalText(chainId, verdict.refusal));
     const isReleased = verdict.kind === 'granted' && claimedBy !== undefined;
-    const mark = highestOf([permits.mark(chainId).mark, verdict.kind === 'granted' ? verdict.floor : undefined]);
-    const returned = before.entry === 'gone' && record.hold === undefined ? { mark } : record.returned;
+    const isBack = before.entry === 'gone' && record.hold === undefined;
+    const unsharedAbove = record.unsharedAbove ?? (isBack ? { mark: sureMark(permits.mark(chainId)) } : undefined);
     const next = isReleased
       ? { ...released(record, verdict, 0), isUntried: claimedBy === 'file' }
-      : { ...record, returned };
+      : { ...record, unsharedAbove };
     if (verdict.kind === 'granted' && verdict.floor !== undefined)
       permits.setFloor(chainId, verdict, { ...next, fileFloor: highestOf([next.fileFloor, floor]) });
     else if (isSame(chainId, before, next)) return;
@@ -104,7 +105,7 @@ export class Loads {
     return `this cluster has known ${CHAIN_RECORDS_MAX} chains, and never forgets one. Give ${chainId} to another cluster`;
   }
 
-  /** No signature is shown to the gate: one above the floor of an untried chain pauses it (`second-signer.ts`). */
+  /** No signature is shown to the gate: one above the floor holds the chain (`second-signer.ts`). */
   #ask(chainId: string, floor: MarkRecord | undefined): GateVerdict {
     return floor !== undefined && !hasFloor(this.#context.permits.mark(chainId), floor)
       ? askGate({ chainId, by: 'file', floor }, ownEvidence(this.#context, chainId))

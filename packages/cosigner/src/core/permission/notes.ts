@@ -1,11 +1,11 @@
 /**
- * Cosigners tell each other their chain records and suspect precommits, so that the whole cluster
- * stops and goes on together. A note leaves only when what it says is on disk. The exception is an
+ * Cosigners tell each other their chain records and the precommits that they have seen, so that the whole
+ * cluster stops and goes on together. A note leaves only when what it says is on disk. The exception is an
  * *offer*: the record that a resume proposes. An offer is only in memory, so it expires.
  */
 
 import type { MarkRecord } from '@quorumsign/sign-state';
-import { tryParseSignBytes } from '@quorumsign/sign-state';
+import { equalBytes, tryParseSignBytes } from '@quorumsign/sign-state';
 import type { PauseNote, SignedPrecommit } from '../../gen/cosigner/cosigner.js';
 import { isMarkError, readFromPeer } from '../errors.js';
 import { SUSPECTS_MAX } from '../sight/second-signer.js';
@@ -89,14 +89,16 @@ export class Notes {
   /** The note of such a chain is repeated. A peer that knows better answers. */
   isUnsettled(chainId: string): boolean {
     const { permits, sight } = this.#context;
-    return (permits.of(chainId) ?? this.#asking(chainId) ?? sight.judge.suspects(chainId)[0]) !== undefined;
+    return (permits.of(chainId) ?? this.#asking(chainId) ?? sight.secondSigner.suspects(chainId)[0]) !== undefined;
   }
 
   /** Whether a peer may have missed a command while it was away. */
   hasHistory(chainId: string): boolean {
     const { permits, sight } = this.#context;
     const { number, hold, foreign, resumed, isUntried } = permits.record(chainId);
-    return number > 0 || isUntried || (hold ?? foreign ?? resumed ?? sight.judge.suspects(chainId)[0]) !== undefined;
+    return (
+      number > 0 || isUntried || (hold ?? foreign ?? resumed ?? sight.secondSigner.suspects(chainId)[0]) !== undefined
+    );
   }
 
   /**
@@ -104,7 +106,7 @@ export class Notes {
    * @throws PeerInputError `FRAME_MALFORMED`, `MARK_REFUSED`
    */
   heard(peer: string, notes: readonly PauseNote[], follow: (chainId: string) => void): void {
-    const { chains, permits, sight, deps } = this.#context;
+    const { chains, permits, deps } = this.#context;
     for (const [chainId, sent] of new Map(notes.map((each) => [each.pause?.chainId ?? '', each]))) {
       const note = permits.all.has(chainId) ? this.#read(peer, sent) : undefined;
       if (note === undefined) continue;
@@ -114,12 +116,17 @@ export class Notes {
       const isNew = question > PLAIN_QUESTION && question !== before.question;
       ofPeer.set(chainId, isNew ? { note, question, askedMs: deps.monotonicMs() } : { ...before, note });
       this.#heard.set(peer, ofPeer);
-      for (const each of sent.suspects.slice(0, SUSPECTS_MAX)) {
-        const suspect = this.#verified(chainId, each);
-        if (suspect !== undefined) sight.judge.seen(suspect, peer);
-      }
+      this.#see(peer, chainId, sent);
       if (chains.has(chainId)) follow(chainId);
       if (question > 0 || (note.holdsBack && permits.of(chainId) === undefined)) this.#send(peer, chainId, 0);
+    }
+  }
+
+  #see(peer: string, chainId: string, { suspects, sighting }: PauseNote): void {
+    const { sight } = this.#context;
+    for (const each of [...suspects.slice(0, SUSPECTS_MAX), ...(sighting ? [sighting] : [])]) {
+      const precommit = this.#verified(chainId, each);
+      if (precommit !== undefined) sight.seen(precommit, { peer, disowns: each !== sighting });
     }
   }
 
@@ -133,9 +140,11 @@ export class Notes {
     // An older release takes any floor of a resume for the end of its stand-by.
     const resumed = record.hold === undefined && chains.has(chainId) ? record.resumed : undefined;
     const resume = asking?.decided?.resume;
+    const sighting = sight.sightings.precommit(chainId);
     const note: PauseNote = {
       pause: sentRecord(chainId, { ...record, resumed, covers }),
-      suspects: sight.judge.suspects(chainId).map(sentPrecommit),
+      suspects: sight.secondSigner.suspects(chainId).map(sentPrecommit),
+      sighting: sighting && sentPrecommit(sighting),
       holdsBack: permits.of(chainId) !== undefined,
       serves: chains.has(chainId) && !signer.closing.isClosed,
       isOffer: offer !== undefined,
@@ -189,6 +198,12 @@ export class Notes {
   }
 
   #verified(chainId: string, { signBytes, signature }: SignedPrecommit): Precommit | undefined {
+    const { sight, permits } = this.#context;
+    // The notes of a held chain come every second, mostly with the same precommits.
+    const known = [sight.sightings.precommit(chainId), ...sight.secondSigner.suspects(chainId)].find(
+      (each) => each && equalBytes(each.signature, signature) && equalBytes(each.message.bytes, signBytes),
+    );
+    if (known !== undefined) return permits.keyOf(known) && known;
     const message = tryParseSignBytes(Uint8Array.from(signBytes));
     if (message?.chainId !== chainId || message.step !== 'precommit') return undefined;
     return this.#context.verify(chainId, signBytes, signature)

@@ -9,8 +9,7 @@ import { safetyMargin } from '../safety-margin.js';
 import { Sight } from '../sight/sight.js';
 import type { RestoredCore } from '../storage/records.js';
 import { Commands } from './commands.js';
-import { isUntried, type PermissionContext } from './context.js';
-import { isAbove } from './floors.js';
+import type { PermissionContext } from './context.js';
 import { follow } from './following.js';
 import { Loads } from './loads.js';
 import { Notes } from './notes.js';
@@ -18,7 +17,7 @@ import { notServed, type Order, type OrderOutcome, refused } from './orders.js';
 import { Permits } from './permits.js';
 
 export interface PermissionDeps extends Omit<PermissionContext, 'sight' | 'permits' | 'liars'> {
-  /** Whether the fence lets shares leave. */
+  /** Whether the others have admitted this cosigner's store. */
   isAdmitted(): boolean;
   /** The peers have to hear of a chain. */
   changed(chainId: string): void;
@@ -47,15 +46,7 @@ export class Permission {
       restored.pauses,
     );
     this.permits = permits;
-    this.sight = new Sight({
-      ...given,
-      permits,
-      changed,
-      resetMs: (chainId) => lives.all?.get(chainId)?.resetMs ?? 0,
-      refutesFile: (message) =>
-        permits.refutesReturn(message) ||
-        (isUntried({ permits, state }, message.chainId) && isAbove(message, permits.record(message.chainId).fileFloor)),
-    });
+    this.sight = new Sight({ ...given, permits });
     const liars = safetyMargin(options.threshold, options.members.length);
     this.#context = { ...given, permits, sight: this.sight, liars };
     this.notes = new Notes(this.#context, (chainId) => this.commands.asking(chainId));

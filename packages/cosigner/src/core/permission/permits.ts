@@ -9,7 +9,6 @@ import {
   compareHrs,
   equalBytes,
   formatHrs,
-  type Hrs,
   type MarkRecord,
   type ParsedSignBytes,
 } from '@quorumsign/sign-state';
@@ -33,9 +32,9 @@ import { isAbove, sureMark, withFloor, withoutFloors, withVote } from './floors.
 import { holdText, secondSignerText } from './gate-words.js';
 
 export interface PermitsDeps {
-  readonly deps: Pick<CoreDeps, 'emit' | 'verify'>;
+  readonly deps: Pick<CoreDeps, 'emit' | 'verify' | 'wallMs'>;
   readonly batches: Batches;
-  readonly signer: Pick<Signer, 'marks' | 'raise' | 'lower'>;
+  readonly signer: Pick<Signer, 'marks' | 'precommits' | 'raise' | 'lower'>;
   chain(chainId: string): CoreChain | undefined;
   life(chainId: string): number;
   /** The highest height that is known of the chain. */
@@ -53,6 +52,10 @@ export class Permits {
   constructor(deps: PermitsDeps, restored: ChainRecords | undefined) {
     this.#deps = deps;
     this.#records = new Map(restored);
+    for (const chainId of this.#records.keys()) {
+      const { unsharedAbove } = this.record(chainId);
+      if (unsharedAbove !== undefined) deps.signer.precommits.lowered(chainId, unsharedAbove.mark);
+    }
   }
 
   get all(): ChainRecords {
@@ -94,7 +97,8 @@ export class Permits {
   keyOf(precommit: Precommit): Uint8Array | undefined {
     const { message, signature } = precommit;
     const chain = this.#deps.chain(message.chainId);
-    if (chain !== undefined && this.#signers.get(precommit)?.chain !== chain) {
+    if (chain === undefined) return undefined;
+    if (this.#signers.get(precommit)?.chain !== chain) {
       const key = keysOf(chain).find((each) => this.#deps.deps.verify(each, message.bytes, signature));
       this.#signers.set(precommit, { chain, key });
     }
@@ -118,12 +122,6 @@ export class Permits {
     return `another signer may have signed this: the cluster was resumed above ${formatHrs(resumed)}`;
   }
 
-  /** Whether an operator has resumed signing above this. */
-  isSettled(chainId: string, signed: Hrs): boolean {
-    const { resumed } = this.record(chainId);
-    return resumed !== undefined && compareHrs(signed, resumed) <= 0;
-  }
-
   /** No share of the chain leaves after this call. */
   hold(chainId: string, hold: Hold, number: number): void {
     this.write(chainId, { ...this.record(chainId), hold, number });
@@ -141,35 +139,48 @@ export class Permits {
 
   /** Sets the floor of a grant, and stores the record that goes with it. */
   setFloor(chainId: string, { floor, claimed, withdrawn }: Grant, record: ChainRecord): void {
-    const { signer, batches } = this.#deps;
+    const { signer, batches, deps } = this.#deps;
     const before = this.mark(chainId);
     const corrected = withoutFloors(before, (height) => floor !== undefined && withdrawn.includes(height));
     const { mark, covers } = withFloor(withFloor(corrected, floor), isAbove(floor, claimed) ? claimed : undefined);
     if (mark !== undefined && isAbove(before.mark, mark)) {
       batches.write([voidingRecord(chainId, record)]);
       signer.lower(mark);
-    } else if (mark !== undefined && isAbove(mark, before.mark)) signer.raise(mark);
-    this.write(chainId, { ...record, covers });
+    } else if (mark !== undefined && isAbove(mark, before.mark)) {
+      signer.raise(mark);
+      signer.precommits.raised(mark);
+    }
+    this.write(chainId, { ...record, covers, claimedMs: Math.max(0, Math.floor(deps.wallMs())) });
   }
 
-  /** The key has signed this, or a member has marked it. It is no claim, and no correction goes below it. */
+  /** The cluster has signed this, or a member has marked it. A lost store of this member may have had a part in it. */
   signed(proven: MarkRecord): void {
+    const { unsharedAbove } = this.record(proven.chainId);
+    this.#deps.signer.precommits.raised(proven);
+    this.#raise(proven, unsharedAbove && isAbove(proven, unsharedAbove.mark) ? { mark: proven } : unsharedAbove);
+  }
+
+  /** The key has signed this without this store. The store can still disown it, also after a restart. */
+  signedElsewhere(proven: MarkRecord): void {
+    const [{ unsharedAbove }, { mark }] = [this.record(proven.chainId), this.mark(proven.chainId)];
+    this.#raise(proven, unsharedAbove ?? (isAbove(proven, mark) ? { mark } : undefined));
+  }
+
+  /** It is no claim, so no correction goes below it. */
+  #raise(proven: MarkRecord, unsharedAbove: ChainRecord['unsharedAbove']): void {
     const { chainId } = proven;
-    const before = this.mark(chainId);
-    if (!isAbove(proven, sureMark(before))) return;
+    const [before, record] = [this.mark(chainId), this.record(chainId)];
+    if (!isAbove(proven, sureMark(before)) && unsharedAbove === record.unsharedAbove) return;
     this.#deps.signer.raise(proven);
     if (this.#records.has(chainId))
-      this.write(chainId, { ...this.record(chainId), covers: withVote(before, proven).covers });
+      this.write(chainId, { ...record, unsharedAbove, covers: withVote(before, proven).covers });
   }
 
-  /** The marks without the typed floors, for a store that takes each for a vote. */
+  /** The marks without typed floors and others' votes, for a store that takes each for a vote of the cluster. */
   sureMarks(): MarkRecord[] {
-    return this.#deps.signer.marks.all().flatMap(({ chainId }) => sureMark(this.mark(chainId)) ?? []);
-  }
-
-  refutesReturn(signed: ParsedSignBytes): boolean {
-    const { returned } = this.record(signed.chainId);
-    return returned !== undefined && isAbove(signed, returned.mark) && !this.isSettled(signed.chainId, signed);
+    return this.#deps.signer.marks
+      .all()
+      .flatMap(({ chainId }) => sureMark(this.record(chainId).unsharedAbove ?? this.mark(chainId)) ?? []);
   }
 
   /** This cosigner has moved its mark to a message, to sign it. */

@@ -8,12 +8,12 @@
  * Times are milliseconds since 1970. The caller verifies signatures, and decides when to give up.
  */
 
+import { CLOCK_SLACK_MS } from '../sight/signer-clocks.js';
+
 const QUIET_BLOCKS_MIN = 2;
 const QUIET_BLOCKS_MAX = 20;
 /** Gaps count in this many blocks below the tip. */
 const GAP_BLOCKS = 100n;
-/** Clocks may differ this much. */
-const CLOCK_SLACK_MS = 3000;
 /** A header has the time of the block before, so a tip gets two blocks old. One more is for reading. */
 const FRESH_BLOCKS = 3;
 const BLOCK_MS_FASTEST = 100;

@@ -4,6 +4,7 @@ import type { MarkRecord } from '@quorumsign/sign-state';
 import { type ChainRecord, FLOORS_MAX } from '../storage/chain-record.js';
 import type { Grant } from './claims.js';
 import type { PermissionContext } from './context.js';
+import { isAbove } from './floors.js';
 import { released } from './gate.js';
 import { highestOf } from './highest-of.js';
 
@@ -15,11 +16,25 @@ export interface Resume {
   readonly coveredClaim?: MarkRecord | undefined;
   /** The keys to record, if they were replaced on purpose. */
   readonly keys: readonly Uint8Array[] | undefined;
+  /** A second signer went on below the floor of the last resume. */
+  readonly followsRefuted?: boolean;
 }
 
-/** With a number of its own, no peer that has missed it can bring the old floor or key back. */
-export function needsNumber({ grant, keys }: Pick<Resume, 'grant' | 'keys'>): boolean {
-  return grant.withdrawn.length > 0 || keys !== undefined;
+/** With a number of its own, no peer can take the resume before it for this one. */
+export function needsNumber({ grant, keys, followsRefuted = false }: Omit<Resume, 'number'>): boolean {
+  return grant.withdrawn.length > 0 || keys !== undefined || followsRefuted;
+}
+
+export function isRefutedBelowFloor({ foreign, resumed }: ChainRecord): boolean {
+  return foreign !== undefined && !isAbove(foreign.message, resumed);
+}
+
+/** The resume must cover the second signer's vote, and must not be the one that this vote has refuted. */
+export function endsSecondSigner(
+  { number, resumed }: Pick<ChainRecord, 'number' | 'resumed'>,
+  held: ChainRecord,
+): boolean {
+  return !isAbove(held.foreign?.message, resumed) && (number > held.number || isAbove(resumed, held.resumed));
 }
 
 export function afterResume(record: ChainRecord, { grant, number, keys = record.keys }: Resume): ChainRecord {
@@ -51,4 +66,5 @@ export function storeResume(
   if (seen !== undefined && seen.highest <= height + signer.heights.jump(chainId) && height <= seen.reach)
     signer.heights.confirmed(chainId, height);
   if (wasHeld) deps.emit({ kind: 'event', event: { kind: 'resumed', chainId, height } });
+  sight.review(chainId);
 }

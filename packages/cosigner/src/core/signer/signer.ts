@@ -122,7 +122,6 @@ export class Signer {
   /** Nothing at or below the floor is signed from now on. */
   raise(floor: MarkRecord): void {
     this.heights.raised(floor.chainId, floor.height);
-    this.precommits.raised(floor);
     raiseToFloor(floor, { marks: this.marks, batches: this.#batches, reporter: this.reporter });
   }
 
@@ -131,7 +130,7 @@ export class Signer {
     this.marks.lower(mark);
     this.#batches.writeMark(mark);
     this.reporter.lowered();
-    this.precommits.lowered(mark);
+    this.precommits.lowered(mark.chainId, mark);
     this.heights.lowered(mark.chainId, mark.height);
   }
 

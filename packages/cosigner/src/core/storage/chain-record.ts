@@ -40,7 +40,7 @@ export interface ChainRecord {
   readonly hold: Hold | undefined;
   /** Of the hold, or of the last one that was ended. A later hold has a higher one. */
   readonly number: number;
-  /** What a second signer has signed. It holds the key that made it, until a floor covers it. */
+  /** What a second signer has signed. It holds the key that made it, until a later resume covers it. */
   readonly foreign: Precommit | undefined;
   /** A second signer was seen with both keys of a rotation. */
   readonly isEveryKey: boolean;
@@ -52,14 +52,18 @@ export interface ChainRecord {
   readonly covers: { readonly mark: MarkRecord | undefined; readonly floors: readonly MarkRecord[] } | undefined;
   /** The heights of mistyped floors that were corrected, the latest last. */
   readonly withdrawn: readonly bigint[];
-  /** The entry has come back, which claims that nobody has signed above this mark. It lasts until the next share. */
-  readonly returned: { readonly mark: MarkRecord | undefined } | undefined;
+  /** This store has given no share above this, even if others' votes raise its mark. It lasts until the next share. */
+  readonly unsharedAbove: { readonly mark: MarkRecord | undefined } | undefined;
+  /** When this cosigner took the last floor, by its own clock. It lasts until the next share. */
+  readonly claimedMs?: number | undefined;
   /** A file has released the chain, and this store has given no share for it. */
   readonly isUntried: boolean;
   /** The chain's entry at the last load. `unknown`: this release has not loaded it with this store. */
   readonly entry: (typeof ENTRIES)[number];
   /** The public key, and then the next one. Empty: not known yet. */
   readonly keys: readonly Uint8Array[];
+  /** The first height that the next key signs. */
+  readonly nextKeyHeight?: bigint | undefined;
 }
 
 /** By chain. */
@@ -72,7 +76,8 @@ const NEW_LIFE = {
   fileFloor: undefined,
   covers: undefined,
   withdrawn: [],
-  returned: undefined,
+  unsharedAbove: undefined,
+  claimedMs: undefined,
   isUntried: false,
 } as const;
 
@@ -89,8 +94,8 @@ export function recordInLife(record: ChainRecord, life: number): ChainRecord {
  * while an older release signs. To say anything else, write the record after the mark.
  */
 export function afterMark(record: ChainRecord): ChainRecord {
-  if (!record.covers && !record.returned && !record.isUntried) return record;
-  return { ...record, covers: undefined, returned: undefined, isUntried: false };
+  if (!record.covers && !record.unsharedAbove && !record.claimedMs && !record.isUntried) return record;
+  return { ...record, covers: undefined, unsharedAbove: undefined, claimedMs: undefined, isUntried: false };
 }
 
 export function sentPrecommit({ message, signature }: Precommit): SignedPrecommit {
@@ -98,7 +103,8 @@ export function sentPrecommit({ message, signature }: Precommit): SignedPrecommi
 }
 
 export function sentRecord(chainId: string, record: ChainRecord): PauseRecord {
-  const { life, foreign, resumed, fileFloor, covers, withdrawn, returned, isUntried, isEveryKey } = record;
+  const { life, foreign, resumed, fileFloor, covers, withdrawn, unsharedAbove, claimedMs, isUntried, isEveryKey } =
+    record;
   const bytesOf = (mark: MarkRecord | undefined): Uint8Array => (mark ? encodeMarkRecord(mark) : new Uint8Array());
   return {
     version: 1,
@@ -115,7 +121,9 @@ export function sentRecord(chainId: string, record: ChainRecord): PauseRecord {
       covers: covers && bytesOf(covers.mark),
       coveredFloors: covers?.floors.map(bytesOf) ?? [],
       withdrawn: [...withdrawn],
-      returned: returned && bytesOf(returned.mark),
+      returned: unsharedAbove && bytesOf(unsharedAbove.mark),
+      claimedMs: claimedMs === undefined ? undefined : BigInt(claimedMs),
+      nextKeyHeight: record.nextKeyHeight,
       isUntried,
       isEveryKey,
     },
@@ -171,7 +179,9 @@ export function readRecord({ chainId, life, foreign, resumed, permit }: PauseRec
       floors: permit.coveredFloors.slice(0, FLOORS_MAX).flatMap((each) => markOf(each) ?? []),
     },
     withdrawn: permit.withdrawn.slice(-FLOORS_MAX),
-    returned: permit.returned && { mark: markOf(permit.returned) },
+    unsharedAbove: permit.returned && { mark: markOf(permit.returned) },
+    claimedMs: permit.claimedMs === undefined ? undefined : Number(permit.claimedMs),
+    nextKeyHeight: permit.nextKeyHeight,
     isUntried: permit.isUntried,
     isEveryKey: permit.isEveryKey,
   };

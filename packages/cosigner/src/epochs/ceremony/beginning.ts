@@ -122,8 +122,7 @@ export class Beginning {
       const record = recordToBegin(chainId, verified, beginner);
       const mine = recordInLife(beginner.own ?? NO_RECORD, life);
       const covers = coversToBegin(chain, { mark, own: { mark: own.get(life), covers: mine.covers } }, carrying);
-      if (record !== undefined)
-        pauses.set(chainId, record.life === life ? { ...record, covers, returned: mine.returned && { mark } } : record);
+      if (record !== undefined) pauses.set(chainId, record.life === life ? { ...record, covers } : record);
       const others = otherLives({ chainId, life }, own, verified, carrying);
       // From now on the floor of a reset may hide votes of the others, so nobody lowers it.
       if (before !== undefined || life > 0 || others.size > 0)

@@ -7,6 +7,7 @@
 import { compareHrs } from '@quorumsign/sign-state';
 import { believedWithdrawn } from '../../core/permission/floors.js';
 import { believed } from '../../core/permission/following.js';
+import { endsSecondSigner } from '../../core/permission/resuming.js';
 import { afterMark, type ChainRecord, NO_RECORD, recordInLife } from '../../core/storage/chain-record.js';
 import type { Beginner } from './carried-lives.js';
 import type { VerifiedClosing } from './closings.js';
@@ -61,9 +62,7 @@ function agreedRecord(all: readonly ChainRecord[], { threshold, liars, life, wal
   const free = all.filter(({ hold }) => hold === undefined);
   const ended = believed(free, liars)?.number;
   const resumed = all.flatMap((each) => each.resumed ?? []).sort((a, b) => compareHrs(b, a))[liars];
-  const proofs = all.filter(
-    ({ foreign }) => foreign && (resumed === undefined || compareHrs(foreign.message, resumed) > 0),
-  );
+  const proofs = all.filter((each) => each.foreign && !endsSecondSigner({ number: ended ?? 0, resumed }, each));
   const { foreign, isEveryKey } = proofs[liars] ?? NO_RECORD;
   const withdrawn = believedWithdrawn(
     all.map((each) => each.withdrawn),

@@ -170,7 +170,11 @@ export interface PauseNote {
     | boolean
     | undefined;
   /** The floor of a resume that is under way, if a higher typed floor covers it. */
-  coveredClaim?: ReportedMark | undefined;
+  coveredClaim?:
+    | ReportedMark
+    | undefined;
+  /** The highest precommit that the chain has shown, whoever made it. */
+  sighting?: SignedPrecommit | undefined;
 }
 
 export interface SignedPrecommit {
@@ -215,7 +219,10 @@ export interface Permit {
   isEveryKey: boolean;
   /** These are as in a mark's own record too. */
   coveredFloors: Uint8Array[];
+  /** `ChainRecord.unsharedAbove` */
   returned?: Uint8Array | undefined;
+  claimedMs?: bigint | undefined;
+  nextKeyHeight?: bigint | undefined;
 }
 
 export interface KnownStores {
@@ -1365,6 +1372,7 @@ function createBasePauseNote(): PauseNote {
     mark: undefined,
     isRenumbered: undefined,
     coveredClaim: undefined,
+    sighting: undefined,
   };
 }
 
@@ -1399,6 +1407,9 @@ export const PauseNote: MessageFns<PauseNote> = {
     }
     if (message.coveredClaim !== undefined) {
       ReportedMark.encode(message.coveredClaim, writer.uint32(82).fork()).join();
+    }
+    if (message.sighting !== undefined) {
+      SignedPrecommit.encode(message.sighting, writer.uint32(90).fork()).join();
     }
     return writer;
   },
@@ -1494,6 +1505,14 @@ export const PauseNote: MessageFns<PauseNote> = {
             }
 
             message.coveredClaim = ReportedMark.decode(reader, reader.uint32());
+            continue;
+          }
+          case 11: {
+            if (tag !== 90) {
+              break;
+            }
+
+            message.sighting = SignedPrecommit.decode(reader, reader.uint32());
             continue;
           }
         }
@@ -1699,6 +1718,8 @@ function createBasePermit(): Permit {
     isEveryKey: false,
     coveredFloors: [],
     returned: undefined,
+    claimedMs: undefined,
+    nextKeyHeight: undefined,
   };
 }
 
@@ -1746,6 +1767,18 @@ export const Permit: MessageFns<Permit> = {
     }
     if (message.returned !== undefined) {
       writer.uint32(90).bytes(message.returned);
+    }
+    if (message.claimedMs !== undefined) {
+      if (BigInt.asUintN(64, message.claimedMs) !== message.claimedMs) {
+        throw new globalThis.Error("value provided for field message.claimedMs of type uint64 too large");
+      }
+      writer.uint32(96).uint64(message.claimedMs);
+    }
+    if (message.nextKeyHeight !== undefined) {
+      if (BigInt.asUintN(64, message.nextKeyHeight) !== message.nextKeyHeight) {
+        throw new globalThis.Error("value provided for field message.nextKeyHeight of type uint64 too large");
+      }
+      writer.uint32(104).uint64(message.nextKeyHeight);
     }
     return writer;
   },
@@ -1859,6 +1892,22 @@ export const Permit: MessageFns<Permit> = {
             }
 
             message.returned = reader.bytes();
+            continue;
+          }
+          case 12: {
+            if (tag !== 96) {
+              break;
+            }
+
+            message.claimedMs = reader.uint64() as bigint;
+            continue;
+          }
+          case 13: {
+            if (tag !== 104) {
+              break;
+            }
+
+            message.nextKeyHeight = reader.uint64() as bigint;
             continue;
           }
         }
