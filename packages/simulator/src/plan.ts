@@ -112,6 +112,7 @@ export interface SightPlan {
 export type ActKind =
   | 'move'
   | 'pause'
+  | 'outage'
   | 'unlist'
   | 'old-file'
   | 'typo'
@@ -127,6 +128,8 @@ export interface CarelessPlan {
   readonly beginning: 'standby' | 'floor' | 'early-floor' | 'never-signed';
   /** For each endpoint: by how many blocks each node behind its balancer lags. */
   readonly endpoints: readonly (readonly number[])[];
+  /** These members have no endpoint. */
+  readonly blind?: readonly string[];
   /** By how much each machine's clock is ahead; default 0. */
   readonly skewsMs: readonly number[];
   /** `mishaps`: so many things go wrong with machines meanwhile. */

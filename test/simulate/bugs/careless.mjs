@@ -48,7 +48,7 @@ export const CARELESS_BUGS = [
     patch('../../recovery/reset', 'const life = claim.life ?? ', 'const life = '),
   ),
   careless('a chain that goes on is reset', patch('../../recovery/reset', 'signed: vote,', 'signed: undefined,')),
-  careless('the key is not recorded', patch('entries', 'keys: keysAfter(before, entry, facts)', 'keys: entry.keys')),
+  careless('the key is not recorded', patch('entries', 'keys = keysAfter(before, entry, facts)', 'keys = entry.keys')),
   careless(
     'a command succeeds without a quorum',
     patch('commands', '.length + 1 < options.threshold) return false;', '.length < 0) return false;'),
@@ -65,4 +65,12 @@ export const CARELESS_BUGS = [
     patch('orders', "readonly kind: 'resume';", "readonly kind: 'resume';\n  readonly unnamed?: number;"),
   ),
   careless('a hold outlives the stolen key', patch('permits', '!record.isEveryKey && (', 'false && (')),
+  careless(
+    'votes from before a start only raise the mark',
+    patch('../sight/sight', 'permits.signedElsewhere(', 'permits.signed('),
+  ),
+  careless(
+    'a floor settles the votes that follow the command',
+    patch('../sight/second-signer', 'isUnexplained || this.isAfterClaim(message)', 'isUnexplained'),
+  ),
 ];

@@ -15,7 +15,7 @@ import { Fleet } from './fleet.js';
 import type { Entry } from './host.js';
 import { Judge } from './judge.js';
 import { Ledger } from './ledger.js';
-import { move, oldFile, rollBackByPause, rollBackByRemoval, typo } from './moves.js';
+import { move, oldFile, outage, rollBackByPause, rollBackByRemoval, typo } from './moves.js';
 import { Nodes } from './nodes.js';
 import { rotate } from './rotation.js';
 import type { Scene } from './scene.js';
@@ -30,6 +30,7 @@ const ACTS: Readonly<Record<ActKind, (scene: Scene) => Script>> = {
   pause: rollBackByPause,
   unlist: rollBackByRemoval,
   'old-file': oldFile,
+  outage,
   typo,
   routine,
   reset,
@@ -49,7 +50,7 @@ export function runCareless(plan: Plan, careless: CarelessPlan, watch: Watch): R
   });
   const judge = new Judge(stage);
   const ledger = new Ledger(stage, judge, careless.beginning !== 'never-signed');
-  const parts = { stage, judge, ledger, fleet: new Fleet(stage, ledger) };
+  const parts = { stage, judge, ledger, fleet: new Fleet(stage, ledger, judge) };
   const ended = stage.spawn(play({ ...parts, nodes: new Nodes(parts) }, careless));
   while (stage.violation === undefined && ended() === undefined) {
     if (++counts.events > EVENTS_MAX) stage.fail('the cluster comes to rest', `not in ${EVENTS_MAX} events`);

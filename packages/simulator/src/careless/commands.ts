@@ -93,6 +93,7 @@ export function* resumeSurveyed(scene: Scene, host: Host, flags: Flags, { hold, 
   stage.say(
     `resume of hold ${hold} on ${host.name}: floor ${claim && height}, replaces ${replaces}, ${excuse ?? isTrue}`,
   );
+  const dropFloor = judge.refutations.floor(height);
   const answer = yield* carryOut(scene, host, {
     kind: 'resume',
     chainId: CHAIN,
@@ -100,8 +101,10 @@ export function* resumeSurveyed(scene: Scene, host: Host, flags: Flags, { hold, 
     claim: claim && { ...claim, replaces },
   });
   if (answer.kind === 'done' && isTrue) for (const each of earlier) judge.claims.delete(each);
-  if (own !== undefined && answer.kind === 'refused' && answer.code !== 'UNCONFIRMED' && answer.code !== 'no-answer')
-    judge.claims.delete(own);
+  if (answer.kind === 'refused' && answer.code !== 'UNCONFIRMED' && answer.code !== 'no-answer') {
+    dropFloor();
+    if (own !== undefined) judge.claims.delete(own);
+  }
   return answer;
 }
 

@@ -10,6 +10,7 @@ const ACTS = [
   'pause',
   'pause',
   'pause',
+  'outage',
   'unlist',
   'unlist',
   'old-file',
@@ -51,6 +52,7 @@ export function withCarelessOperator(plan: Plan, random: Random, size?: readonly
       seed: random.below(2 ** 30),
       mishaps: random.below(mishapsMax + 1),
     })),
+    blind: random.chance(0.25) ? random.some(members, n - 1) : [],
   };
   return { ...plan, members, threshold, faults: [], network: { ...plan.network, datagrams: false }, careless };
 }

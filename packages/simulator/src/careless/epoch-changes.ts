@@ -18,12 +18,13 @@ import { BLOCK_MS, CHAIN, IDLE_CHAIN } from './stage.js';
 const CHANGE_MS_MAX = 20_000;
 
 /** New shares for all. New machines get any quorumsign.yaml that the cluster has had. */
-export function* change({ stage, fleet }: Scene): Script {
+export function* change({ stage, fleet, judge }: Scene): Script {
   const {
     random,
     plan: { members, threshold },
   } = stage;
   yield* fleet.heal();
+  const calm = judge.refutations.trouble();
   const hosts = fleet.some(members.length);
   const renewed = hosts.slice(threshold, threshold + random.below(members.length - threshold + 1));
   const shareSet = hosts[0]?.shareSet;
@@ -42,7 +43,11 @@ export function* change({ stage, fleet }: Scene): Script {
   const isOver = (): boolean =>
     hosts.every(({ status }) => status?.epoch.number === made.epoch && status.change === undefined);
   if (!(yield* stage.until(isOver, CHANGE_MS_MAX))) stage.fail('no dead end', 'a change of epoch does not end');
-  for (const { rpc } of hosts) rpc.shown = undefined;
+  calm();
+  for (const { name, rpc } of hosts) {
+    rpc.shown = undefined;
+    judge.refutations.forget(name);
+  }
 }
 
 /**
@@ -50,7 +55,7 @@ export function* change({ stage, fleet }: Scene): Script {
  *
  * @param from - `old-backups`: they are older than the chain, whose key shares are copied in afterwards
  */
-export function* recover({ stage, fleet, ledger }: Scene, from: 'stores' | 'old-backups'): Script {
+export function* recover({ stage, fleet, ledger, judge }: Scene, from: 'stores' | 'old-backups'): Script {
   const deps: RecoveryDeps = {
     sha256: (bytes) => hash('sha256', bytes, 'buffer'),
     verify: verifyFast,
@@ -67,6 +72,7 @@ export function* recover({ stage, fleet, ledger }: Scene, from: 'stores' | 'old-
   yield BLOCK_MS;
   const heights = new Map([[IDLE_CHAIN, 1n]]);
   if (from === 'stores') heights.set(CHAIN, ledger.open.height);
+  judge.refutations.floor(heights.get(CHAIN) ?? 0n);
   // No member has a disk anywhere else.
   const destroyed = stage.plan.members;
   const answers = {

@@ -4,6 +4,7 @@ import type { Script } from '../disasters/estate.js';
 import { Network } from '../network.js';
 import type { Random } from '../random.js';
 import { type Entry, Host } from './host.js';
+import type { Judge } from './judge.js';
 import type { Ledger } from './ledger.js';
 import type { Stage } from './stage.js';
 
@@ -15,17 +16,19 @@ export class Fleet {
   /** The entries that configuration management may put back. */
   readonly entries: Entry[] = [];
   readonly #stage: Stage;
+  readonly #judge: Judge;
   readonly #network: Network;
   /** For each mishap that is planned or lasts: what ends it. */
   readonly #mishaps = new Set<{ end?: () => void }>();
 
-  constructor(stage: Stage, ledger: Ledger) {
+  constructor(stage: Stage, ledger: Ledger, judge: Judge) {
     const { plan, queue } = stage;
     const network = new Network(queue, stage.fork(), plan.network);
     this.#stage = stage;
+    this.#judge = judge;
     this.#network = network;
     this.hosts = plan.members.map(
-      (name, at) => new Host(name, plan.careless?.skewsMs[at] ?? 0, { stage, ledger, network }),
+      (name, at) => new Host(name, plan.careless?.skewsMs[at] ?? 0, { stage, judge, ledger, network }),
     );
   }
 
@@ -46,7 +49,11 @@ export class Fleet {
     this.#mishaps.add(mishap);
     queue.after(random.between(0, random.pick([0, 30, 1500])), () => {
       if (!this.#mishaps.has(mishap)) return;
-      mishap.end = this.#begin(random);
+      const [end, calm] = [this.#begin(random), this.#judge.refutations.trouble()];
+      mishap.end = () => {
+        end();
+        calm();
+      };
       queue.after(random.between(0, random.pick([300, 2000, 8000])), () => {
         if (this.#mishaps.delete(mishap)) mishap.end?.();
       });

@@ -21,6 +21,7 @@ import type { Network } from '../network.js';
 import { RecordDisk } from '../record-disk.js';
 import { ShareLog } from '../share-log.js';
 import { watchedFrost } from '../watched-frost.js';
+import type { Judge } from './judge.js';
 import type { Ledger } from './ledger.js';
 import { Rpc } from './rpc.js';
 import { CHAIN, IDLE_CHAIN, type Stage } from './stage.js';
@@ -35,6 +36,7 @@ export interface Entry {
 
 export interface HostSurroundings {
   readonly stage: Stage;
+  readonly judge: Judge;
   readonly ledger: Ledger;
   readonly network: Network;
 }
@@ -54,7 +56,7 @@ export class Host {
     this.skewMs = skewMs;
     this.#world = world;
     this.site = new Site(name, name, new Home([]), undefined);
-    this.rpc = new Rpc(world.stage, world.ledger);
+    this.rpc = new Rpc(name, world);
   }
 
   get wallMs(): number {
@@ -110,7 +112,8 @@ export class Host {
     const shares = new ShareLog(stage.tell).of(name);
     const policies = new Map([[IDLE_CHAIN, policyOf({ floor: 0n })]]);
     if (this.entry !== undefined) policies.set(CHAIN, policyOf(this.entry));
-    this.rpc = new Rpc(stage, ledger);
+    this.rpc = new Rpc(name, this.#world);
+    this.#world.judge.refutations.forget(name);
     this.site.process = new CosignerProcess(
       {
         key: `${name}#${++this.#boots}`,
@@ -147,6 +150,7 @@ export class Host {
 
   /** Writes the file, and reloads the cosigner if it runs. */
   configure(entry: Entry | undefined): void {
+    if ((entry === undefined) !== (this.entry === undefined)) this.#world.judge.refutations.forget(this.name);
     this.entry = entry;
     this.#world.stage.say(`${this.name} has ${entry ? `the entry {${Object.entries(entry).join(' ')}}` : 'no entry'}`);
     this.input((core) => {
@@ -161,6 +165,7 @@ export class Host {
     const floor = entry.floor ? floorMark(entry.floor, CHAIN, this.wallMs) : undefined;
     const problem = core.setChain({ chainId: CHAIN, ...policyOf(entry) }, floor);
     if (problem !== undefined) this.#world.stage.count('refusal', 'entry', problem);
+    else if (floor !== undefined) this.#world.judge.refutations.floor(floor.height);
     return problem === undefined;
   }
 }

@@ -8,6 +8,7 @@ import { compareHrs, decodeMarkRecord, type Hrs } from '@quorumsign/sign-state';
 import { readSignBytes } from '../read-sign-bytes.js';
 import type { WorldEvent } from '../world-events.js';
 import type { Excuse } from './excuses.js';
+import { Refutations } from './refutations.js';
 import { CHAIN, type Stage } from './stage.js';
 
 const PAUSE_HOLDS = 'no share after a pause';
@@ -15,7 +16,7 @@ const MARKS_STAY = 'marks fall only by a correction';
 
 interface Session {
   readonly left: Set<string>;
-  readonly excuse: Excuse | undefined;
+  excuse: Excuse | undefined;
   readonly begunMs: number;
 }
 
@@ -33,6 +34,7 @@ export class Judge {
   readonly corrected: Set<bigint> = new Set();
   /** A pause has succeeded, and the operator has begun no resume since. */
   pause: { readonly members: readonly string[]; readonly height: bigint; readonly atMs: number } | undefined;
+  readonly refutations: Refutations;
   readonly #stage: Stage;
   readonly #sessions = new Map<string, Session>();
   readonly #byNonce = new Map<string, Session>();
@@ -45,6 +47,7 @@ export class Judge {
 
   constructor(stage: Stage) {
     this.#stage = stage;
+    this.refutations = new Refutations(stage);
   }
 
   /** The heights that the key has signed, lowest first. */
@@ -54,6 +57,7 @@ export class Judge {
 
   beginAgain(): void {
     this.#votes.clear();
+    this.refutations.beginAgain();
   }
 
   voted(message: Uint8Array, by: string, excuse?: Excuse): void {
@@ -76,6 +80,7 @@ export class Judge {
     }
     if (event.kind === 'share-left') this.#shareLeft(event);
     if (event.kind === 'synced' || event.kind === 'compacted') this.#stored(event.cosigner, event.records);
+    if (event.kind === 'ended') this.refutations.forget(event.cosigner);
     if (event.kind === 'replaced') this.#disks.delete(event.cosigner);
     if (event.kind === 'ended' && event.impossible) this.#stage.fail('nothing impossible happens', event.reason);
   }
@@ -85,6 +90,8 @@ export class Judge {
     const height = readSignBytes(message)?.height ?? 0n;
     if (session === undefined || session.left.has(nonce)) return;
     if (height > disk.shared) disk.shared = height;
+    if (session.left.size === 0) session.excuse &&= this.refutations.judge(session.excuse, height);
+    this.refutations.shared(height);
     // A coordinator's own share counts from the time when it was made.
     if (pause?.members.includes(cosigner) && (to !== cosigner || session.begunMs > pause.atMs))
       this.#stage.fail(PAUSE_HOLDS, `${cosigner} gave one at height ${height}`);

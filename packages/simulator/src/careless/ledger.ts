@@ -86,7 +86,9 @@ export class Ledger {
     this.lastOutside = vote;
     this.states.push(vote);
     this.#stage.tell({ kind: 'second-signer', signBytes: vote.signBytes });
-    this.#judge.voted(vote.signBytes, 'the outside signer', this.outside === 'stolen' ? 'STOLEN_KEY' : undefined);
+    // A thief can always sign a height after the cluster.
+    const isLateThief = this.outside === 'stolen' && this.#judge.heights.includes(height);
+    this.#judge.voted(vote.signBytes, 'the outside signer', isLateThief ? 'STOLEN_KEY' : undefined);
     this.include(vote);
   }
 

@@ -6,6 +6,9 @@ import type { Entry, Host } from './host.js';
 import type { Scene } from './scene.js';
 import { BLOCK_MS, CHAIN } from './stage.js';
 
+/** What a careful operator adds to the chain's height. */
+const FLOOR_AHEAD = 12n;
+
 export function* move(scene: Scene): Script {
   const { stage, ledger, fleet, nodes } = scene;
   for (const host of fleet.hosts)
@@ -13,9 +16,14 @@ export function* move(scene: Scene): Script {
   nodes.areAway = stage.random.chance(0.7);
   if (ledger.outside === 'running' && !stage.slips('signer-left-running', 0.25)) ledger.outside = 'stopped';
   yield stage.random.pick([0, 100, BLOCK_MS]);
-  const first = stage.random.chance(0.5) ? wrongFlags(scene) : rightFlags(scene);
+  const ahead = ledger.open.height + FLOOR_AHEAD;
+  const isAhead = stage.slips('floor-ahead', ledger.outside === 'running' ? 0.4 : 0.05);
+  const first = isAhead ? { floor: ahead } : stage.random.chance(0.5) ? wrongFlags(scene) : rightFlags(scene);
   yield* onEach(scene, machines(scene), (host) => resume(scene, host, first));
-  if (stage.random.chance(0.5)) yield* nodes.replay();
+  if (first.floor === ahead) {
+    yield* stage.until(() => ledger.open.height > ahead, 2 * Number(FLOOR_AHEAD) * BLOCK_MS);
+    yield* nodes.replay();
+  } else if (stage.random.chance(0.5)) yield* nodes.replay();
   if (stage.random.chance(0.4)) return;
   ledger.outside = 'stopped';
   const second = stage.slips('command-repeated', 0.2) ? first : rightFlags(scene);
@@ -62,6 +70,19 @@ export function* rollBackByRemoval(scene: Scene): Script {
   if (stage.random.chance(0.5)) for (const host of fleet.some()) host.configure({ standBy: true });
 }
 
+/** All cosigners are down, so the operator starts the outside signer. Then they come back. */
+export function* outage(scene: Scene): Script {
+  const { fleet, judge, nodes } = scene;
+  yield* fleet.heal();
+  for (const host of fleet.hosts) host.stop();
+  yield BLOCK_MS;
+  if (judge.pause === undefined) judge.claims.add({ excuse: 'NOT_PAUSED' });
+  yield* startOutside(scene, judge.heights.at(-1) ?? 0n);
+  yield BLOCK_MS;
+  nodes.areAway = false;
+  yield* fleet.heal();
+}
+
 /** A floor gets one digit too many, in a command or in the file. */
 export function* typo(scene: Scene): Script {
   const { stage, ledger, fleet } = scene;
@@ -102,6 +123,8 @@ export function* oldFile(scene: Scene, entries: readonly Entry[] = scene.fleet.e
 function isReturnRefuted({ stage, ledger, fleet }: Scene, { floor = 0n }: Entry): boolean {
   // A schedule is shorter than the minute after a reset in which a vote may be of the old chain.
   if (ledger.life > 0) return false;
+  // The member with the endpoints may get its entry last. `refutations.ts` judges that.
+  if (fleet.hosts.some(({ rpc }) => !rpc.isConfigured)) return false;
   const known = [floor, ...storedHeights(fleet.hosts)];
   const isShown = (lag: number): boolean => {
     const vote = ledger.blocks.at(-1 - lag)?.vote;

@@ -13,7 +13,7 @@ import { assertSigns, mend } from './way-out.js';
 const NEXT = nextKeyId(CHAIN);
 
 export function* rotate(scene: Scene): Script {
-  const { stage, fleet, ledger } = scene;
+  const { stage, fleet, ledger, judge } = scene;
   yield* mend(scene);
   const retired = ledger.key;
   const olds = new Map(fleet.hosts.flatMap((host) => keysIn(host, CHAIN).map((old) => [host, old] as const)));
@@ -22,7 +22,10 @@ export function* rotate(scene: Scene): Script {
     shares.map(({ identifier }) => identifier).sort((a, b) => a - b),
     shares[0]?.epoch,
   );
-  if (stage.slips('key-stolen', 0.5)) ledger.outside = 'stolen';
+  if (stage.slips('key-stolen', 0.5)) {
+    ledger.outside = 'stolen';
+    judge.claims.add({ excuse: 'STOLEN_KEY' });
+  }
   const fromHeight = ledger.open.height + 4n;
   ledger.next = { key, fromHeight };
   for (const [host, old] of olds) {
@@ -36,6 +39,7 @@ export function* rotate(scene: Scene): Script {
   yield 4 * BLOCK_MS;
   ledger.outside = 'stopped';
   yield* assertSigns(scene, 'the switch to the next key');
+  judge.claims.clear();
   ledger.key = key;
   ledger.next = undefined;
   for (const host of fleet.hosts) {

@@ -4,7 +4,8 @@ import type { EpochedCore, QuietEndpoint } from '@quorumsign/cosigner/core';
 import { verifyFast } from '../fast-frost.js';
 import type { Random } from '../random.js';
 import type { Block, Ledger, Vote } from './ledger.js';
-import { BLOCK_MS, CHAIN, type Stage } from './stage.js';
+import type { Scene } from './scene.js';
+import { BLOCK_MS, CHAIN } from './stage.js';
 
 /** How far a watch reads back from a tip. */
 const READ_BLOCKS = 20;
@@ -15,9 +16,12 @@ export class Rpc {
   readonly #lags: readonly (readonly number[])[];
   readonly #ledger: Ledger;
   readonly #random: Random;
+  readonly #showsOutside: (vote: Vote) => void;
 
-  constructor(stage: Stage, ledger: Ledger) {
-    this.#lags = stage.plan.careless?.endpoints ?? [];
+  constructor(member: string, { stage, ledger, judge }: Pick<Scene, 'stage' | 'ledger' | 'judge'>) {
+    const { endpoints = [], blind = [] } = stage.plan.careless ?? {};
+    this.#lags = blind.includes(member) ? [] : endpoints;
+    this.#showsOutside = (vote) => judge.refutations.shown(member, vote);
     this.#ledger = ledger;
     this.#random = stage.fork();
   }
@@ -37,6 +41,7 @@ export class Rpc {
       const groups = [chain?.group, chain?.next?.group];
       if (!groups.some((group) => group && verifyFast(group.groupKey, vote.signBytes, vote.signature()))) continue;
       this.shown = vote;
+      if (this.#ledger.states.includes(vote)) this.#showsOutside(vote);
       core.precommitSeen(vote.signBytes, vote.signature());
     }
   }

@@ -15,7 +15,9 @@ export function* routine(scene: Scene): Script {
   const { stage, fleet, ledger } = scene;
   yield* mend(scene);
   // Without a fresh endpoint, nothing could refute such a reset.
-  const isWatched = stage.plan.careless?.endpoints.some((lags) => lags.every((lag) => lag === 0));
+  const isWatched =
+    fleet.hosts.every(({ rpc }) => rpc.isConfigured) &&
+    stage.plan.careless?.endpoints.some((lags) => lags.every((lag) => lag === 0));
   if (isWatched && stage.slips('reset-of-live-chain', 0.4)) {
     scene.nodes.areAway = true;
     yield BLOCK_MS;

@@ -1,0 +1,98 @@
+/**
+ * Takes the excuse from a false claim when the cluster could have known better: an endpoint has shown
+ * a member a vote of the outside signer that refutes the claim, and the members had time to talk.
+ */
+
+import type { Excuse } from './excuses.js';
+import type { Vote } from './ledger.js';
+import { BLOCK_MS, type Stage } from './stage.js';
+
+/** Healthy members need a few round trips and syncs. */
+const TALK_MS = BLOCK_MS;
+/** A vote this long after a claim refutes it, if the clocks are right. */
+const AFTER_CLAIM_MS = 3000 + TALK_MS;
+/** For this long after a reset, a vote may be of the old chain. */
+const AFTER_RESET_MS = 60_000;
+
+/** All times are true ones, in ms since 1970. */
+export class Refutations {
+  readonly #stage: Stage;
+  readonly #floors = new Set<{ readonly height: bigint; readonly atMs: number }>();
+  #shown: { readonly member: string; readonly vote: Vote; readonly atMs: number }[] = [];
+  /** The cluster's shares, oldest first. */
+  #shares: { readonly height: bigint; readonly atMs: number }[] = [];
+  /** A restarted member cannot tell votes up to its mark from its own. */
+  #forgotten = 0n;
+  #resetMs = Number.NEGATIVE_INFINITY;
+  #troubles = 0;
+  #troubledMs = 0;
+
+  constructor(stage: Stage) {
+    this.#stage = stage;
+  }
+
+  /** A command, a file or a recovery gives a floor. @returns what to call if it is refused */
+  floor(height: bigint): () => void {
+    const floor = { height, atMs: this.#stage.wallMs };
+    this.#floors.add(floor);
+    return () => void this.#floors.delete(floor);
+  }
+
+  /** @param vote - of the outside signer */
+  shown(member: string, vote: Vote): void {
+    this.#shown.push({ member, vote, atMs: this.#stage.wallMs });
+  }
+
+  shared(height: bigint): void {
+    this.#shares.push({ height, atMs: this.#stage.wallMs });
+  }
+
+  /** A member's process, its epoch or its entry of the chain ends or begins. */
+  forget(member: string): void {
+    this.#shown = this.#shown.filter((each) => each.member !== member);
+    this.#forgotten = this.#shares.reduce((max, { height }) => (height > max ? height : max), 0n);
+    this.trouble()();
+  }
+
+  /** The members may be unable to talk. @returns what to call when that is over */
+  trouble(): () => void {
+    this.#troubles++;
+    return () => {
+      this.#troubles--;
+      this.#troubledMs = this.#stage.wallMs;
+    };
+  }
+
+  beginAgain(): void {
+    this.#floors.clear();
+    [this.#shown, this.#shares, this.#forgotten] = [[], [], 0n];
+    this.#resetMs = this.#stage.wallMs;
+  }
+
+  /** @returns what is left of an excuse for a vote that the cluster begins now */
+  judge(excuse: Excuse, height: bigint): Excuse | undefined {
+    const { wallMs, plan } = this.#stage;
+    if (this.#troubles > 0 || wallMs - this.#troubledMs < TALK_MS) return excuse;
+    const skewMs = Math.max(0, ...(plan.careless?.skewsMs ?? []).map(Math.abs));
+    const refuting = (slackMs: number): Vote[] =>
+      this.#shown
+        .filter(({ vote, atMs }) => wallMs - atMs >= TALK_MS && vote.height > this.#forgotten)
+        .filter(({ vote, atMs }) => this.#refutes(vote, { shownMs: atMs, slackMs, height }))
+        .map(({ vote }) => vote);
+    if (refuting(0).length === 0) return excuse;
+    const sure = refuting(2 * skewMs);
+    if (sure.length === 0) return 'WRONG_CLOCK';
+    return sure.some(({ timeMs }) => timeMs > this.#resetMs + AFTER_RESET_MS + skewMs) ? undefined : 'JUST_RESET';
+  }
+
+  #refutes(vote: Vote, seen: { readonly shownMs: number; readonly slackMs: number; readonly height: bigint }): boolean {
+    // A floor that the cluster signs below is not in force.
+    const floors = [...this.#floors].filter(({ height }) => height < seen.height);
+    if (floors.every(({ height }) => vote.height > height)) return true;
+    // Below a floor only the date counts, and only until the cluster signs.
+    return (
+      floors.every(({ atMs }) => vote.timeMs > atMs + AFTER_CLAIM_MS + seen.slackMs) &&
+      this.#shares.every(({ height, atMs }) => height < vote.height || atMs >= seen.shownMs + TALK_MS)
+    );
+  }
+}
