@@ -38,7 +38,8 @@ it.each([
   ['is held', { cause: 'operator' }, 0],
 ])('a start waits for the endpoints only of a chain that may sign: it %s', async (_, pause, wanted) => {
   let looks = 0;
-  const evidence = new Evidence(undefined, { view: () => ({ endpoints: [] }), firstLook: async () => void looks++ });
+  const firstLook = () => new Promise(setImmediate).then(() => looks++);
+  const evidence = new Evidence(undefined, { view: () => ({ endpoints: [] }), firstLook });
   const mark = { height: 5n, round: 0, step: 'precommit' };
   await evidence.lookBeforeSigning({ chains: [{ chainId: CHAIN, mark, pause }] });
   expect(looks).toBe(wanted);

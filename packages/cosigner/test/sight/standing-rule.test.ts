@@ -45,7 +45,7 @@ describe('a vote that was made while the cosigners were down', () => {
     expect(cluster.pauses()).toEqual(all(HELD, 2));
   });
 
-  it('holds it although each cosigner has raised its mark alone, and has restarted', () => {
+  it('holds it although each cosigner has seen it alone, and no endpoint shows it after a restart', () => {
     const cluster = signing();
     const vote = outage(cluster);
     for (const name of THREE) {
@@ -55,7 +55,6 @@ describe('a vote that was made while the cosigners were down', () => {
       cluster.kill(name);
     }
     start(cluster, THREE);
-    cluster.show(vote, ['a']);
     expect(cluster.pauses()).toEqual(all(HELD));
   });
 
@@ -67,6 +66,28 @@ describe('a vote that was made while the cosigners were down', () => {
     cluster.recover('b', 3n, ['c']);
     cluster.run(1000);
     expect(cluster.pauses()).toEqual(all(HELD, 2));
+  });
+
+  it('holds it beside a live endpoint that lags', () => {
+    const cluster = signing();
+    const vote = outage(cluster);
+    start(cluster, THREE);
+    cluster.witness(1n);
+    cluster.show(vote);
+    expect(cluster.pauses()).toEqual(all(HELD));
+  });
+
+  it.each([0, 1])('does not count far above the chain in life %i, also when the endpoints fail later', (life) => {
+    const cluster = signing();
+    const vote = cluster.foreign(5000n);
+    outage(cluster);
+    const lives = { life, others: new Map(), resetMs: START_MS - 3_600_000, floor: 0n, batches: 0 };
+    if (life > 0) for (const name of THREE) cluster.member(name).disk.push(livesRecord(CHAIN, lives));
+    start(cluster, THREE);
+    cluster.witness(1n, ['a', 'b']);
+    cluster.show(vote, ['c']);
+    cluster.run(12_000);
+    expect(cluster.pauses()).toEqual(all('-'));
   });
 
   it('holds a chain that was reset long ago', () => {
@@ -122,6 +143,33 @@ describe('a vote below a floor that is ahead of the chain', () => {
     cluster.run(100);
     cluster.restart();
     cluster.show(vote, ['b']);
+    expect(cluster.pauses()).toEqual(all(HELD));
+  });
+
+  it('holds it with a member that has followed the resume only after that vote', () => {
+    const cluster = standingBy();
+    cluster.kill('b');
+    cluster.release('a', 50n);
+    cluster.kill('c');
+    votesLater(cluster, 10n);
+    start(cluster, ['b']);
+    cluster.run(1000);
+    expect(cluster.pauses()).toEqual(all(HELD, 2));
+  });
+
+  it('holds it although the command was repeated meanwhile', () => {
+    const cluster = waiting();
+    cluster.run(4000);
+    cluster.release('a', 50n);
+    cluster.kill('c');
+    cluster.show(cluster.foreign(10n, -100));
+    expect(cluster.pauses()).toEqual(all(HELD, 2));
+  });
+
+  it("holds it after the signer's clock was far ahead for one vote", () => {
+    const cluster = waiting();
+    cluster.show(cluster.foreign(9n, 3_600_000));
+    votesLater(cluster, 10n);
     expect(cluster.pauses()).toEqual(all(HELD));
   });
 

@@ -54,12 +54,15 @@ export class Evidence implements Pick<ChainWatchEvents, 'precommit' | 'changed'>
 
   /** Another signer may have had the chains while this cosigner was down. So it first sees what they show. */
   async lookBeforeSigning({ chains }: Pick<CosignerStatus, 'chains'>): Promise<void> {
-    const free = chains.filter(({ chainId, pause }) => pause === undefined && this.#watch.view(chainId) !== undefined);
-    if (free.length > 0) await this.#watch.firstLook(FIRST_LOOK_MS_MAX);
-    for (const { chainId } of free) {
-      this.#looked.add(chainId);
-      this.#passOn(chainId);
-    }
+    const watched = chains.filter(({ chainId }) => this.#watch.view(chainId) !== undefined);
+    if (watched.length === 0) return;
+    const looked = this.#watch.firstLook(FIRST_LOOK_MS_MAX).then(() => {
+      for (const { chainId } of watched) {
+        this.#looked.add(chainId);
+        this.#passOn(chainId);
+      }
+    });
+    if (watched.some(({ pause }) => pause === undefined)) await looked;
   }
 
   /** The same for a reload. @param watch - begins to watch these chains; its result ends that */

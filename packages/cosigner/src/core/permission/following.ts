@@ -76,7 +76,9 @@ function followResume(context: PermissionContext, chainId: string, notes: readon
   );
   if (verdict.kind === 'refused') return;
   if (own.hold === 'new') takeVotes(context, chainId, notes);
-  storeResume(context, chainId, { grant: verdict, number, keys });
+  // A member that follows late must judge votes by the time of the command too.
+  const times = agreed.flatMap((each) => (isAbove(floor, each.resumed) ? [] : (each.claimedMs ?? [])));
+  storeResume(context, chainId, { grant: verdict, number, keys, claimedMs: times.sort((a, b) => a - b)[liars] });
 }
 
 export function lacksClaim(member: MemberMark & Pick<Note, 'withdrawn'>, floor: MarkRecord | undefined): boolean {

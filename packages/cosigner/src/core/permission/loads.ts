@@ -27,9 +27,10 @@ export class Loads {
 
   /** The entries with which the core begins. Their floors follow. */
   start(): void {
-    const { permits, chains } = this.#context;
+    const { permits, chains, sight } = this.#context;
     const isUpgrade = [...permits.all.values()].every(({ entry }) => entry === 'unknown');
     for (const chain of chains.values()) this.entry(chain, undefined, isUpgrade);
+    for (const chainId of chains.keys()) sight.review(chainId);
   }
 
   entry(chain: CoreChain, floor: MarkRecord | undefined, isUpgrade = false): void {

@@ -126,12 +126,12 @@ export class Notes {
     const { sight } = this.#context;
     for (const each of [...suspects.slice(0, SUSPECTS_MAX), ...(sighting ? [sighting] : [])]) {
       const precommit = this.#verified(chainId, each);
-      if (precommit !== undefined) sight.seen(precommit, { peer, disowns: each !== sighting });
+      if (precommit !== undefined) sight.seen(precommit, each === sighting ? undefined : peer);
     }
   }
 
   #send(peer: string, chainId: string, question: number): void {
-    const { permits, sight, chains, signer, batches, outbox, connections } = this.#context;
+    const { permits, sight, chains, signer, batches, outbox, connections, deps } = this.#context;
     const [asking, heard] = [this.#asking(chainId), this.#heard.get(peer)?.get(chainId)];
     // A peer that hangs could read an offer long after the command has failed.
     const offer = heard !== undefined && hasAnswered(heard.note, asking) ? asking?.offer : undefined;
@@ -141,10 +141,12 @@ export class Notes {
     const resumed = record.hold === undefined && chains.has(chainId) ? record.resumed : undefined;
     const resume = asking?.decided?.resume;
     const sighting = sight.sightings.precommit(chainId);
+    const claimedMs = offer ? undefined : record.claimedMs;
     const note: PauseNote = {
       pause: sentRecord(chainId, { ...record, resumed, covers }),
       suspects: sight.secondSigner.suspects(chainId).map(sentPrecommit),
       sighting: sighting && sentPrecommit(sighting),
+      claimAgeMs: claimedMs === undefined ? undefined : BigInt(Math.max(0, Math.floor(deps.wallMs() - claimedMs))),
       holdsBack: permits.of(chainId) !== undefined,
       serves: chains.has(chainId) && !signer.closing.isClosed,
       isOffer: offer !== undefined,
@@ -176,10 +178,13 @@ export class Notes {
       answers = 0,
       isRenumbered = false,
       coveredClaim,
+      claimAgeMs,
     }: PauseNote,
   ): Note | undefined {
     if (pause === undefined || pause.life !== this.#context.lives.own(pause.chainId)) return undefined;
-    const record = readFromPeer('FRAME_MALFORMED', isMarkError, () => readRecord({ ...pause, foreign: undefined }));
+    const record = readFromPeer('FRAME_MALFORMED', isMarkError, () =>
+      readRecord({ ...pause, foreign: undefined, suspect: undefined }),
+    );
     return {
       ...record,
       foreign: pause.foreign && this.#verified(pause.chainId, pause.foreign),
@@ -187,6 +192,7 @@ export class Notes {
       // Without its sign bytes it can be corrected, so one peer's word is enough for it.
       coveredClaim:
         coveredClaim?.chainId === pause.chainId ? { ...markFromPeer(coveredClaim), signBytes: undefined } : undefined,
+      claimedMs: claimAgeMs === undefined ? undefined : this.#context.deps.wallMs() - Number(claimAgeMs),
       isRenumbered,
       isOlder: pause.permit === undefined,
       peer,

@@ -138,7 +138,7 @@ export class Permits {
   }
 
   /** Sets the floor of a grant, and stores the record that goes with it. */
-  setFloor(chainId: string, { floor, claimed, withdrawn }: Grant, record: ChainRecord): void {
+  setFloor(chainId: string, { floor, claimed, withdrawn }: Grant, record: ChainRecord, atMs?: number): void {
     const { signer, batches, deps } = this.#deps;
     const before = this.mark(chainId);
     const corrected = withoutFloors(before, (height) => floor !== undefined && withdrawn.includes(height));
@@ -150,7 +150,13 @@ export class Permits {
       signer.raise(mark);
       signer.precommits.raised(mark);
     }
-    this.write(chainId, { ...record, covers, claimedMs: Math.max(0, Math.floor(deps.wallMs())) });
+    // A command that is only repeated must not excuse the votes since the first one.
+    const isNew =
+      mark?.height !== before.mark?.height ||
+      record.number > this.record(chainId).number ||
+      this.of(chainId) !== undefined;
+    const claimedMs = isNew ? Math.max(0, Math.floor(atMs ?? deps.wallMs())) : record.claimedMs;
+    this.write(chainId, { ...record, covers, claimedMs });
   }
 
   /** The cluster has signed this, or a member has marked it. A lost store of this member may have had a part in it. */

@@ -18,6 +18,8 @@ export interface Resume {
   readonly keys: readonly Uint8Array[] | undefined;
   /** A second signer went on below the floor of the last resume. */
   readonly followsRefuted?: boolean;
+  /** When the operator gave it, by this cosigner's clock. Default: now. */
+  readonly claimedMs?: number | undefined;
 }
 
 /** With a number of its own, no peer can take the resume before it for this one. */
@@ -59,7 +61,7 @@ export function storeResume(
   resume: Resume,
 ): void {
   const wasHeld = permits.of(chainId) !== undefined;
-  permits.setFloor(chainId, resume.grant, afterResume(permits.record(chainId), resume));
+  permits.setFloor(chainId, resume.grant, afterResume(permits.record(chainId), resume), resume.claimedMs);
   const height = permits.mark(chainId).mark?.height ?? 0n;
   const seen = sight.witnesses.of(chainId);
   // A new store would leave out one more height, because it cannot know where the chain is.

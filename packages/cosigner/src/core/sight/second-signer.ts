@@ -24,7 +24,7 @@ const SUSPECT_MS = 10_000;
 export interface SecondSignerDeps {
   readonly options: Pick<CoreOptions, 'name' | 'threshold'>;
   readonly deps: Pick<CoreDeps, 'wallMs' | 'monotonicMs'>;
-  readonly permits: Pick<Permits, 'record' | 'mark' | 'holdsKeyOf' | 'secondSigner'>;
+  readonly permits: Pick<Permits, 'record' | 'mark' | 'holdsKeyOf' | 'secondSigner' | 'write'>;
   readonly precommits: MarkedPrecommits;
   readonly state: Pick<ReplicatedState, 'result' | 'highestResult'>;
   /** Since when this core has the chain, ms since 1970. */
@@ -41,10 +41,11 @@ interface Suspect extends Precommit {
 export class SecondSigner {
   readonly #deps: SecondSignerDeps;
   readonly #suspects = new Map<string, Suspect[]>();
-  readonly #clocks = new SignerClocks();
+  readonly #clocks: SignerClocks;
 
   constructor(deps: SecondSignerDeps) {
     this.#deps = deps;
+    this.#clocks = new SignerClocks(deps.deps);
   }
 
   /** The precommits that this cosigner disowns. */
@@ -72,10 +73,10 @@ export class SecondSigner {
 
   /** @param disownedBy - a peer that disowns it */
   judge(precommit: Precommit, disownedBy?: string): void {
-    const { deps, permits } = this.#deps;
+    const { permits } = this.#deps;
     const { message } = precommit;
     if (this.mayBeOurs(message)) return;
-    this.#clocks.shown(message, deps.wallMs());
+    this.#clocks.shown(message);
     if (!this.#isAccountedFor(message) && !permits.holdsKeyOf(precommit)) this.#disown(precommit, disownedBy);
   }
 
@@ -101,7 +102,10 @@ export class SecondSigner {
     if (known !== undefined) return;
     const kept = [...suspects, suspect].sort((a, b) => compareHrs(b.message, a.message)).slice(0, SUSPECTS_MAX);
     this.#suspects.set(chainId, kept);
-    if (kept.includes(suspect)) this.#deps.changed(chainId);
+    const record = permits.record(chainId);
+    // After a restart, no endpoint may be there to show it again.
+    if (isAbove(precommit.message, record.suspect?.message)) permits.write(chainId, { ...record, suspect: precommit });
+    else if (kept.includes(suspect)) this.#deps.changed(chainId);
   }
 
   /** One above the cluster's last vote does not expire, because the peers may come back much later. */

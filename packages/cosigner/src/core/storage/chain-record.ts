@@ -54,8 +54,10 @@ export interface ChainRecord {
   readonly withdrawn: readonly bigint[];
   /** This store has given no share above this, even if others' votes raise its mark. It lasts until the next share. */
   readonly unsharedAbove: { readonly mark: MarkRecord | undefined } | undefined;
-  /** When this cosigner took the last floor, by its own clock. It lasts until the next share. */
+  /** When the last floor was claimed, by this cosigner's clock. It lasts until the next share. */
   readonly claimedMs?: number | undefined;
+  /** The highest precommit that this cosigner disowns. It lasts until the next share. */
+  readonly suspect?: Precommit | undefined;
   /** A file has released the chain, and this store has given no share for it. */
   readonly isUntried: boolean;
   /** The chain's entry at the last load. `unknown`: this release has not loaded it with this store. */
@@ -78,6 +80,7 @@ const NEW_LIFE = {
   withdrawn: [],
   unsharedAbove: undefined,
   claimedMs: undefined,
+  suspect: undefined,
   isUntried: false,
 } as const;
 
@@ -94,12 +97,24 @@ export function recordInLife(record: ChainRecord, life: number): ChainRecord {
  * while an older release signs. To say anything else, write the record after the mark.
  */
 export function afterMark(record: ChainRecord): ChainRecord {
-  if (!record.covers && !record.unsharedAbove && !record.claimedMs && !record.isUntried) return record;
-  return { ...record, covers: undefined, unsharedAbove: undefined, claimedMs: undefined, isUntried: false };
+  if (!record.covers && !record.unsharedAbove && !record.claimedMs && !record.suspect && !record.isUntried)
+    return record;
+  return {
+    ...record,
+    covers: undefined,
+    unsharedAbove: undefined,
+    claimedMs: undefined,
+    suspect: undefined,
+    isUntried: false,
+  };
 }
 
 export function sentPrecommit({ message, signature }: Precommit): SignedPrecommit {
   return { signBytes: message.bytes, signature };
+}
+
+function readPrecommit({ signBytes, signature }: SignedPrecommit): Precommit {
+  return { message: parseSignBytes(Uint8Array.from(signBytes)), signature: Uint8Array.from(signature) };
 }
 
 export function sentRecord(chainId: string, record: ChainRecord): PauseRecord {
@@ -135,7 +150,8 @@ export function storedRecord(chainId: string, record: ChainRecord, hasMark: bool
   const { hold, entry } = record;
   const isUnderstood = hold === undefined || (!hasMark && (hold === 'new' || entry === 'standby'));
   const version = isUnderstood && hold !== 'operator' ? 1 : FORMATS.pause.version;
-  return { type: RECORD_PAUSE, payload: PauseRecord.encode({ ...sentRecord(chainId, record), version }).finish() };
+  const stored = { ...sentRecord(chainId, record), version, suspect: record.suspect && sentPrecommit(record.suspect) };
+  return { type: RECORD_PAUSE, payload: PauseRecord.encode(stored).finish() };
 }
 
 /** To be written after the marks. */
@@ -151,17 +167,15 @@ export function voidingRecord(chainId: string, record: ChainRecord): CoreRecord 
 }
 
 /** No signature is verified here. @throws MarkRecordError, SignBytesError */
-export function readRecord({ chainId, life, foreign, resumed, permit }: PauseRecord): ChainRecord {
+export function readRecord({ chainId, life, foreign, suspect, resumed, permit }: PauseRecord): ChainRecord {
   const markOf = (bytes: Uint8Array | undefined): MarkRecord | undefined => {
     const mark = bytes === undefined || bytes.length === 0 ? undefined : decodeMarkRecord(Uint8Array.from(bytes));
     return mark?.chainId === chainId ? mark : undefined;
   };
   const paused = {
     life,
-    foreign: foreign && {
-      message: parseSignBytes(Uint8Array.from(foreign.signBytes)),
-      signature: Uint8Array.from(foreign.signature),
-    },
+    foreign: foreign && readPrecommit(foreign),
+    suspect: suspect && readPrecommit(suspect),
     resumed: markOf(resumed),
   };
   // An older release knows only one numbered hold: the stand-by of a new store.

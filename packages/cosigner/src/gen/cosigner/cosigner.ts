@@ -174,7 +174,11 @@ export interface PauseNote {
     | ReportedMark
     | undefined;
   /** The highest precommit that the chain has shown, whoever made it. */
-  sighting?: SignedPrecommit | undefined;
+  sighting?:
+    | SignedPrecommit
+    | undefined;
+  /** How long ago the sender's floor was claimed. An age needs no common clock. */
+  claimAgeMs?: bigint | undefined;
 }
 
 export interface SignedPrecommit {
@@ -200,7 +204,11 @@ export interface PauseRecord {
     | Permit
     | undefined;
   /** The chain's mark was a mistyped floor. The right one follows in the same batch. */
-  voidsMark?: boolean | undefined;
+  voidsMark?:
+    | boolean
+    | undefined;
+  /** Only in the store: the highest precommit that this cosigner disowns. */
+  suspect?: SignedPrecommit | undefined;
 }
 
 /** The rest of a chain's record. `chain-record.ts` explains the fields. */
@@ -1373,6 +1381,7 @@ function createBasePauseNote(): PauseNote {
     isRenumbered: undefined,
     coveredClaim: undefined,
     sighting: undefined,
+    claimAgeMs: undefined,
   };
 }
 
@@ -1410,6 +1419,12 @@ export const PauseNote: MessageFns<PauseNote> = {
     }
     if (message.sighting !== undefined) {
       SignedPrecommit.encode(message.sighting, writer.uint32(90).fork()).join();
+    }
+    if (message.claimAgeMs !== undefined) {
+      if (BigInt.asUintN(64, message.claimAgeMs) !== message.claimAgeMs) {
+        throw new globalThis.Error("value provided for field message.claimAgeMs of type uint64 too large");
+      }
+      writer.uint32(96).uint64(message.claimAgeMs);
     }
     return writer;
   },
@@ -1515,6 +1530,14 @@ export const PauseNote: MessageFns<PauseNote> = {
             message.sighting = SignedPrecommit.decode(reader, reader.uint32());
             continue;
           }
+          case 12: {
+            if (tag !== 96) {
+              break;
+            }
+
+            message.claimAgeMs = reader.uint64() as bigint;
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1594,6 +1617,7 @@ function createBasePauseRecord(): PauseRecord {
     resumed: undefined,
     permit: undefined,
     voidsMark: undefined,
+    suspect: undefined,
   };
 }
 
@@ -1619,6 +1643,9 @@ export const PauseRecord: MessageFns<PauseRecord> = {
     }
     if (message.voidsMark !== undefined) {
       writer.uint32(56).bool(message.voidsMark);
+    }
+    if (message.suspect !== undefined) {
+      SignedPrecommit.encode(message.suspect, writer.uint32(66).fork()).join();
     }
     return writer;
   },
@@ -1690,6 +1717,14 @@ export const PauseRecord: MessageFns<PauseRecord> = {
             }
 
             message.voidsMark = reader.bool();
+            continue;
+          }
+          case 8: {
+            if (tag !== 66) {
+              break;
+            }
+
+            message.suspect = SignedPrecommit.decode(reader, reader.uint32());
             continue;
           }
         }
