@@ -3,7 +3,7 @@
 name: quorumsign
 
 x-cosigner: &cosigner
-  image: localhost/quorumsign:0.3.0
+  image: localhost/quorumsign:0.4.0
   build: { context: .., dockerfile: deploy/Dockerfile }
   # Only here all homes are in one volume. A real cosigner's container gets its own home and no other.
   volumes: [cluster:/cluster]

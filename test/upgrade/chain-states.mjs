@@ -18,7 +18,10 @@ const FLOOR = 100;
 const SWITCH_HEIGHT = 104;
 const BLOCK_MS = 200;
 
-/** `standsBy`: the cluster is made with `--rpc` instead of a floor. What `play` returns is kept too. */
+/**
+ * `standsBy`: the cluster is made with `--rpc` instead of a floor. `since`: the first release that has
+ * the state. What `play` returns is kept too.
+ */
 export const CHAIN_STATES = {
   'standing-by': { standsBy: true, play: ({ cluster }) => untilPause(cluster, 'standby') },
   resumed: { standsBy: true, play: resume },
@@ -37,6 +40,23 @@ export const CHAIN_STATES = {
       const blocks = setInterval(() => scene.chain.add('signed'), BLOCK_MS);
       await untilPause(scene.cluster, 'second-signer').finally(() => clearInterval(blocks));
       return { chainHeight: scene.chain.height };
+    },
+  },
+  'paused-by-operator': {
+    since: 'bd15f6e1',
+    play: async ({ cluster, vote }) => {
+      await vote(101, 102);
+      await cluster.must('alpha', 'pause', CHAIN);
+      await untilPause(cluster, 'operator');
+    },
+  },
+  corrected: {
+    since: 'bd15f6e1',
+    play: async ({ cluster, vote }) => {
+      await vote(101, 102);
+      await cluster.must('alpha', 'pause', CHAIN);
+      await cluster.must('alpha', 'resume', CHAIN, '--floor=150', '--yes');
+      await cluster.must('alpha', 'resume', CHAIN, '--floor=105', '--replaces=150', '--yes');
     },
   },
   reset: {

@@ -11,6 +11,7 @@ import { changeMembers, proposeChange } from '../support/members.mjs';
 import { buildRelease, RELEASES } from '../support/releases.mjs';
 import { testNode } from '../support/validator.mjs';
 import { CHAIN_STATES, makeChainState } from './chain-states.mjs';
+import { makeClusterDirectory } from './cluster-directory.mjs';
 import { describeHomes, PASSPHRASE, signHeight } from './describe-homes.mjs';
 
 const [MAIN, SIDE] = ['main-1', 'side-1'];
@@ -68,24 +69,30 @@ for (const commit of process.argv.length > 2 ? process.argv.slice(2) : RELEASES)
     writeFileSync(join(out, `${name}.json`), `${JSON.stringify(made, undefined, 1)}\n`);
     console.log(`${commit}: ${name}`);
   };
+  const isSince = (first) => RELEASES.indexOf(commit) >= RELEASES.indexOf(first);
   const hasEpochs = commit !== RELEASES[0];
   const stories = [WITHOUT_EPOCHS, WITH_EPOCHS][RELEASES.indexOf(commit)] ?? WITH_STATES;
   const hasStates = stories === WITH_STATES;
   if (hasStates) {
     mkdirSync(join(out, 'states'));
-    for (const state of Object.keys(CHAIN_STATES))
-      write(`states/${state}`, await makeChainState([process.execPath, cheapScrypt, folder], state));
+    if (isSince('bd15f6e1')) write('states/applied', await makeClusterDirectory(folder));
+    for (const [state, { since = commit }] of Object.entries(CHAIN_STATES))
+      if (isSince(since))
+        write(`states/${state}`, await makeChainState([process.execPath, cheapScrypt, folder], state));
   }
   for (const [story, lock] of stories.map((each) => each.split(' ')))
-    write(`${story}-${lock}`, await makeHomes(folder, story, lock === 'encrypted'));
+    write(
+      `${story}-${lock}`,
+      await makeHomes(folder, story, { isEncrypted: lock === 'encrypted', needsFloor: isSince('bd15f6e1') }),
+    );
   if (hasEpochs) {
     const file = join(folder, 'packages', hasStates ? 'home' : 'cli', 'dist', 'config', 'json-schema.js');
     write('settings', { settings: settingsOf((await import(pathToFileURL(file).href)).configJsonSchema()) });
   }
 }
 
-/** @param {string} release - the built tree @param {string} story @param {boolean} isEncrypted */
-async function makeHomes(release, story, isEncrypted) {
+/** @param {string} release - the built tree @param {string} story */
+async function makeHomes(release, story, { isEncrypted, needsFloor }) {
   const secrets = mkdtempSync(join(tmpdir(), 'quorumsign-pass-'));
   writeFileSync(join(secrets, 'pass'), `${PASSPHRASE}\n`, { mode: 0o600 });
   const lock = isEncrypted ? ['--passphrase-file', join(secrets, 'pass')] : ['--plaintext-shares'];
@@ -106,7 +113,7 @@ async function makeHomes(release, story, isEncrypted) {
       command: [process.execPath, cheapScrypt, release],
     });
     if (isEncrypted) cluster.startFlags = lock;
-    await addSide(cluster, lock, nodes[SIDE].address);
+    await addSide(cluster, lock, nodes[SIDE].address, needsFloor);
     await cluster.startAll();
     for (const chainId of [MAIN, SIDE, MAIN, SIDE]) await vote(chainId);
     await STORIES[story]({ cluster, lock, vote });
@@ -124,14 +131,15 @@ async function approve(cluster, added, lock) {
   for (const name of apply) await cluster.must(name, 'members', 'apply', id, '--detach', '--yes');
 }
 
-/** @param {Cluster} cluster @param {string[]} lock @param {string} address */
-async function addSide(cluster, lock, address) {
+/** @param {Cluster} cluster @param {string[]} lock @param {string} address @param {boolean} needsFloor */
+async function addSide(cluster, lock, address, needsFloor) {
   const out = join(cluster.directory, 'side');
   await cluster.must('alpha', 'keys', 'generate', '--chain-id', SIDE, ...lock, '--out', out);
   for (const name of cluster.names) {
     cpSync(join(out, name, 'shares'), join(cluster.home(name), 'shares'), { recursive: true });
     const file = join(cluster.home(name), 'quorumsign.yaml');
-    const entry = `  - chainId: ${SIDE}\n    nodes: [{ address: "${address}" }]\n`;
+    const floor = needsFloor ? '    floor: "0"\n' : '';
+    const entry = `  - chainId: ${SIDE}\n${floor}    nodes: [{ address: "${address}" }]\n`;
     writeFileSync(file, readFileSync(file, 'utf8').replace(/^(keys|raft):/m, `${entry}\n$1:`));
   }
 }

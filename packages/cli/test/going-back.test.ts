@@ -27,7 +27,7 @@ it('config check, config reload and start say when a new setting is in the way',
   cluster = own;
   const json = async (command: string) => JSON.parse(await own.must('alpha', 'config', command, '-o', 'json'));
   const note =
-    'This matters only if you downgrade: release 0.2.0 does not start with silenceAfter of main-1 in quorumsign.yaml';
+    'This matters only if you downgrade: release 0.3.0 does not start with silenceAfter of main-1 in quorumsign.yaml';
   own.launch('alpha');
   await own.logs('alpha', '"msg":"started"');
   expect((await json('check')).goingBack).toEqual([]);

@@ -19,12 +19,15 @@ const DATA = fileURLToPath(new URL('data/homes', import.meta.url));
 const SETTINGS = 'settings.json';
 
 const bytes = z.string().transform((text) => Uint8Array.from(Buffer.from(text, 'hex')));
+const filesSchema = z.record(z.string(), z.union([z.string(), z.object({ bytes: z.int(), brotli: z.string() })]));
 const homeSchema = z.object({
   /** What the release's own `keys show` and `state show` have printed. Null: a newcomer. */
   keys: z.array(z.record(z.string(), z.unknown())).nullable(),
   marks: z.array(z.unknown()),
   batches: z.string(),
-  files: z.record(z.string(), z.union([z.string(), z.object({ bytes: z.int(), brotli: z.string() })])),
+  files: filesSchema,
+  /** The passphrase that `cluster apply` has made on its machine. */
+  secret: z.string().optional(),
 });
 const releasedSchema = z.object({
   madeAt: z.coerce.date(),
@@ -45,6 +48,8 @@ const releasedSchema = z.object({
   chainHeight: z.coerce.bigint().optional(),
   /** By cosigner: a backup of its home, in base64. */
   backups: z.record(z.string(), z.string()).optional(),
+  /** cluster.yaml, and what lies beside it. */
+  directory: filesSchema.optional(),
 });
 export type Released = z.infer<typeof releasedSchema>;
 
@@ -71,12 +76,16 @@ export async function unpack({ homes }: Released, cluster: RunningCluster): Prom
   for (const [name, { files }] of Object.entries(homes)) {
     // That of a newcomer may be empty.
     await mkdir(cluster.shares(name), { recursive: true, mode: 0o700 });
-    for (const [path, content] of Object.entries(files)) {
-      const file = join(cluster.home(name), path);
-      const isText = typeof content === 'string';
-      await writePrivate(file, isText ? content : brotliDecompressSync(Buffer.from(content.brotli, 'base64')));
-      if (!isText) await truncate(file, content.bytes);
-    }
+    await unpackFiles(files, cluster.home(name));
+  }
+}
+
+export async function unpackFiles(files: z.infer<typeof filesSchema>, directory: string): Promise<void> {
+  for (const [path, content] of Object.entries(files)) {
+    const file = join(directory, path);
+    const isText = typeof content === 'string';
+    await writePrivate(file, isText ? content : brotliDecompressSync(Buffer.from(content.brotli, 'base64')));
+    if (!isText) await truncate(file, content.bytes);
   }
 }
 
@@ -95,12 +104,13 @@ export async function moveHere(
   const known = [...new Set([...ALL, ...names])];
   const ports = await Promise.all(known.map(freePort));
   const addresses = Object.fromEntries(known.map((name, at) => [name, `127.0.0.1:${ports[at]}`]));
+  const clusterName: string = parse(await readFile(join(cluster.home('alpha'), 'quorumsign.yaml'), 'utf8')).cluster;
   const now = new Date();
-  const authority = await createClusterAuthority({ cluster: 'main-1', now });
+  const authority = await createClusterAuthority({ cluster: clusterName, now });
   await writePrivate(join(cluster.home('ca'), 'ca.pem'), authority.certificatePem);
   await writePrivate(join(cluster.home('ca'), 'ca-key.pem'), authority.keyPem);
   for (const name of names) {
-    const made = await issueCosignerCertificate({ authority, cluster: 'main-1', cosigner: name, now });
+    const made = await issueCosignerCertificate({ authority, cluster: clusterName, cosigner: name, now });
     const tls = { 'ca.pem': authority.certificatePem, 'cert.pem': made.certificatePem, 'key.pem': made.keyPem };
     for (const [file, text] of Object.entries(tls)) await writePrivate(join(cluster.home(name), 'tls', file), text);
     const file = join(cluster.home(name), 'quorumsign.yaml');

@@ -1,6 +1,6 @@
 /**
  * An upgrade changes nothing in whether a chain is signed, from which height, and with which key.
- * Release 0.2.0 has written these homes (`test/upgrade/chain-states.mjs`). Its clusters took over
+ * Releases have written these homes (`test/upgrade/chain-states.mjs`). Their clusters took over
  * at the floor 100, and have signed 101 and 102 unless a test says otherwise.
  */
 
@@ -8,14 +8,13 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { TestNode, TestNodeError } from '@quorumsign/privval';
 import { systemClock } from '@quorumsign/runtime';
-import { afterEach, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { parse } from 'yaml';
 import { testContext } from './context.js';
 import { freePort } from './ports.js';
 import { moveHere, type Released, readReleased, unpack } from './released-homes.js';
 import { ALL, PATIENCE, RunningCluster } from './running-cluster.js';
 
-const COMMIT = '5b62f30d';
 const CHAIN = 'main-1';
 const { randomBytes } = testContext(undefined);
 
@@ -24,87 +23,103 @@ let cluster: RunningCluster;
 let listen: string;
 afterEach(() => cluster.end());
 
-it('a home of 0.2.0 that stands by still stands by, and resume releases it', async () => {
-  await open('standing-by');
-  await expectHeld('standby', 101n);
-  await resume(100n);
-  expect((await precommits(100n, 101n)).answers).toEqual(['refused', 'signed']);
+describe.each(['5b62f30d', 'bd15f6e1'])('%s', (commit) => {
+  it('a home that stands by still stands by, and resume releases it', async () => {
+    await open(commit, 'standing-by');
+    await expectHeld('standby', 101n);
+    await resume(100n);
+    expect((await precommits(100n, 101n)).answers).toEqual(['refused', 'signed']);
+  });
+
+  it('a resumed home signs with standBy still in its file', async () => {
+    await open(commit, 'resumed');
+    await expectEntry({ standBy: true });
+    await expectSignsOn(102n);
+  });
+
+  it('a home signs with floor still in its file', async () => {
+    await open(commit, 'floor');
+    await expectEntry({ floor: '100' });
+    await expectSignsOn(102n);
+  });
+
+  it('a paused home stays paused', async () => {
+    await open(commit, 'paused');
+    const floor = (released.chainHeight ?? expect.unreachable()) + 2n;
+    await expectHeld('second-signer', floor + 1n);
+    await resume(floor);
+    expect((await precommits(floor, floor + 1n)).answers).toEqual(['refused', 'signed']);
+  });
+
+  it('a reset home keeps its number and marks', async () => {
+    await open(commit, 'reset');
+    await expectSignsOn(2n);
+    await cluster.stop();
+    for (const name of ALL) {
+      const again = await json(name, 'state', 'reset', CHAIN, '--reset-number', '1', '--yes');
+      expect(again, name).toMatchObject({ resetNumber: 1, repeated: true, forgotten: null });
+    }
+    await cluster.start();
+    expect((await precommits(4n, 5n)).answers).toEqual(['refused', 'signed']);
+  });
+
+  it('a home in a rotation keeps both keys and its height', async () => {
+    await open(commit, 'rotating');
+    const [{ publicKey, next }] = await json('alpha', 'keys', 'show');
+    expect(next.publicKey).not.toBe(publicKey);
+    await cluster.start();
+    for (const name of ALL) expect((await statusOf(name)).rotation.fromHeight, name).toBe('104');
+    expect(await precommits(102n, 103n)).toEqual({ answers: ['refused', 'signed'], publicKey });
+    // The next node may ask any cosigner for the key.
+    for (const name of ALL)
+      await vi.waitFor(() => expect(cluster.cosigner(name)?.rotations?.of(CHAIN)?.signedHeight).toBe(103n), PATIENCE);
+    expect(await precommits(104n)).toEqual({ answers: ['signed'], publicKey: next.publicKey });
+  });
+
+  it('a home signs with the new key after a finished rotation', async () => {
+    await open(commit, 'rotated');
+    await expectEntry({ nextKey: 'generate' });
+    await expectSignsOn(105n);
+    for (const name of ALL) expect(await cluster.onDisk(name), name).toEqual([`1 ${CHAIN}`]);
+  });
+
+  it('a backup restores and recovers', async () => {
+    await prepare(commit, 'backed-up');
+    for (const name of ALL) {
+      const file = join(cluster.folder, `${name}.tar.age`);
+      await writeFile(file, released.backups?.[name] ?? expect.unreachable(), { encoding: 'base64', mode: 0o600 });
+      await cluster.must(name, 'backup', 'restore', file, ...cluster.lock);
+    }
+    await moveHere(released, cluster, { [CHAIN]: listen });
+    const homes = ALL.flatMap((name) => ['--restored', name, '--destroyed', name]);
+    for (const name of ALL) await cluster.must(name, 'members', 'recover', '--floor', '110', '--yes', ...homes);
+    await expectSignsOn(110n);
+  });
 });
 
-it('a resumed home signs with standBy still in its file', async () => {
-  await open('resumed');
-  await expectEntry({ standBy: true });
-  await expectSignsOn(102n);
+describe.each(['bd15f6e1'])('the chain records of %s', (commit) => {
+  it("an operator's pause stays, and resume ends it", async () => {
+    await open(commit, 'paused-by-operator');
+    await expectHeld('operator', 103n);
+    await resume(103n);
+    expect((await precommits(103n, 104n)).answers).toEqual(['refused', 'signed']);
+  });
+
+  it('a floor of 150 that was corrected to 105 does not come back', async () => {
+    await open(commit, 'corrected');
+    await expectSignsOn(105n);
+  });
 });
 
-it('a home signs with floor still in its file', async () => {
-  await open('floor');
-  await expectEntry({ floor: '100' });
-  await expectSignsOn(102n);
-});
-
-it('a paused home stays paused', async () => {
-  await open('paused');
-  const floor = (released.chainHeight ?? expect.unreachable()) + 2n;
-  await expectHeld('second-signer', floor + 1n);
-  await resume(floor);
-  expect((await precommits(floor, floor + 1n)).answers).toEqual(['refused', 'signed']);
-});
-
-it('a reset home keeps its number and marks', async () => {
-  await open('reset');
-  await expectSignsOn(2n);
-  await cluster.stop();
-  for (const name of ALL) {
-    const again = await json(name, 'state', 'reset', CHAIN, '--reset-number', '1', '--yes');
-    expect(again, name).toMatchObject({ resetNumber: 1, repeated: true, forgotten: null });
-  }
-  await cluster.start();
-  expect((await precommits(4n, 5n)).answers).toEqual(['refused', 'signed']);
-});
-
-it('a home in a rotation keeps both keys and its height', async () => {
-  await open('rotating');
-  const [{ publicKey, next }] = await json('alpha', 'keys', 'show');
-  expect(next.publicKey).not.toBe(publicKey);
-  await cluster.start();
-  for (const name of ALL) expect((await statusOf(name)).rotation.fromHeight, name).toBe('104');
-  expect(await precommits(102n, 103n)).toEqual({ answers: ['refused', 'signed'], publicKey });
-  // The next node may ask any cosigner for the key.
-  for (const name of ALL)
-    await vi.waitFor(() => expect(cluster.cosigner(name)?.rotations?.of(CHAIN)?.signedHeight).toBe(103n), PATIENCE);
-  expect(await precommits(104n)).toEqual({ answers: ['signed'], publicKey: next.publicKey });
-});
-
-it('a home signs with the new key after a finished rotation', async () => {
-  await open('rotated');
-  await expectEntry({ nextKey: 'generate' });
-  await expectSignsOn(105n);
-  for (const name of ALL) expect(await cluster.onDisk(name), name).toEqual([`1 ${CHAIN}`]);
-});
-
-it('a backup of 0.2.0 restores and recovers', async () => {
-  await prepare('backed-up');
-  for (const name of ALL) {
-    const file = join(cluster.folder, `${name}.tar.age`);
-    await writeFile(file, released.backups?.[name] ?? expect.unreachable(), { encoding: 'base64', mode: 0o600 });
-    await cluster.must(name, 'backup', 'restore', file, ...cluster.lock);
-  }
-  await moveHere(released, cluster, { [CHAIN]: listen });
-  const homes = ALL.flatMap((name) => ['--restored', name, '--destroyed', name]);
-  for (const name of ALL) await cluster.must(name, 'members', 'recover', '--floor', '110', '--yes', ...homes);
-  await expectSignsOn(110n);
-});
-
-async function prepare(state: string): Promise<void> {
-  released = readReleased(COMMIT, `states/${state}`);
+async function prepare(commit: string, state: string): Promise<void> {
+  released = readReleased(commit, `states/${state}`);
   cluster = await RunningCluster.empty(released.passphrase !== null);
   listen = `tcp://127.0.0.1:${await freePort()}`;
 }
 
-/** Unpacks the homes. This release must read the keys and marks that 0.2.0 has read in them. */
-async function open(state: string): Promise<void> {
-  await prepare(state);
+/** Unpacks the homes. This release must read the keys and marks that the older one has read in them. */
+async function open(commit: string, state: string): Promise<void> {
+  await prepare(commit, state);
   await unpack(released, cluster);
   await moveHere(released, cluster, { [CHAIN]: listen });
   for (const [name, { keys, marks }] of Object.entries(released.homes)) {

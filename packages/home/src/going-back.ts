@@ -1,7 +1,7 @@
 /**
  * What keeps an older release from starting on a home (`docs/operation/stopping-and-upgrading.md`).
  *
- * The notes are about the previous release, 0.2.0. Every release refuses keys and records that it
+ * The notes are about the previous release, 0.3.0. Every release refuses keys and records that it
  * does not know. An operator who goes further back gets the notes of each release on the way.
  */
 
@@ -15,16 +15,12 @@ import { homePaths } from './home-paths.js';
  * The settings that the previous release does not know, each with the places where it is set. A
  * test compares the names with the settings of that release.
  */
-export const NEW_SETTINGS: Readonly<Record<string, (config: Config) => readonly string[]>> = {
-  'chains.priority': ({ chains }) => (chains.some(({ priority }) => priority) ? ['priority'] : []),
-  'chains.rpc.proxy': ({ chains }) =>
-    chains.some(({ rpc }) => rpc?.some(({ proxy }) => proxy)) ? ['rpc[].proxy'] : [],
-};
+export const NEW_SETTINGS: Readonly<Record<string, (config: Config) => readonly string[]>> = {};
 
 /** A fresh install gets these notes too, and has nothing to do about them. */
 const IF_DOWNGRADING: string = 'This matters only if you downgrade';
 
-const PREVIOUS_RELEASE: string = '0.2.0';
+const PREVIOUS_RELEASE: string = '0.3.0';
 
 /** The most chains that the previous release starts with. */
 const RELEASED_CHAINS_MAX = 256;
