@@ -51,6 +51,12 @@ export {
   type LiveSign,
 } from './recovery/export.js';
 export * from './recovery/index.js';
+export {
+  pauseStopped,
+  type StoppedPause,
+  type StoppedPauseRefusal,
+  type StoppedPauseVerdict,
+} from './recovery/pause.js';
 export { planReset, type ResetClaim, type ResetPlan, type ResetRefusal, type ResetVerdict } from './recovery/reset.js';
 export type { CosignerConfig, CosignerObserver, NodeEndpoint, ObservedRequest } from './shell/config.js';
 export { createCosigner } from './shell/cosigner.js';

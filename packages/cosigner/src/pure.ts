@@ -87,4 +87,5 @@ export {
   type StorePosition,
 } from './gen/cosigner/cosigner.js';
 export * from './recovery/index.js';
+export { pauseStopped } from './recovery/pause.js';
 export { planReset } from './recovery/reset.js';

@@ -146,6 +146,7 @@ export {
 export { staleFileWarnings } from './shares/stale-files.js';
 export { exportState, handOverStates } from './state/export-state.js';
 export { chooseFloor, type FloorRequest, type GivenFloor, STANDBY } from './state/first-floor.js';
+export { type PausedHome, pauseHome } from './state/pause-home.js';
 export { readState } from './state/read-state.js';
 export { findResetTarget, type ResetRequest, resetState } from './state/reset-state.js';
 export { type Floor, readStateFloor } from './state/state-file.js';

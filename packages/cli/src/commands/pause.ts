@@ -1,32 +1,31 @@
 /** `pause`: the whole cluster stops signing a chain, and says where another signer has to begin. */
 
+import { ConsoleError } from '@quorumsign/console';
 import { pausedSchema } from '@quorumsign/daemon';
-import { handOverStates } from '@quorumsign/home';
-import { decodeMarkRecord, formatHrs } from '@quorumsign/sign-state';
+import { handOverStates, pauseHome } from '@quorumsign/home';
+import { decodeMarkRecord, encodeMarkRecord, formatHrs, type MarkRecord } from '@quorumsign/sign-state';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
+import { CliError } from '../errors.js';
 import { ask } from './admin.js';
 
 /** The cosigner answers within 5 s, unless its disk is slow. */
 const ANSWER_MS_MAX = 30_000;
 
-/** @throws CliError `REFUSED`; ConsoleError `ADMIN_UNREACHABLE` */
+/** @throws CliError `REFUSED`; ConsoleError `ADMIN_SILENT`; and as `pauseHome` */
 export async function pause(chainId: string, options: GlobalOptions, context: CommandContext): Promise<void> {
+  try {
+    await pauseCluster(chainId, options, context);
+  } catch (error) {
+    if (!(error instanceof ConsoleError) || error.detail.code !== 'ADMIN_UNREACHABLE') throw error;
+    await pauseStoppedHome(chainId, options, context);
+  }
+}
+
+async function pauseCluster(chainId: string, options: GlobalOptions, context: CommandContext): Promise<void> {
   const answer = await ask(options, { method: 'POST', path: '/pause', body: { chainId }, timeoutMs: ANSWER_MS_MAX });
   const { mark: record, missing } = pausedSchema.parse(answer);
   const mark = record === null ? undefined : decodeMarkRecord(Buffer.from(record, 'base64'));
   const state = handOverStates(mark);
-  const handOver =
-    mark === undefined
-      ? [
-          'The cluster has signed nothing, so another signer keeps its own state.',
-          'A node that has started without its key file has emptied that state: put your copy back.',
-        ]
-      : [
-          `The cluster has signed nothing above ${formatHrs(mark)}.`,
-          'Before another signer starts, give it this state, unless its own is higher:',
-          `  priv_validator_state.json  ${state.cometbft}`,
-          `  tmkms                      ${state.tmkms}`,
-        ];
   const away = `Not stored on ${missing.join(' and ')}, but too few cosigners are left to sign. They pause when they hear of it.`;
   printAnswer(context, options, {
     json: {
@@ -37,8 +36,50 @@ export async function pause(chainId: string, options: GlobalOptions, context: Co
       state,
       missing,
     },
-    text: [`${chainId} is paused until quorumsign resume.`, ...(missing.length === 0 ? [] : [away]), ...handOver].join(
-      '\n',
-    ),
+    text: [
+      `${chainId} is paused until quorumsign resume.`,
+      ...(missing.length === 0 ? [] : [away]),
+      ...handOverLines(mark),
+    ].join('\n'),
   });
+}
+
+/** Fails unless this home alone is a quorum, so that no script goes on to start another signer. */
+async function pauseStoppedHome(chainId: string, options: GlobalOptions, context: CommandContext): Promise<void> {
+  const { cosigner, epoch, threshold, resetNumber, mark } = await pauseHome(context, { home: options.home, chainId });
+  const record = mark === undefined ? null : Buffer.from(encodeMarkRecord(mark)).toString('base64');
+  const more = threshold - 1;
+  const ofHome =
+    mark === undefined ? [`${cosigner} has signed nothing.`] : [`The state of ${cosigner} alone:`, ...stateLines(mark)];
+  printAnswer(context, options, {
+    json: { chainId, stopped: true, cosigner, epoch, threshold, mark: record },
+    text: (more > 0 ? ofHome : [`${chainId} is paused until quorumsign resume.`, ...handOverLines(mark)]).join('\n'),
+  });
+  if (more === 0) return;
+  const alike = resetNumber === 0 ? `epoch ${epoch}` : `epoch ${epoch} and reset number ${resetNumber}`;
+  const problem = [
+    `UNCONFIRMED: ${chainId} is paused on ${cosigner}, which is stopped and cannot ask the others`,
+    mark === undefined ? 'It has no high-water mark' : `Its high-water mark is ${formatHrs(mark)}`,
+    `Start no other signer until this command has paused ${more} more home${more === 1 ? '' : 's'} of ${alike}, ${threshold} in all`,
+    'The highest of their marks counts: give that state to the other signer, unless its own is higher',
+  ].join('. ');
+  throw new CliError({ code: 'REFUSED', problem });
+}
+
+function handOverLines(mark: MarkRecord | undefined): string[] {
+  return mark === undefined
+    ? [
+        'The cluster has signed nothing, so another signer keeps its own state.',
+        'A node that has started without its key file has emptied that state: put your copy back.',
+      ]
+    : [
+        `The cluster has signed nothing above ${formatHrs(mark)}.`,
+        'Before another signer starts, give it this state, unless its own is higher:',
+        ...stateLines(mark),
+      ];
+}
+
+function stateLines(mark: MarkRecord): string[] {
+  const { cometbft, tmkms } = handOverStates(mark);
+  return [`  priv_validator_state.json  ${cometbft}`, `  tmkms                      ${tmkms}`];
 }

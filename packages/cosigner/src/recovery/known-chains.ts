@@ -12,7 +12,7 @@ import {
   tryParseSignBytes,
 } from '@quorumsign/sign-state';
 import { bytesToHex } from '../core/bytes.js';
-import { LIVES_APART_MAX, lifeOf, marksByLife, sentLife } from '../core/lives/chain-lives.js';
+import { FIRST_LIFE, LIVES_APART_MAX, lifeOf, marksByLife, sentLife } from '../core/lives/chain-lives.js';
 import { loggedIn } from '../core/replication/entry-data.js';
 import type { RestoredStore } from '../core/storage/records.js';
 import { distinct, grouped, sortedBy } from './lists.js';
@@ -88,7 +88,10 @@ function inCurrentLives(contents: HomeContents, deps: KnowledgeDeps): KnownChain
   // What retired stores and the history know from before a reset is of a chain that has ended.
   const lifeHere = (chainId: string): number => lifeOf(current ?? {}, chainId);
   const isOfLife = (retired: RestoredStore, chainId: string): boolean => {
-    const isCarried = current?.wasRecovered === true && current.lives?.get(chainId)?.batches === 0;
+    const { batches, resetMs } = current?.lives?.get(chainId) ?? FIRST_LIFE;
+    // A pause of a stopped cosigner adds a batch too, but only a reset moves the date.
+    const isResetSince = batches > 0 && resetMs > (retired.lives?.get(chainId)?.resetMs ?? 0);
+    const isCarried = current?.wasRecovered === true && !isResetSince;
     return lifeHere(chainId) === 0 || (isCarried && lifeOf(retired, chainId) === lifeHere(chainId));
   };
   const sources: Source[] = logs.map(({ place, isCurrent, state, results }) => {
