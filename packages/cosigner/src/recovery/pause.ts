@@ -7,14 +7,12 @@
 import type { MarkRecord } from '@quorumsign/sign-state';
 import { NO_EPOCH } from '../core/epoch.js';
 import { FIRST_LIFE } from '../core/lives/chain-lives.js';
+import { pauseNumber } from '../core/permission/hold-numbers.js';
 import { type ChainRecord, NO_RECORD, recordInLife, storedRecord } from '../core/storage/chain-record.js';
 import { livesRecord } from '../core/storage/lives-record.js';
 import { heightBudgetRecord, markRecord, type RestoredStore } from '../core/storage/records.js';
 import type { CoreRecord } from '../core/types.js';
 import { Admission } from '../gen/cosigner/cosigner.js';
-
-/** As in `hold-numbers.ts`: the number in between belongs to a correction. */
-const PAUSE_STEP: number = 2;
 
 /** With any other entry, the next start would take the chain for a new one, or miss an upgrade. */
 const UNRECORDED: ChainRecord = { ...NO_RECORD, entry: 'unknown' };
@@ -51,7 +49,7 @@ export function pauseStopped(restored: RestoredStore, chainId: string, nowMs: nu
 
   const lives = restored.lives?.get(chainId) ?? FIRST_LIFE;
   const before = recordInLife(restored.pauses?.get(chainId) ?? UNRECORDED, lives.life);
-  const number = Math.max(before.number + PAUSE_STEP, Math.floor(nowMs));
+  const number = pauseNumber(before.number, nowMs);
   const mark = restored.marks.find((each) => each.chainId === chainId);
   const budget = restored.heights.get(chainId);
   const records = [

@@ -4,10 +4,12 @@
  */
 
 import {
+  foldRecords,
   judgeQuietBlocks,
   type Order,
   type OrderDone,
   type OrderOutcome,
+  pauseStopped,
   type QuietWaitCode,
 } from '@quorumsign/cosigner/core';
 import { floorMark, parseSignBytes } from '@quorumsign/sign-state';
@@ -61,6 +63,24 @@ export function* pause(scene: Scene, host: Host): Script<Answer> {
   judge.pause = { members, height: answer.mark?.height ?? 0n, atMs: stage.queue.nowMs };
   judge.claims.clear();
   return answer;
+}
+
+/** `pause` on t stopped cosigners, or on all if the clocks cannot order the holds. @returns whether each has stored it */
+export function* pauseHomes({ stage, fleet, judge }: Scene): Script<boolean> {
+  const hosts = fleet.hosts.some(({ skewMs }) => skewMs !== 0) ? fleet.hosts : fleet.some(stage.plan.threshold);
+  const heights: bigint[] = [];
+  for (const host of hosts)
+    host.site.disk?.open((disk) => {
+      if (disk instanceof Error) throw disk;
+      const verdict = pauseStopped(foldRecords(disk.records), CHAIN, host.wallMs);
+      if (verdict.kind === 'plan') disk.append(verdict.records, () => heights.push(verdict.mark?.height ?? 0n));
+    });
+  if (!(yield* stage.until(() => heights.length === hosts.length, 5000))) return false;
+  stage.count('done', 'pause-of-stopped');
+  const height = heights.reduce((a, b) => (a > b ? a : b));
+  judge.pause = { members: hosts.map(({ name }) => name), height, atMs: stage.queue.nowMs };
+  judge.claims.clear();
+  return true;
 }
 
 export function* resume(scene: Scene, host: Host, flags: Flags): Script<Answer> {

@@ -1,7 +1,7 @@
 /** The validator moves to the cluster, and back to the outside signer. */
 
 import type { Script } from '../disasters/estate.js';
-import { type Flags, onEach, pause, resume, resumeSurveyed, survey } from './commands.js';
+import { type Flags, onEach, pause, pauseHomes, resume, resumeSurveyed, survey } from './commands.js';
 import type { Entry, Host } from './host.js';
 import type { Scene } from './scene.js';
 import { BLOCK_MS, CHAIN } from './stage.js';
@@ -72,11 +72,12 @@ export function* rollBackByRemoval(scene: Scene): Script {
 
 /** All cosigners are down, so the operator starts the outside signer. Then they come back. */
 export function* outage(scene: Scene): Script {
-  const { fleet, judge, nodes } = scene;
+  const { stage, fleet, judge, nodes } = scene;
   yield* fleet.heal();
   for (const host of fleet.hosts) host.stop();
   yield BLOCK_MS;
-  if (judge.pause === undefined) judge.claims.add({ excuse: 'NOT_PAUSED' });
+  const isPaused = !stage.slips('outage-without-pause', 0.7) && (yield* pauseHomes(scene));
+  if (!isPaused && judge.pause === undefined) judge.claims.add({ excuse: 'NOT_PAUSED' });
   yield* startOutside(scene, judge.heights.at(-1) ?? 0n);
   yield BLOCK_MS;
   nodes.areAway = false;

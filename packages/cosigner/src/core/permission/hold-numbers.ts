@@ -9,6 +9,11 @@ const CLOCKS_APART_MS = 86_400_000;
 /** A correction takes the number after the hold that it ends, so a pause leaves that one out. */
 const PAUSE_STEP = 2;
 
+/** The clock puts a pause that nobody has heard of after the holds that it has missed. */
+export function pauseNumber(last: number, wallMs: number): number {
+  return Math.max(last + PAUSE_STEP, Math.floor(wallMs));
+}
+
 export class HoldNumbers {
   readonly #context: PermissionContext;
   readonly #notes: Notes;
@@ -28,19 +33,18 @@ export class HoldNumbers {
     return Math.max(own.number, believed(answers, liars)?.number ?? 0, this.#highest(holds));
   }
 
-  /** The clock puts a pause that nobody has heard of after the holds that it has missed. */
   pause(chainId: string, answers: readonly Note[]): number {
     const { permits, deps } = this.#context;
-    const number = Math.max(this.last(chainId, answers) + PAUSE_STEP, Math.floor(deps.wallMs()));
+    const number = pauseNumber(this.last(chainId, answers), deps.wallMs());
     permits.hold(chainId, 'operator', number);
     this.#pausedMs.set(chainId, deps.monotonicMs());
     return number;
   }
 
   /**
-   * With a safety margin, the others take a number only from several members. So a machine that has
-   * the operator's word takes the number of the next one. That ends after a while, because a Byzantine
-   * member could outbid every resume in this way.
+   * With a safety margin, the operator runs `pause` on several machines, and each picks its own number.
+   * The others follow only a number that several members have. So a machine that was paused by hand
+   * adopts a peer's higher one. It stops after a while, or a Byzantine member could outbid every resume.
    */
   second(chainId: string): void {
     const { permits, deps, liars } = this.#context;
@@ -52,7 +56,7 @@ export class HoldNumbers {
     else if (number > own.number) permits.hold(chainId, 'operator', number);
   }
 
-  /** The operator's word for a pause counts no more on this machine. The hold stays. */
+  /** This machine adopts no further number. The hold stays. */
   withdraw(chainId: string): void {
     this.#pausedMs.delete(chainId);
   }
