@@ -24,13 +24,23 @@ it.each([
   [
     'a mark is written',
     /\bmarkRecord\b/,
-    ['batches', 'current-core', 'first-records', 'records', 'recovered-records', 'reset'],
+    ['batches', 'current-core', 'first-records', 'pause', 'records', 'recovered-records', 'reset'],
   ],
   ['a store begins with marks of its caller', /(?<!function )\b(new|recovered)StoreRecords\((?!\[\])/, []],
   [
     'a record is written',
     /\bstoredRecords?\(/,
-    ['chain-record', 'current-core', 'first-records', 'loads', 'permits', 'records', 'recovered-records', 'reset'],
+    [
+      'chain-record',
+      'current-core',
+      'first-records',
+      'loads',
+      'pause',
+      'permits',
+      'records',
+      'recovered-records',
+      'reset',
+    ],
   ],
 ])('%s only in these files', (_what, pattern, files) => {
   expect(having(pattern)).toEqual(files);
