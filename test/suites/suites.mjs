@@ -33,7 +33,8 @@ export const SUITES = [
   {
     name: 'clusters',
     shows: 'whole clusters, also on the homes of each release',
-    both: [600, 'npm run test:clusters'],
+    short: [600, 'npm run test:clusters -- --mode short'],
+    long: [1200, 'npm run test:clusters'],
   },
   {
     name: 'kills',

@@ -1,5 +1,5 @@
 // Lets a release run `cluster init` and `cluster apply`, on the machines of its own tests.
-// `packages/cli/test/released-directory.test.ts` opens the directory and the homes.
+// `packages/cluster-file/test/released-directory.test.ts` opens the directory and the homes.
 
 import { readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';

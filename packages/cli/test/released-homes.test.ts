@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { run } from '../src/program.js';
 import { testContext } from './context.js';
 import { freePort } from './ports.js';
-import { listReleased, moveHere, readReleased, unpack } from './released-homes.js';
+import { isLeftToLongForm, listReleased, moveHere, readReleased, unpack } from './released-homes.js';
 import { PATIENCE, RunningCluster } from './running-cluster.js';
 
 const { randomBytes } = testContext(undefined);
@@ -97,7 +97,7 @@ describe.each(listReleased())('%s, %s', (commit, story) => {
     }
   });
 
-  it('changes members', async () => {
+  it.skipIf(isLeftToLongForm(commit))('changes members', async () => {
     await started();
     const { epoch } = JSON.parse(await cluster.must('alpha', 'members', 'show', '-o', 'json'));
     const out = join(cluster.folder, 'change.json');

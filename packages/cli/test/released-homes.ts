@@ -16,6 +16,7 @@ import { freePort } from './ports.js';
 import { ALL, type RunningCluster } from './running-cluster.js';
 
 const DATA = fileURLToPath(new URL('data/homes', import.meta.url));
+const { RELEASES } = await import(new URL('../../../test/support/releases.mjs', import.meta.url).href);
 const SETTINGS = 'settings.json';
 
 const bytes = z.string().transform((text) => Uint8Array.from(Buffer.from(text, 'hex')));
@@ -60,6 +61,11 @@ export function listReleased(): [string, string][] {
       .filter((file) => file.endsWith('.json') && file !== SETTINGS)
       .map((file): [string, string] => [commit, file.replace(/\.json$/, '')]),
   );
+}
+
+/** With `--mode short`, the slowest tests run only for the previous release. */
+export function isLeftToLongForm(commit: string): boolean {
+  return process.env.MODE === 'short' && commit !== RELEASES.at(-1);
 }
 
 export function readReleased(commit: string, name: string): Released {

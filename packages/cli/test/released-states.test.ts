@@ -12,7 +12,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { parse } from 'yaml';
 import { testContext } from './context.js';
 import { freePort } from './ports.js';
-import { moveHere, type Released, readReleased, unpack } from './released-homes.js';
+import { isLeftToLongForm, moveHere, type Released, readReleased, unpack } from './released-homes.js';
 import { ALL, PATIENCE, RunningCluster } from './running-cluster.js';
 
 const CHAIN = 'main-1';
@@ -23,7 +23,7 @@ let cluster: RunningCluster;
 let listen: string;
 afterEach(() => cluster.end());
 
-describe.each(['5b62f30d', 'bd15f6e1'])('%s', (commit) => {
+describe.each(['5b62f30d', 'bd15f6e1'].filter((commit) => !isLeftToLongForm(commit)))('%s', (commit) => {
   it('a home that stands by still stands by, and resume releases it', async () => {
     await open(commit, 'standing-by');
     await expectHeld('standby', 101n);

@@ -3,11 +3,11 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { loadFile, withLocalFiles } from '../../cluster-file/src/file/load.js';
-import { planFile } from '../../cluster-file/src/index.js';
-import { Lab, VERSION } from '../../cluster-file/test/lab.js';
-import { moveHere, readReleased, unpack, unpackFiles } from './released-homes.js';
-import { ALL } from './running-cluster.js';
+import { moveHere, readReleased, unpack, unpackFiles } from '../../cli/test/released-homes.js';
+import { ALL } from '../../cli/test/running-cluster.js';
+import { loadFile, withLocalFiles } from '../src/file/load.js';
+import { planFile } from '../src/index.js';
+import { Lab, VERSION } from './lab.js';
 
 describe.each(['bd15f6e1'])('the cluster directory of %s', (commit) => {
   const released = readReleased(commit, 'states/applied');
