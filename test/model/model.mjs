@@ -7,6 +7,7 @@ import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { check, prepareChecker } from './checker.mjs';
 import { EPOCHS } from './epochs.mjs';
+import { PERMISSION } from './permission.mjs';
 import { SIGNING } from './signing.mjs';
 
 const WORKERS_MAX = 2;
@@ -16,7 +17,7 @@ const lacking = prepareChecker();
 if (lacking !== undefined) {
   console.log(`!! SKIPPED model: ${lacking}`);
 } else {
-  const rows = [...SIGNING, ...EPOCHS]
+  const rows = [...SIGNING, ...EPOCHS, ...PERMISSION]
     .filter(({ name }) => flags.only === undefined || name.includes(flags.only))
     .map(judge);
   const failed = rows.filter(({ passed }) => !passed).length;
