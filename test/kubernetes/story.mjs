@@ -10,6 +10,7 @@ import { unsealFile } from '../../packages/keystore/dist/index.js';
 import { Net, SENTRIES } from '../support/chain/net.mjs';
 import { faultsOf, isVoting, judge } from '../support/chain/outcome.mjs';
 import { root, sleep } from '../support/cluster.mjs';
+import { excuseByLoad } from '../support/excuse.mjs';
 import { isBusy } from '../support/patience.mjs';
 import { eventsFromOneFile } from './from-one-file.mjs';
 import {
@@ -335,13 +336,13 @@ async function judged(net, { what, happens, mayMiss = false }) {
     ...outcome.failedByOurs.map((round) => `failed round ${round} at our turn`),
     ...outcome.missed.map((height) => `missed height ${height}`),
   ];
-  // Everything runs on this one machine. If it has too much to do, a late vote says nothing about
-  // the cosigners.
-  if (wasBusy && !mayMiss) for (const each of late) console.log(`   ${each}, on a busy machine`);
+  const isExcused = wasBusy && !mayMiss && late.length > 0;
+  if (isExcused) excuseByLoad(`the votes during "${what}" (${late.join(', ')})`);
   const problems = [...faultsOf({ ...outcome, failedByOurs: [] }, net), ...(mayMiss || wasBusy ? [] : late)];
   rows.push({ what, seconds, heights: last - from + 1, missed: outcome.missed.length, gap: outcome.longestGapMs });
-  console.log(`${problems.length === 0 ? 'ok' : '!!'}: ${what}, ${seconds.toFixed(1)} s ${problems.join('; ')}`);
-  return problems.length === 0;
+  const verdict = problems.length > 0 ? '!!' : isExcused ? 'skipped' : 'ok';
+  console.log(`${verdict}: ${what}, ${seconds.toFixed(1)} s ${problems.join('; ')}`);
+  return verdict;
 }
 
 function tell() {
@@ -376,6 +377,7 @@ function usage() {
 
 let failed = 0;
 let passed = 0;
+let skipped = 0;
 
 async function checkEvents(net) {
   const installMs = performance.now();
@@ -389,7 +391,9 @@ async function checkEvents(net) {
   await until('votes in the blocks', () => isVoting(net), WARM_UP_MS_MAX);
   for (const event of EVENTS) {
     if (flags.only !== undefined && !flags.only.some((text) => event.what.includes(text))) continue;
-    if (await judged(net, event)) passed++;
+    const verdict = await judged(net, event);
+    if (verdict === 'ok') passed++;
+    else if (verdict === 'skipped') skipped++;
     else failed++;
   }
   usage();
@@ -413,5 +417,5 @@ try {
 } finally {
   await net.stop();
 }
-console.log(`\n${passed} passed, ${failed} failed`);
+console.log(`\n${passed} passed, ${failed} failed, ${skipped} skipped`);
 process.exit(failed === 0 ? 0 : 1);
