@@ -156,7 +156,9 @@ export class Endpoints {
     for (const chainId of this.#plan.chains) {
       const chains = running.flatMap(({ epochs }) => epochs?.chains.find((each) => each.chainId === chainId) ?? []);
       if (process === undefined || chains.every(({ pause }) => pause === undefined)) continue;
-      const seen = chains.map((each) => each.seen?.height ?? 0n).reduce((a, b) => (a > b ? a : b));
+      // The gate also knows the cluster's own last vote, which a halted chain never shows.
+      const voted = chains.flatMap(({ mark }) => (mark?.height === this.#world.height() ? mark.height : []));
+      const seen = [...voted, ...chains.map((each) => each.seen?.height ?? 0n)].reduce((a, b) => (a > b ? a : b));
       const floor = floorMark(seen > this.#foreign ? seen : this.#foreign, chainId, this.#world.wallMs());
       tell({ kind: 'fault', text: `the operator of ${process.name} resumes ${chainId} above ${floor.height}` });
       process.operate(

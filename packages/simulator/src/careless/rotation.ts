@@ -40,6 +40,8 @@ export function* rotate(scene: Scene): Script {
   ledger.outside = 'stopped';
   yield* assertSigns(scene, 'the switch to the next key');
   judge.claims.clear();
+  // Votes of the retired key say nothing of the new one.
+  for (const { name } of fleet.hosts) judge.refutations.forget(name);
   ledger.key = key;
   ledger.next = undefined;
   for (const host of fleet.hosts) {
