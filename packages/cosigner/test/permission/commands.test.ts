@@ -1,9 +1,9 @@
 import { parseSignBytes } from '@quorumsign/sign-state';
 import { describe, expect, it } from 'vitest';
-import { RECORD_PAUSE } from '../../src/core/storage/chain-record.js';
+import { NO_RECORD, RECORD_PAUSE, storedRecord } from '../../src/core/storage/chain-record.js';
 import { emptyFrame } from '../../src/core/wire/split-frame.js';
 import { Frame, PauseRecord } from '../../src/gen/cosigner/cosigner.js';
-import { CHAIN } from '../epochs/epoch-cluster.js';
+import { CHAIN, START_MS } from '../epochs/epoch-cluster.js';
 import { all, at, FOUR, signing, standingBy, THREE } from './operated-cluster.js';
 
 describe('pause', () => {
@@ -71,6 +71,20 @@ describe('pause', () => {
     cluster.pause('a');
     for (const name of ['a', 'b']) cluster.release(name, 9n);
     expect(cluster.states()).toEqual(all('9', 4));
+  });
+
+  it('that one cosigner of four dates ahead is named by no resume elsewhere, and is ended there', () => {
+    const cluster = signing(FOUR, 3);
+    const number = START_MS + 3_600_000;
+    cluster.kill('d');
+    cluster
+      .member('d')
+      .disk.push(storedRecord(CHAIN, { ...NO_RECORD, entry: 'listed', hold: 'operator', number }, true));
+    cluster.start('d');
+    cluster.run(1000);
+    expect(cluster.order('a', { kind: 'survey', chainId: CHAIN })).toMatchObject({ kind: 'done', hold: 0 });
+    expect(cluster.release('d', undefined).kind).toBe('done');
+    expect(cluster.pauses()).toEqual(all('-', 4));
   });
 
   it('and resume take the word of two cosigners of four', () => {

@@ -11,6 +11,8 @@ export interface OwnLives {
 }
 
 export function ownLives(all: Lives | undefined): OwnLives {
-  const chains = [...(all ?? [])].map(([chainId, { life, batches }]) => ({ chainId, life, resets: batches }));
+  // A pause of the stopped cosigner counts its batch there too, and is no reset.
+  const reset = [...(all ?? [])].filter(([, { life, resetMs }]) => life > 0 || resetMs > 0);
+  const chains = reset.map(([chainId, { life, batches }]) => ({ chainId, life, resets: batches }));
   return { all, sent: chains.length === 0 ? undefined : { chains }, own: (chainId) => lifeOf({ lives: all }, chainId) };
 }

@@ -239,7 +239,7 @@ export class Commands {
       return answers.filter(
         (note) =>
           vouches(note) &&
-          (note.isOlder || note.number >= decided.number) &&
+          (note.isOlder || this.#numbers.counts(order.chainId, note, resume)) &&
           (note.isOlder || note.isOffer || !lacksClaim(note, resume.coveredClaim)) &&
           !isAbove(resume.grant.floor, highestOf([note.resumed, note.mark])),
       );

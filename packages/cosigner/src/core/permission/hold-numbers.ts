@@ -1,11 +1,12 @@
 /** Finds the number that a resume has to name, and gives a pause one that no earlier resume can end. */
 
+import { CLOCK_SLACK_MS } from '../sight/signer-clocks.js';
 import type { PermissionContext } from './context.js';
+import { typedFloors } from './floors.js';
 import { believed } from './following.js';
 import { type Note, type Notes, offerMs } from './notes.js';
+import { needsNumber, type Resume } from './resuming.js';
 
-/** A pause has its number from the clock of its machine, which may have the wrong time zone. */
-const CLOCKS_APART_MS = 86_400_000;
 /** A correction takes the number after the hold that it ends, so a pause leaves that one out. */
 const PAUSE_STEP = 2;
 
@@ -56,14 +57,27 @@ export class HoldNumbers {
     else if (number > own.number) permits.hold(chainId, 'operator', number);
   }
 
+  /**
+   * Whether a peer's number is good enough to confirm a resume. With a safety margin, no peer takes the
+   * number that a fast clock has given this member's own hold. It is then enough that the peer signs.
+   */
+  counts(chainId: string, note: Note, resume: Resume): boolean {
+    const { permits, liars } = this.#context;
+    if (note.number >= resume.number) return true;
+    const hold = resume.number - Number(needsNumber(resume));
+    const isOnlyHere = liars > 0 && note.number < hold && hold <= permits.record(chainId).number;
+    const isCorrected = typedFloors(note).every(({ height }) => !resume.grant.withdrawn.includes(height));
+    return isOnlyHere && !note.isOffer && isCorrected && resume.keys === undefined;
+  }
+
   /** This machine adopts no further number. The hold stays. */
   withdraw(chainId: string): void {
     this.#pausedMs.delete(chainId);
   }
 
-  /** A Byzantine member cannot push it far above the clock. */
+  /** One member's number counts only up to the clock. A resume that named a higher one could end a later pause. */
   #highest(notes: readonly Note[]): number {
-    const limit = this.#context.deps.wallMs() + CLOCKS_APART_MS;
+    const limit = this.#context.deps.wallMs() + CLOCK_SLACK_MS;
     return Math.max(0, ...notes.map(({ number }) => number).filter((number) => number <= limit));
   }
 }
