@@ -6,6 +6,7 @@
  * Programs that call `run` make a context of their own. So a new member must be optional.
  */
 
+import type { Readable } from 'node:stream';
 import type { Cosigner, CosignerConfig, CosignerDeps } from '@quorumsign/cosigner';
 
 export interface CommandContext {
@@ -30,6 +31,11 @@ export interface CommandContext {
   readonly onStop?: ((callback: () => void) => () => void) | undefined;
   /** Calls `callback` at every SIGHUP, until the returned function is called. */
   onHangup(callback: () => void): () => void;
+  /**
+   * For a command that an operator has sent here with `--file`: the standard input, and a way to
+   * end the process at once. Without it, such a command runs to its end.
+   */
+  caller?(): { readonly input: Readable; cancel(): void };
   createCosigner(config: CosignerConfig, deps: CosignerDeps): Promise<Cosigner>;
   /**
    * Without it nothing is checked: a program that calls `run` chooses its own options of Node.

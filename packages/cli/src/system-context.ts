@@ -10,7 +10,7 @@ import tls from 'node:tls';
 import { createCosigner } from '@quorumsign/cosigner';
 import type { CommandContext } from './context.js';
 import { usageError } from './errors.js';
-import { EXIT_FAILED, type ExitCode } from './exit-code.js';
+import { EXIT_FAILED, EXIT_UNREACHABLE, type ExitCode } from './exit-code.js';
 import { assertUnexposed } from './exposure.js';
 import { outputOf } from './output.js';
 import { promptSecret } from './prompt-secret.js';
@@ -57,6 +57,7 @@ export function systemContext(): SystemContext {
       process.on('SIGHUP', callback);
       return () => process.off('SIGHUP', callback);
     },
+    caller: () => ({ input: process.stdin, cancel: () => process.exit(EXIT_UNREACHABLE) }),
     createCosigner: (config, deps) => {
       isCosigner = true;
       return createCosigner(config, deps);

@@ -6,6 +6,8 @@ import type { Machine } from './machines/machine.js';
 
 export interface ClusterContext extends HomeContext {
   connect(entry: CosignerEntry, wanted: Pick<Wanted, 'sshConfig'>): Machine;
+  /** As `onStop`, for a terminal that is closed. */
+  onHangup?(callback: () => void): () => void;
   sleep(ms: number): Promise<void>;
   /** Progress. The text may come from a machine, so the caller removes its escape codes. */
   tell(text: string): void;

@@ -14,13 +14,13 @@ import { NO_ANSWER } from '../machines/machine.js';
 import { isWantedChange } from '../plan/members.js';
 import { identityProblems } from '../plan/refusals.js';
 import type { Seen } from '../plan/types.js';
+import { tellWhetherReleased } from './lost-resume.js';
 import { giveNextKey } from './next-key.js';
 import { recover } from './recover.js';
-import { type Answer, type ForwardRequest, flagOf, runOn } from './request.js';
+import { type Answer, type ForwardRequest, flagOf, isUnclear, READS, runOn } from './request.js';
 
 /** After these, votes are missed until the operator's next step. */
 const URGENT: readonly string[] = ['pause', 'resume', 'recover'];
-const READS: readonly string[] = ['status', 'explain', 'doctor', 'keys show', 'keys pubkey'];
 
 /** @throws HomeError, KeystoreError, MachineError */
 export async function forward(context: ClusterContext, request: ForwardRequest): Promise<void> {
@@ -36,6 +36,7 @@ export async function forward(context: ClusterContext, request: ForwardRequest):
   try {
     const answers = await runCommand(session, request);
     request.show(answers, ['doctor', 'keys show', 'keys remove', 'recover'].includes(request.command));
+    if (request.command === 'resume' && answers.some(isUnclear)) await tellWhetherReleased(session, request);
     if (READS.includes(request.command) || request.args.includes('--dry-run')) return;
     if (session.wanted.backups === undefined || answers.every(({ code }) => code !== 0)) return;
     if (URGENT.includes(request.command)) {

@@ -1,23 +1,9 @@
 /** Runs a program on a cosigner's machine: through the operator's own ssh, through kubectl, or here. */
 
-import { spawn } from 'node:child_process';
 import type { CosignerEntry, Wanted } from '../file/schema.js';
+import { NO_ANSWER, type Outcome, type RunOptions, runHere } from './channel.js';
 
-/** The backup of the largest cluster is about half of this. */
-const ANSWER_BYTES_MAX = 32 * 1024 * 1024;
-/** The exit code of ssh for its own errors. Here it is also that of any program that gives no answer. */
-export const NO_ANSWER = 255;
-
-export interface RunOptions {
-  readonly stdin?: string | Uint8Array | undefined;
-  readonly timeoutMs: number;
-}
-
-export interface Outcome {
-  readonly code: number;
-  readonly stdout: string;
-  readonly stderr: string;
-}
+export { NO_ANSWER, type Outcome, type RunOptions };
 
 export interface Machine {
   readonly name: string;
@@ -65,33 +51,4 @@ export function commandLine(
 /** ssh hands one line to the login shell. Backslashes stand outside the quotes, because fish reads them inside. */
 function quote(text: string): string {
   return `'${text.replace(/['\\]/g, (mark) => `'\\${mark}'`)}'`;
-}
-
-function runHere([program = '', ...args]: readonly string[], { stdin, timeoutMs }: RunOptions): Promise<Outcome> {
-  return new Promise((resolve) => {
-    const child = spawn(program, args);
-    const chunks: Record<'stdout' | 'stderr', Buffer[]> = { stdout: [], stderr: [] };
-    let bytes = 0;
-    const giveUp = (stderr: string): void => {
-      clearTimeout(timer);
-      child.kill('SIGKILL');
-      for (const stream of [child.stdin, child.stdout, child.stderr]) stream.destroy();
-      resolve({ code: NO_ANSWER, stdout: '', stderr });
-    };
-    const timer = setTimeout(() => giveUp(`no answer within ${timeoutMs / 1000} s`), timeoutMs);
-    for (const name of ['stdout', 'stderr'] as const)
-      child[name].on('data', (chunk: Buffer) => {
-        bytes += chunk.length;
-        if (bytes > ANSWER_BYTES_MAX) giveUp(`its answer is longer than ${ANSWER_BYTES_MAX} bytes`);
-        else chunks[name].push(chunk);
-      });
-    child.on('error', (error) => giveUp(`${program} cannot be run on this computer (${error.message})`));
-    child.on('close', (code) => {
-      clearTimeout(timer);
-      const [stdout, stderr] = [String(Buffer.concat(chunks.stdout)), String(Buffer.concat(chunks.stderr))];
-      resolve({ code: code ?? NO_ANSWER, stdout, stderr });
-    });
-    // A program may end without reading its input. Its exit code says why.
-    child.stdin.on('error', () => {}).end(stdin);
-  });
 }

@@ -15,3 +15,4 @@ export {
   reportSchema,
 } from './messages.js';
 export { doPart } from './part.js';
+export { holdTether, PING } from './tether.js';

@@ -64,6 +64,8 @@ const status = z.object({
 export const reportSchema = z.object({
   /** The run that may change this home. */
   lease: z.object({ run: runId, idleMs: z.number() }).optional(),
+  /** Its commands can be tied to the operator (`tether.ts`). Missing in release 0.3.0. */
+  hasTether: z.boolean().optional(),
   config: configText.optional(),
   ca: pem.optional(),
   certificate: pem.optional(),

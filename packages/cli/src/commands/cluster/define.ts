@@ -3,7 +3,7 @@
  * so that no cosigner has it in its memory.
  */
 
-import { type Command, CommanderError, type Option } from 'commander';
+import { type Command, CommanderError, Option } from 'commander';
 import type { CommandContext } from '../../context.js';
 import { usageError } from '../../errors.js';
 import type { ExitCode } from '../../exit-code.js';
@@ -62,8 +62,10 @@ export function addClusterFile(
     find(program, name)
       .option(FILE, 'run it on the machines of this cluster.yaml')
       .addOption(only())
+      .addOption(new Option('--tethered', 'what --file adds on a machine; not for use by hand').hideHelp())
       .hook('preAction', async (command) => {
-        const flags = command.opts<{ file?: string; only: string[] }>();
+        const flags = command.opts<{ file?: string; only: string[]; tethered?: boolean }>();
+        if (flags.tethered) await (await import('./tethered.js')).tether(command, globals(command), context);
         if (flags.file === undefined && flags.only.length > 0) throw usageError('--only needs --file');
         if (flags.file === undefined) return;
         end(await (await import('./on-machines.js')).onMachines(name, command, globals(command), context));

@@ -41,7 +41,7 @@ export async function onMachines(
     throw usageError(
       `A next key must never have signed on ${chainId}, and no other signer may have it. If that is so, add --never-signed.`,
     );
-  const ownRisk = name === 'resume' ? riskOfResume(`${command.args[0]}`) : RISKS[name];
+  const ownRisk = name === 'resume' ? riskOfResume(`${command.args[0] ?? chainId}`) : RISKS[name];
   let exitCode: ExitCode = EXIT_OK;
   await forward(clusterContext(context), {
     file,

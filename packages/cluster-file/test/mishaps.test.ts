@@ -1,0 +1,46 @@
+// What goes wrong halfway, or is typed wrongly. Each test has a cluster of its own, in standby.
+
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { ALL, PATIENCE } from '../../cli/test/running-cluster.js';
+import { GONE, Lab } from './lab.js';
+
+let lab: Lab;
+let key: ReturnType<Lab['addChain']>;
+
+beforeEach(async () => {
+  lab = await Lab.create();
+  lab.file.backups = undefined;
+  key = lab.addChain('main-1');
+  await lab.apply();
+});
+afterEach(() => lab.cluster.end());
+
+it('says whether the chain was released', async () => {
+  const toldWith = async (between: Lab['between']): Promise<string> => {
+    Object.assign(lab, { between, told: '' });
+    expect(await lab.forward('resume', '--floor=5', 'main-1')).toMatchObject([{ code: 255 }]);
+    expect(lab.told).toContain('Start no other signer before this has succeeded: quorumsign pause main-1 -f ');
+    return lab.told;
+  };
+  const RESUME = 'resume main-1';
+  expect(await toldWith(async ({ what }, pass) => (what === RESUME ? GONE : pass()))).toContain('was not released');
+  let isCut = false;
+  const cutAll: Lab['between'] = async ({ what, machine }, pass) => {
+    isCut ||= what === RESUME;
+    return isCut && machine !== 'gamma' ? GONE : pass();
+  };
+  expect(await toldWith(cutAll)).toContain('not known whether main-1 was released');
+  const loseAnswer: Lab['between'] = ({ what }, pass) => pass().then((outcome) => (what === RESUME ? GONE : outcome));
+  expect(await toldWith(loseAnswer)).toContain('main-1 IS RELEASED');
+});
+
+it.each(['release 0.3.0', 'holds input back'])('resumes with a warning where it cannot cancel: %s', async (why) => {
+  const isOld = why === 'release 0.3.0';
+  lab.between = async ({ argv }, pass) => {
+    if (argv.includes('--tethered')) return { ...GONE, notBegun: isOld ? 'unheard' : 'late' };
+    const outcome = await pass();
+    return isOld ? { ...outcome, stdout: outcome.stdout.replace('"hasTether": true,', '') } : outcome;
+  };
+  expect(await lab.forward('resume', '--floor=5', 'main-1')).toMatchObject([{ code: 0 }]);
+  expect(lab.told).toMatch(new RegExp(`Ctrl-C will NOT stop .*${why}.*quorumsign pause main-1`));
+});

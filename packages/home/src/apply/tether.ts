@@ -1,0 +1,47 @@
+/**
+ * Ties a command on a cosigner's machine to the operator who has given it with `--file`. Neither ssh
+ * nor kubectl ends a command when its caller is gone, and a dead connection can look open for hours.
+ *
+ * So the command sends a ping each second, and the operator's computer answers each with a line.
+ * The first line is the command's input, in base64. The command begins only with that line, so one
+ * that arrives late never runs. It ends when the answers do.
+ */
+
+import type { Readable } from 'node:stream';
+import type { HomeContext } from '../context.js';
+
+/** On standard error. No message has this control character. */
+export const PING = '\u0005';
+const PING_MS = 1000;
+/** Pings are counted in place of time, so that a command which is busy itself is not cancelled. */
+const UNANSWERED_MAX = 5;
+/** A sign state has at most 1 MiB. */
+const INPUT_CHARACTERS_MAX = 2 * 1024 * 1024;
+
+export interface Tether extends Pick<HomeContext, 'stderr'> {
+  readonly input: Readable;
+  every(intervalMs: number, callback: () => void): () => void;
+  /** Ends the process at once. That closes the admin socket, so the cosigner drops the request. */
+  cancel(): void;
+}
+
+/** Holds for the rest of the process. @returns the command's input, when the command may begin */
+export function holdTether({ input, stderr, every, cancel }: Tether): Promise<Buffer> {
+  return new Promise((resolve) => {
+    let line: string | undefined = '';
+    let unanswered = 0;
+    const ping = (): void => (unanswered++ < UNANSWERED_MAX ? stderr.write(PING) : cancel());
+    input.on('end', cancel).on('error', cancel);
+    input.on('data', (chunk: Buffer) => {
+      unanswered = 0;
+      if (line === undefined) return;
+      line += String(chunk);
+      if (line.length > INPUT_CHARACTERS_MAX) return cancel();
+      if (!line.includes('\n')) return;
+      resolve(Buffer.from(line, 'base64'));
+      line = undefined;
+    });
+    every(PING_MS, ping);
+    ping();
+  });
+}
