@@ -4,6 +4,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { ALL, PATIENCE } from '../../cli/test/running-cluster.js';
 import { GONE, Lab } from './lab.js';
 
+const DONE = { refusals: [], later: [] };
 let lab: Lab;
 let key: ReturnType<Lab['addChain']>;
 
@@ -43,4 +44,24 @@ it.each(['release 0.3.0', 'holds input back'])('resumes with a warning where it 
   };
   expect(await lab.forward('resume', '--floor=5', 'main-1')).toMatchObject([{ code: 0 }]);
   expect(lab.told).toMatch(new RegExp(`Ctrl-C will NOT stop .*${why}.*quorumsign pause main-1`));
+});
+
+/** A key file that no chain of the file names. */
+function spareKey(): typeof key {
+  const made = lab.addChain('unused');
+  lab.file.chains.pop();
+  return made;
+}
+
+it('another command keeps the deliveries of an interrupted apply', async () => {
+  const next = ['--chain-id=main-1', `--key=${spareKey().keyFile}`, '--never-signed'];
+  lab.addChain('side-1');
+  lab.between = async ({ machine, what }, pass) => (machine === 'beta' && what === 'accept' ? GONE : pass());
+  await expect(lab.apply()).rejects.toThrow('no route');
+  lab.between = (_call, pass) => pass();
+  await expect(lab.forward('keys next', ...next)).rejects.toThrow('Run quorumsign cluster apply first');
+  await expect(lab.forward('keys refresh')).rejects.toThrow('Run quorumsign cluster apply first');
+  expect(await lab.apply()).toMatchObject(DONE);
+  await lab.cluster.have(ALL, ['1 main-1', '1 side-1']);
+  expect(await lab.forward('keys next', ...next)).toMatchObject([{ code: 0 }]);
 });

@@ -7,10 +7,12 @@ import { loadFrost } from '@quorumsign/frost';
 import { type DealtKey, dealKey, renderChangeFile } from '@quorumsign/home';
 import { type Delivery, dealingOf, parseChangeFile } from '@quorumsign/home/apply';
 import { backupKeyProblem, chainFileName, writeShare } from '@quorumsign/keystore';
+import { chainOfKeyId } from '@quorumsign/sign-state';
 import { stringify } from 'yaml';
 import { z } from 'zod';
 import { refused } from '../context.js';
 import { type Settings, serviceOf } from '../file/schema.js';
+import { owedKeys } from '../plan/keys.js';
 import { isWantedChange } from '../plan/members.js';
 import { emptySettings } from '../plan/settings.js';
 import type { Change, Epoch, MemberChange, Step } from '../plan/types.js';
@@ -40,9 +42,28 @@ export async function deal(session: Session, { epoch, chainIds, homes }: StepOf<
   await deliver(session, { epoch, keys, homes });
 }
 
+/**
+ * A home has room for one delivery, and a new epoch leaves it behind.
+ *
+ * @throws HomeError `REFUSED` while only some members have taken their shares of a key
+ */
+export function assertNothingOwed({ observed: { seen } }: Session): void {
+  for (const machine of seen) {
+    const [keyId] = owedKeys(
+      machine,
+      seen.filter(({ epoch }) => epoch?.name === machine.delivery?.epoch.name),
+    );
+    if (keyId !== undefined)
+      throw refused(
+        `An interrupted run has left ${machine.name} a key share of ${chainOfKeyId(keyId)} that it has not taken. Run quorumsign cluster apply first`,
+      );
+  }
+}
+
 /** No machine uses what it gets before all have theirs. @throws HomeError; KeystoreError, PkiError, MachineError */
 export async function deliver(session: Session, { epoch, keys: files, homes }: Dealing): Promise<void> {
   const { context, wanted, run } = session;
+  assertNothingOwed(session);
   // The threshold is the file's. With one that a machine has named, a single share could be the key.
   const holders = { threshold: wanted.threshold, identifiers: epoch.members.map(({ identifier }) => identifier) };
   const dealt = new Map<string, DealtKey>();

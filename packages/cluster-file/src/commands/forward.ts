@@ -4,7 +4,7 @@ import { decodeChange } from '@quorumsign/home';
 import { chainOfKeyId, nextKeyId } from '@quorumsign/sign-state';
 import { z } from 'zod';
 import { fetchNewBackups } from '../apply/backups.js';
-import { approveOn, settingsText } from '../apply/deliveries.js';
+import { approveOn, assertNothingOwed, settingsText } from '../apply/deliveries.js';
 import { LOOK_MS, WAIT_MS_MAX } from '../apply/perform.js';
 import { Session } from '../apply/session.js';
 import { type ClusterContext, messageOf, refused } from '../context.js';
@@ -166,6 +166,7 @@ async function refresh(session: Session, { globals }: ForwardRequest): Promise<A
   const from = session.seen(name)?.epoch;
   if (from === undefined || seen.filter(({ status }) => status).length < wanted.cosigners.length)
     throw refused('A refresh needs every cosigner. See quorumsign status');
+  assertNothingOwed(session);
   const propose = async () => {
     const made = await session.host(name).ask(z.object({ id: z.string(), change: z.string() }), ['keys', 'refresh']);
     return { id: made.id, change: decodeChange(made.change) };

@@ -22,11 +22,21 @@ export function acceptShares(name: string): Step {
   return { kind: 'accept', name, text: 'take its new key shares' };
 }
 
+/** The keys of a delivery that another member has accepted. Nobody can make these shares again. */
+export function owedKeys({ delivery }: Seen, members: readonly Seen[]): string[] {
+  const taken = members.flatMap((each) => [...each.keys, ...(each.delivery?.isAccepted ? each.delivery.keys : [])]);
+  const keys = delivery?.keys ?? [];
+  return keys.every(({ dealing }) => taken.some((key) => key.dealing === dealing))
+    ? keys.map(({ keyId }) => keyId)
+    : [];
+}
+
 /** Finishes a dealing that some members have accepted. No change of epoch can begin before that. */
 export function planDelivered({ seen, steps, refusals }: Draft, epoch: Epoch): void {
   const members = seen.filter((each) => isSameEpoch(each.epoch, epoch));
   const inUse = members.flatMap(({ keys }) => keys);
-  for (const { name, keys, delivery } of members) {
+  for (const machine of members) {
+    const { name, keys } = machine;
     const mixed = keys.find((own) =>
       inUse.some((key) => key.keyId === own.keyId && key.address === own.address && key.dealing !== own.dealing),
     );
@@ -34,8 +44,7 @@ export function planDelivered({ seen, steps, refusals }: Draft, epoch: Epoch): v
       refusals.push(
         `The key shares of ${mixed.keyId} do not fit together. Compare the homes' shares/ with their backups`,
       );
-    if (delivery?.keys.length && delivery.keys.every(({ dealing }) => inUse.some((key) => key.dealing === dealing)))
-      steps.push(acceptShares(name));
+    if (owedKeys(machine, members).length > 0) steps.push(acceptShares(name));
   }
 }
 
