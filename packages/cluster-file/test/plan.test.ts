@@ -167,3 +167,27 @@ describe('a restart', () => {
     expect(turns).toEqual([['alpha'], ['beta'], ['gamma']]);
   });
 });
+
+it('advice to delete, obeyed wherever it is printed, leaves t shares', () => {
+  const side = { keyId: 'side-1', address: 'B'.repeat(40), dealing: 'second' };
+  const states: Partial<Seen>[] = [
+    ...[[KEY, side], [KEY], [side], []].map((keys) => ({ keys })),
+    { keys: [KEY, side], ...STOPPED },
+    { ...EMPTY, hasShares: true },
+  ];
+  const clusters = states.flatMap((alpha) => states.flatMap((beta) => states.map((gamma) => ({ alpha, beta, gamma }))));
+  let advised = 0;
+  for (const machines of clusters) {
+    const lines = [[], ['alpha'], ['beta', 'gamma']]
+      .map((only) => planned(machines, SIDE, only))
+      .flatMap(({ later, refusals }) => [...later, ...refusals])
+      .filter((line) => /empty its|content away/.test(line));
+    if (lines.length === 0) continue;
+    advised++;
+    const homes = Object.entries(machines);
+    const kept = homes.filter(([name]) => !lines.some((line) => line.startsWith(name)));
+    for (const key of homes.flatMap(([, { keys = [] }]) => keys))
+      expect(kept.filter(([, { keys }]) => keys?.includes(key)).length, lines.join('\n')).toBeGreaterThanOrEqual(2);
+  }
+  expect(advised).toBeGreaterThan(0);
+});

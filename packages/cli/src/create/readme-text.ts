@@ -113,7 +113,7 @@ ${cosigners.map(({ id, name }) => `   The machine of shard ${id} has the home ${
 }
 
 function oldShardsText({ threshold }: ClusterPlan): string {
-  return `When the cluster signs: quorumsign keys refresh, and do what it says. Then DESTROY the shards of Horcrux (CHAIN_shard.json), and
+  return `When the cluster signs: quorumsign keys refresh, and do what it says. Back up every home. Then DESTROY the shards of Horcrux (CHAIN_shard.json), and
    the priv_validator_key.json that they were made of, with every copy and backup. New shares do not change that any ${threshold} of
    the old shards are the key.`;
 }

@@ -45,7 +45,7 @@ export async function giveNextKey(
       `${lacking.name} does not show the next key, so do not send the transaction. A key that was removed once is not taken again. See quorumsign keys show`,
     );
   session.context.tell(
-    `Destroy ${keyFile} and its copies when you have the backups. A person who holds one can still sign twice`,
+    `Destroy ${keyFile} and its copies when you have tried a new backup of every cosigner. A person who holds one can still sign twice`,
   );
 }
 

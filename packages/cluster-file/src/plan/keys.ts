@@ -4,7 +4,7 @@
  */
 
 import type { Wanted } from '../file/schema.js';
-import { unsettled } from './quorum.js';
+import { hasWholeQuorum, unsettled } from './quorum.js';
 import { isSameEpoch } from './refusals.js';
 import type { Draft, Epoch, Seen, Step } from './types.js';
 
@@ -69,8 +69,11 @@ export function planKeys(draft: Draft, epoch: Epoch, isWhole: boolean): (machine
       notes.push(
         `${chainId} keeps its key ${address}. ${keyFile} is another key, and is not used. A node with a remote signer makes a dummy key there. Remove keyFile to end this note`,
       );
+    const remedy = hasWholeQuorum(seen)
+      ? ', or stop it and empty its home'
+      : '. Keep every home: too few others show all keys. Without a backup, see docs/operation/one-file.md#if-it-does-not-finish';
     for (const { name } of seen.filter((each) => !keysOf(each).includes(chainId)))
-      later.push(`${name} has no key share of ${chainId}. Copy it from its backup, or stop it and empty its home`);
+      later.push(`${name} has no key share of ${chainId}. Copy it from its backup${remedy}`);
   }
   if (chainIds.length === 0) return keysOf;
   if (!isWhole) {

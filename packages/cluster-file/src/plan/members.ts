@@ -5,7 +5,7 @@
 
 import { leavers, serviceOf, type Wanted } from '../file/schema.js';
 import { planSecrets, startStep } from './homes.js';
-import { unsettled } from './quorum.js';
+import { hasWholeQuorum, unsettled } from './quorum.js';
 import { firstEpoch } from './refusals.js';
 import { emptySettings, isSame, settingsFor } from './settings.js';
 import type { Change, Draft, Epoch, MemberChange, Seen } from './types.js';
@@ -56,7 +56,9 @@ export function planMembers(draft: Draft, from: Epoch, homeless: readonly Seen[]
   for (const { name, admitted } of newcomers)
     if (admitted !== undefined && admitted.id !== known?.id)
       draft.refusals.push(
-        `The home of ${name} is for another change. If no cosigner has approved that one, stop ${name} and empty its home`,
+        hasWholeQuorum(seen) && seen.every(({ underWay }) => underWay?.id !== admitted.id)
+          ? `The home of ${name} is for another change. If no cosigner has approved that one, stop ${name} and empty its home`
+          : `The home of ${name} is for another change, which may need it. Keep it, and see quorumsign members show on each member`,
       );
   const proposer = stayers.find(({ status }) => status !== undefined);
   const missing = [
@@ -81,7 +83,9 @@ export function planMembers(draft: Draft, from: Epoch, homeless: readonly Seen[]
   for (const { name, underWay } of stayers)
     if (known === undefined || underWay?.id !== known.id) steps.push({ kind: 'approve', name, text, change, waitsFor });
   for (const name of [...remove, ...renew])
-    draft.notes.push(`Destroy the old disk of ${name} when the members have changed. It may still have a key share`);
+    draft.notes.push(
+      `Destroy the old disk of ${name} when the members have changed, and quorumsign keys show names every key on each. It may still have a key share`,
+    );
   if (absent.length > 0) later.push(`The members change when the change is approved on ${absent.join(', ')} too`);
   if (absent.length > 0 || !isStarted) return false;
   steps.push({ kind: 'wait', name: '', text: '', waitsFor: 'the change of epoch to end' });

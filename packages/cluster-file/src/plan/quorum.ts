@@ -28,6 +28,20 @@ export function unsettled(draft: Draft, names: readonly string[]): string | unde
   return draft.seen.some(({ underWay }) => underWay) ? 'the change of epoch to end' : undefined;
 }
 
+/**
+ * Whether t running members of the newest epoch each have every key. Only then may a plan advise
+ * emptying the homes that lack something, because the operator may empty all of them at once.
+ */
+export function hasWholeQuorum(seen: readonly Seen[]): boolean {
+  const newest = Math.max(...seen.map(({ epoch }) => epoch?.number ?? 0));
+  const members = seen.filter(({ epoch }) => epoch?.number === newest);
+  const all = seen.flatMap(({ keys }) => keys);
+  const hasAll = ({ keys }: Seen): boolean =>
+    all.every(({ keyId, address }) => keys.some((own) => own.keyId === keyId && own.address === address));
+  const whole = members.filter((each) => each.status !== undefined && hasAll(each));
+  return whole.length >= (members[0]?.epoch?.threshold ?? Infinity);
+}
+
 /** @returns undefined if t others sign every chain that this cosigner signs */
 export function neededFor(draft: Draft, { name, status }: Seen, others: readonly string[]): string | undefined {
   const signed = (of: ReportedStatus | undefined): string[] =>

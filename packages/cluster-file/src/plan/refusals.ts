@@ -2,6 +2,7 @@
 
 import { parseConfig } from '@quorumsign/home';
 import { releaseOf, type Wanted } from '../file/schema.js';
+import { hasWholeQuorum } from './quorum.js';
 import { emptySettings, isSame, settingsFor } from './settings.js';
 import type { Epoch, Seen } from './types.js';
 
@@ -38,7 +39,9 @@ export function homeProblems(wanted: Wanted, seen: readonly Seen[]): string[] {
       return `${name} has release ${newer}, and the file names ${version}. Correct release, or downgrade by hand: docs/operation/stopping-and-upgrading.md`;
     if (machine.delivery?.isAccepted) return [];
     if (!machine.hasStore && (machine.hasShares || status !== undefined))
-      return `${name} has lost its store. If the others sign, stop it and move its home's content away. Otherwise see docs/operation/when-too-few-are-left.md`;
+      return hasWholeQuorum(seen)
+        ? `${name} has lost its store. Stop it and move its home's content away. Keep that until it is a member again, with every key`
+        : `${name} has lost its store. Keep its key shares: too few others run with all keys. Start them, or see docs/operation/when-too-few-are-left.md`;
     if (machine.hasStore && !(machine.settings && machine.ca && (epoch ?? machine.admitted)))
       return `The home of ${name} is not complete. Run quorumsign config check there`;
     const other = seen.find((each) => epoch && each.epoch?.number === epoch.number && !isSameEpoch(each.epoch, epoch));

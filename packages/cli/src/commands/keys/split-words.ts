@@ -33,7 +33,7 @@ export function splitReadme(
   const stopOldSigner = `Stop the old signer of ${namesOf(atOnce)}, and make sure that it never starts again. If it has signed since --state or --floor was taken from it,
    set floor in its entry below to a height above all that any node shows.`;
   const destroyOldKey =
-    'When the cluster signs, destroy the old key and every copy of it: a person who holds one can still sign twice.';
+    "When new blocks have your validator's votes from the cluster, destroy the old key and every copy of it: a person who holds one can still sign twice.";
   const steps = [
     ...(keyWasImported && atOnce.length > 0 ? [stopOldSigner] : []),
     ...(helm
@@ -53,9 +53,9 @@ export function splitReadme(
           `Until now the cluster only stands by for ${namesOf(standing)}. Stop the old signer of each for good, then on one cosigner: ${standing.map(({ keyId }) => `quorumsign resume ${shellWord(keyId)}`).join('\n   ')}\n   ${IF_CHAIN_HALTS}`,
         ]
       : []),
-    ...(keyWasImported ? [destroyOldKey] : []),
     'Back up every home with quorumsign backup, each in a place of its own: t of the backups are the key. Never back up store/.',
-    'Delete this directory.',
+    ...(keyWasImported ? [destroyOldKey] : []),
+    'Delete this directory when quorumsign keys show names each of these keys on every cosigner.',
   ];
   return `Shares of chain ${namesOf(keys)}, one directory for each cosigner.
 

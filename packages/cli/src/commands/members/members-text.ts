@@ -96,6 +96,6 @@ export function endText(
   const rest =
     unreached.length === 0
       ? ''
-      : `\n${unreached.join(', ')} was not reached, and still has its old share: destroy that disk.`;
+      : `\n${unreached.join(', ')} was not reached, and still has its old share: destroy that disk when quorumsign keys show names every key on the members.`;
   return `Over: this cosigner is in epoch ${epoch}, and its old shares of the keys that were passed on are destroyed.${rest}`;
 }

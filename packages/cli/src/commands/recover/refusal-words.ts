@@ -95,7 +95,7 @@ function outsideText(refusal: Extract<RecoveryRefusal, { kind: 'quorum-outside' 
       : `. ${bystanders.join(', ')} cannot take part with the shares that are there: restore a backup of the same epoch as the others in its place, or rename its store/ to store.retired-1`;
   return (
     `${outside.join(', ')} could sign beside the recovered cosigners if their old machines came back: ${threshold} of ${members.join(', ')} are enough${helped}. ` +
-    `Destroy the disks of at least ${atLeast} of them, and name those with --destroyed. A machine that you cannot reach is not destroyed${here}`
+    `Copy their shares/ to an offline place, because they may have a key that is not here. Destroy the disks of at least ${atLeast} of them, and name those with --destroyed. A machine that you cannot reach is not destroyed${here}`
   );
 }
 
