@@ -107,10 +107,16 @@ async function untilConfirmed(session: Session, on: (name: string) => Promise<An
 
 async function makeNextKey(session: Session, request: ForwardRequest): Promise<Answer> {
   const [chainId, keyFile] = [flagOf(request, 'chain-id'), request.keyFile];
+  const args = request.args.filter((each) => each !== '--while-held');
   if (keyFile === undefined) await permitNextKey(session, chainId, 'generate');
-  else await giveNextKey(session, { chainId, keyFile });
+  else await giveNextKey(session, { chainId, keyFile, whileHeld: request.args.includes('--while-held') });
   // With a next key in place, the command only tries the endpoints and prints the transaction.
-  return await runOn(session, best(session), request);
+  const answer = await runOn(session, best(session), { ...request, args });
+  if (!request.args.includes('--while-held') || answer.code !== 0 || request.globals.includes('--output=json'))
+    return answer;
+  const stdout =
+    'Every cosigner has the key. Send no transaction, and keep the key file. Go on with docs/operation/one-file.md#the-wrong-key-was-split';
+  return { ...answer, stdout };
 }
 
 async function permitNextKey(session: Session, chainId: string, nextKey: 'generate' | undefined): Promise<void> {

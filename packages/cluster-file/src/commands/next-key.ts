@@ -12,7 +12,7 @@ import type { Epoch } from '../plan/types.js';
 /** A second run finishes a killed one. @throws HomeError `REFUSED`; KeystoreError, MachineError */
 export async function giveNextKey(
   session: Session,
-  { chainId, keyFile }: { readonly chainId: string; readonly keyFile: string },
+  { chainId, keyFile, whileHeld }: { readonly chainId: string; readonly keyFile: string; readonly whileHeld: boolean },
 ): Promise<void> {
   const [keyId, address] = [nextKeyId(chainId), await addressIn(session.context, keyFile)];
   if (await session.lock()) await session.look();
@@ -23,6 +23,9 @@ export async function giveNextKey(
   if (current.length < seen.length)
     throw refused(`Not every cosigner has a key of ${chainId} that a next one could replace. See quorumsign keys show`);
   if (current.some((key) => key.address === address)) throw refused(`--key is the key that ${chainId} has already`);
+  // The mark knows nothing of this key's votes. The resume that ends the hold brings their floor.
+  if (whileHeld && !seen.every(({ held }) => held.includes(chainId)))
+    throw refused(`Not every cosigner holds ${chainId}, so this key could double sign. Run quorumsign pause first`);
   const other = next.find((key) => key.address !== address);
   if (other !== undefined)
     throw refused(
@@ -44,6 +47,7 @@ export async function giveNextKey(
     throw refused(
       `${lacking.name} does not show the next key, so do not send the transaction. A key that was removed once is not taken again. See quorumsign keys show`,
     );
+  if (whileHeld) return;
   session.context.tell(
     `Destroy ${keyFile} and its copies when you have tried a new backup of every cosigner. A person who holds one can still sign twice`,
   );

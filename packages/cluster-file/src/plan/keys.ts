@@ -50,7 +50,7 @@ export function planDelivered({ seen, steps, refusals }: Draft, epoch: Epoch): v
 
 /** @returns the chains of which a machine has a key share when these steps are done */
 export function planKeys(draft: Draft, epoch: Epoch, isWhole: boolean): (machine: Seen) => string[] {
-  const { wanted, seen, steps, refusals, later, notes } = draft;
+  const { wanted, seen, steps, refusals, later } = draft;
   const inUse = seen.filter((each) => isSameEpoch(each.epoch, epoch)).flatMap(({ keys }) => keys);
   const keysOf = (machine: Seen): string[] => {
     const accepts = steps.some(({ kind, name }) => kind === 'accept' && name === machine.name);
@@ -58,17 +58,12 @@ export function planKeys(draft: Draft, epoch: Epoch, isWhole: boolean): (machine
     return (isSameEpoch(machine.epoch, epoch) ? own : inUse).map(({ keyId }) => keyId);
   };
   const chainIds: string[] = [];
-  for (const { chainId, key, keyOf, keyFile } of wanted.chains) {
+  for (const { chainId, key, keyOf } of wanted.chains) {
     if (key || keyOf) continue;
-    const address = inUse.find(({ keyId }) => keyId === chainId)?.address;
-    if (address === undefined) {
+    if (inUse.every(({ keyId }) => keyId !== chainId)) {
       chainIds.push(chainId);
       continue;
     }
-    if ((wanted.addresses.get(chainId) ?? address) !== address)
-      notes.push(
-        `${chainId} keeps its key ${address}. ${keyFile} is another key, and is not used. A node with a remote signer makes a dummy key there. Remove keyFile to end this note`,
-      );
     const remedy = hasWholeQuorum(seen)
       ? ', or stop it and empty its home'
       : '. Keep every home: too few others show all keys. Without a backup, see docs/operation/one-file.md#if-it-does-not-finish';

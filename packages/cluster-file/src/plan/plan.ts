@@ -10,6 +10,7 @@ import { serviceOf, type Wanted } from '../file/schema.js';
 import { acceptHome, awaitsFirstHome, needsBackupKey, planNewCluster, planPin, startStep } from './homes.js';
 import { acceptShares, planDelivered, planGenerated, planKeys } from './keys.js';
 import { planMembers } from './members.js';
+import { planOtherKeys } from './other-keys.js';
 import { unsettled, wouldResume } from './quorum.js';
 import { homeProblems, identityProblems, settingsProblems, standbyProblems } from './refusals.js';
 import type { Draft, Epoch, Observed, Plan, PlanOptions, Seen } from './types.js';
@@ -25,10 +26,22 @@ export function plan(wanted: Wanted, observed: Observed, options: PlanOptions): 
     ...settingsProblems(wanted),
   ];
   if (refusals.length === 0) refusals.push(...homeProblems(wanted, seen), ...standbyProblems(wanted, seen));
-  const draft: Draft = { wanted, seen, absent, options, away, refusals, steps: [], later: [], notes: [] };
+  const draft: Draft = {
+    wanted,
+    seen,
+    absent,
+    options,
+    away,
+    refusals,
+    steps: [],
+    later: [],
+    notes: [],
+    otherKeys: [],
+  };
   if (refusals.length === 0 && seen.length > 0) planSteps(draft);
   if (refusals.length > 0) return { steps: [], refusals: [...new Set(refusals)], away, later: [], notes: [] };
-  return { steps: draft.steps, refusals, away, later: [...new Set(draft.later)], notes: [...new Set(draft.notes)] };
+  const { steps, later, notes, otherKeys } = draft;
+  return { steps, refusals, away, later: [...new Set(later)], notes: [...new Set(notes)], otherKeys };
 }
 
 function planSteps(draft: Draft): void {
@@ -51,6 +64,7 @@ function planSteps(draft: Draft): void {
     notes.push(...[safetyMarginWarning(wanted.threshold, seen.length) ?? []].flat());
   }
   planGenerated(draft);
+  planOtherKeys(draft);
   for (const machine of seen) planBackup(draft, machine);
   for (const { name, status } of seen)
     for (const { chainId } of status?.badChains ?? [])

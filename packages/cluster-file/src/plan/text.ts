@@ -16,8 +16,9 @@ export function planText(plan: Plan): string {
   const steps = plan.steps.filter(({ kind }) => kind !== 'wait');
   const width = Math.max(HERE.length, ...steps.map(({ name }) => name.length));
   const waitsFor = plan.steps[0]?.waitsFor;
+  const isAsWanted = plan.steps.length === 0 && isComplete(plan) && !plan.otherKeys?.length;
   return [
-    ...(plan.steps.length === 0 && isComplete(plan) ? ['The cluster is as the file says.'] : []),
+    ...(isAsWanted ? ['The cluster is as the file says.'] : []),
     ...(waitsFor === undefined ? [] : [`First wait for ${waitsFor}.`]),
     ...steps.map((step) => stepText(step, width)),
     ...plan.away.map(({ name, reason }) => `AWAY: ${name} (${reason}). A later run catches it up`),

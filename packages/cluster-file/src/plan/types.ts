@@ -77,6 +77,8 @@ export interface Plan {
   /** What the file asks for, and a later run has to do. */
   readonly later: string[];
   readonly notes: string[];
+  /** The chains whose keyFile has another key than the cluster. */
+  readonly otherKeys?: string[];
 }
 
 export interface PlanOptions {
@@ -88,6 +90,7 @@ export interface PlanOptions {
 
 /** A plan while its parts are added. */
 export interface Draft extends Plan {
+  readonly otherKeys: string[];
   readonly wanted: Wanted;
   readonly seen: readonly Seen[];
   /** The cosigners of the file that are away, or left out by `only`. */

@@ -53,7 +53,14 @@ const status = z.object({
   epoch: z.int(),
   peers: fewOf(z.object({ name: word, connected: z.boolean() })),
   chains: z
-    .array(z.object({ chainId: word, address: word.nullable(), pause: z.object({ cause: word }).optional() }))
+    .array(
+      z.object({
+        chainId: word,
+        address: word.nullable(),
+        pause: z.object({ cause: word }).optional(),
+        onChain: z.object({ active: z.boolean().nullable() }).optional(),
+      }),
+    )
     .max(CHAINS_MAX),
   badChains: z
     .array(z.object({ chainId: word }))

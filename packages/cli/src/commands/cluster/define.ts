@@ -58,6 +58,12 @@ export function addClusterFile(
         'keys export does not take --file, because a whole key never travels. Log in to the cosigner that is to stay, and follow docs/operation/back-to-one-signer.md',
       );
     });
+  find(program, 'keys next')
+    .option('--while-held', 'with --key and --file: the key has signed elsewhere, and the cluster holds the chain')
+    .hook('preAction', (command) => {
+      const { whileHeld, key, file } = command.opts();
+      if (whileHeld && !(key && file)) throw usageError('--while-held needs --key and --file');
+    });
   for (const name of FORWARDED)
     find(program, name)
       .option(FILE, 'run it on the machines of this cluster.yaml')

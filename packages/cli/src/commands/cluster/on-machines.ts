@@ -27,17 +27,18 @@ export async function onMachines(
   options: GlobalOptions,
   context: CommandContext,
 ): Promise<ExitCode> {
-  const { file, only, state, chainId, key, neverSigned } = command.opts<{
+  const { file, only, state, chainId, key, neverSigned, whileHeld } = command.opts<{
     file: string;
     only: string[];
     state?: string;
     chainId?: string;
     key?: string;
     neverSigned?: boolean;
+    whileHeld?: boolean;
   }>();
   const keyFile = name === 'keys next' ? key : undefined;
   // The chain's mark knows nothing of what another signer has signed with this key.
-  if (keyFile !== undefined && !neverSigned)
+  if (keyFile !== undefined && !neverSigned && !whileHeld)
     throw usageError(
       `A next key must never have signed on ${chainId}, and no other signer may have it. If that is so, add --never-signed.`,
     );
