@@ -1,6 +1,9 @@
 /** The runner: it observes, plans, takes the first steps, and begins again until no step is left. */
 
+import { existsSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
 import { type ClusterContext, refused } from '../context.js';
+import { ignoreSecrets } from '../file/git-ignore.js';
 import { loadFile, withAddresses } from '../file/load.js';
 import { plan } from '../plan/plan.js';
 import { stepText } from '../plan/text.js';
@@ -35,6 +38,8 @@ export async function planFile(context: ClusterContext, request: PlanRequest): P
 /** @returns the steps that were taken, and what is left. @throws HomeError, KeystoreError, PkiError, MachineError */
 export async function applyFile(context: ClusterContext, request: ApplyRequest): Promise<Plan> {
   const { session, planNow } = await begin(context, request);
+  const { offline, backups, chains } = session.wanted;
+  await ignoreSecrets(context, request.file, [offline, backups, ...chains.map(({ keyFile }) => keyFile)]);
   const approved = new Set<string>();
   const done: Step[] = [];
   let waiting: { readonly sinceMs: number; readonly text: string } | undefined;
@@ -78,6 +83,11 @@ async function begin(
   { file, only, renewCertificates }: PlanRequest,
 ): Promise<{ session: Session; planNow(): Plan }> {
   const session = new Session(context, await withAddresses(context, await loadFile(file)), only);
+  const stray = resolve(dirname(file), '~');
+  if (existsSync(stray))
+    context.tell(
+      `!! ${stray} may have keys and backups: release 0.3.0 took ~ for a name. Move its content into your home directory`,
+    );
   await session.look();
   const renew = renewCertificates ? session.observed.seen.flatMap(({ certificate }) => certificate ?? []) : [];
   const planNow = (): Plan => plan(session.wanted, session.observed, { only, renew, nowMs: context.now().getTime() });

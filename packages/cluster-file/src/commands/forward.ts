@@ -8,6 +8,7 @@ import { approveOn, assertNothingOwed, settingsText } from '../apply/deliveries.
 import { LOOK_MS, WAIT_MS_MAX } from '../apply/perform.js';
 import { Session } from '../apply/session.js';
 import { type ClusterContext, messageOf, refused } from '../context.js';
+import { ignoreSecrets } from '../file/git-ignore.js';
 import { loadFile } from '../file/load.js';
 import { serviceOf } from '../file/schema.js';
 import { NO_ANSWER } from '../machines/machine.js';
@@ -108,6 +109,7 @@ async function untilConfirmed(session: Session, on: (name: string) => Promise<An
 async function makeNextKey(session: Session, request: ForwardRequest): Promise<Answer> {
   const [chainId, keyFile] = [flagOf(request, 'chain-id'), request.keyFile];
   const args = request.args.filter((each) => each !== '--while-held');
+  if (keyFile !== undefined) await ignoreSecrets(session.context, request.file, [keyFile]);
   if (keyFile === undefined) await permitNextKey(session, chainId, 'generate');
   else await giveNextKey(session, { chainId, keyFile, whileHeld: request.args.includes('--while-held') });
   // With a next key in place, the command only tries the endpoints and prints the transaction.

@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
-import { dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { configSchema, HomeError } from '@quorumsign/home';
 import { parseWritten, reportSchema } from '@quorumsign/home/apply';
 import { Document, isMap, isScalar, visit } from 'yaml';
@@ -10,6 +10,7 @@ import { z } from 'zod';
 import { type ClusterContext, refused } from '../context.js';
 import { Host, MachineError } from '../machines/host.js';
 import { isSame } from '../plan/settings.js';
+import { ignoreSecrets } from './git-ignore.js';
 import {
   type ClusterFile,
   type CosignerEntry,
@@ -71,6 +72,13 @@ export async function initFile(context: ClusterContext, request: InitRequest): P
   if (/https?:\/\/[^/\s]+\/\w/.test(text))
     context.tell(`!! A URL in ${file} has a path. If that is a token, keep the file out of Git`);
   await writeFile(join(dirname(file), SCHEMA_FILE), `${JSON.stringify(clusterJsonSchema(), undefined, 2)}\n`);
+  // A key file may get any name, and be committed before the first apply.
+  await ignoreSecrets(
+    context,
+    file,
+    [],
+    ['/offline', '/backups', '/*.json', `!/${SCHEMA_FILE}`, ...(file.endsWith('.json') ? [`!/${basename(file)}`] : [])],
+  );
   await writeFile(file, text, { flag: 'wx' });
 }
 

@@ -2,19 +2,27 @@
 
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
+import { homedir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
 import { loadFrost } from '@quorumsign/frost';
 import { dealKey, type HomeContext, listBackups, readIfWhole, readTextFile } from '@quorumsign/home';
 import { CONFIG_BYTES_MAX, parseWritten } from '@quorumsign/home/apply';
 import { readBackupKey } from '@quorumsign/keystore';
+import { refused } from '../context.js';
 import { clusterSchema, type Wanted } from './schema.js';
 
+const HOME = /^~(?=\/|$)/;
 const BACKUP_KEY = /^(.+)-backup(?:-\w+)?\.key$/;
 
-/** No key is read. @throws HomeError `FILE`, `CONFIG` */
+/** No key is read. @throws HomeError `FILE`, `CONFIG`, `REFUSED` */
 export async function loadFile(path: string): Promise<Wanted> {
   const file = parseWritten(clusterSchema, await readTextFile(path, CONFIG_BYTES_MAX), path);
-  const at = (name: string): string => (isAbsolute(name) ? name : join(dirname(path), name));
+  const at = (name: string): string => {
+    if (HOME.test(name)) return join(homedir(), name.slice(1));
+    if (/^~[^/]+\//.test(name))
+      throw refused(`${path}: only your own home directory can be named with ~. Give the whole path of ${name}`);
+    return isAbsolute(name) ? name : join(dirname(path), name);
+  };
   const beside = (name: string | undefined): string | undefined => name && at(name);
   return {
     ...file,
@@ -25,7 +33,8 @@ export async function loadFile(path: string): Promise<Wanted> {
     cosigners: file.cosigners.map((entry) => ({
       ...entry,
       release: beside(entry.release),
-      home: entry.local ? beside(entry.home) : entry.home,
+      // ssh runs a command in the home directory of its login.
+      home: entry.local ? beside(entry.home) : entry.home?.replace(HOME, '.'),
     })),
     chains: file.chains.map((chain) => ({ ...chain, keyFile: beside(chain.keyFile) })),
     // Named after the cluster, so that an older copy of the file in this directory finds it too.

@@ -1,0 +1,38 @@
+/** The `.gitignore` beside cluster.yaml. It goes into Git itself, so it guards each clone too. */
+
+import { existsSync } from 'node:fs';
+import { appendFile, readFile } from 'node:fs/promises';
+import { dirname, join, relative } from 'node:path';
+import { fileProblem } from '@quorumsign/home';
+import type { ClusterContext } from '../context.js';
+
+/** Secrets by their usual names, wherever they are put. */
+const ALWAYS: readonly string[] = ['priv_validator_key*', '*.key', 'ca-key.pem', '*.tar.age'];
+
+/**
+ * Adds the missing lines, and keeps the operator's own. A failure is only a warning.
+ *
+ * @param paths - secret files and directories. Those outside the file's directory are left out
+ * @param patterns - further lines
+ */
+export async function ignoreSecrets(
+  { tell }: Pick<ClusterContext, 'tell'>,
+  file: string,
+  paths: readonly (string | undefined)[],
+  patterns: readonly string[] = [],
+): Promise<void> {
+  const target = join(dirname(file), '.gitignore');
+  const inside = paths
+    .map((path) => (path === undefined ? '' : relative(dirname(file), path)))
+    .filter((path) => path !== '' && path.split('/')[0] !== '..')
+    .map((path) => `/${path.replace(/[\\*?[ ]/g, '\\$&')}`);
+  try {
+    const lines = (existsSync(target) ? await readFile(target, 'utf8') : '').split(/\r?\n/);
+    const missing = [...new Set([...ALWAYS, ...patterns, ...inside])].filter((line) => !lines.includes(line));
+    if (missing.length === 0) return;
+    await appendFile(target, `${lines.at(-1) === '' ? '' : '\n'}${missing.join('\n')}\n`);
+    tell(`Added keys and backups to ${target}. If you use Git, commit that file too`);
+  } catch (error) {
+    tell(`!! Keep keys and backups out of Git yourself. ${target} cannot be written: ${fileProblem(error)}`);
+  }
+}
