@@ -1,6 +1,8 @@
 // What goes wrong halfway, or is typed wrongly. Each test has a cluster of its own, in standby.
 
 import { createPrivateKey } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { MockChain, MockEndpoint } from '../../../test/support/mock-rpc.mjs';
 import { ALL, PATIENCE } from '../../cli/test/running-cluster.js';
@@ -114,4 +116,27 @@ it("a keyFile of another key than the cluster's is never passed over", async () 
   votes = 'missed';
   await vi.waitFor(() => must('resume'), PATIENCE);
   expect(await lab.cluster.must('beta', 'status')).toContain(right.address);
+});
+
+it('a pending restart holds back no reload', async () => {
+  for (const id of ['side-1', 'side-2']) lab.addChain(id);
+  await lab.apply();
+  await lab.cluster.stopOne('gamma');
+  lab.between = async ({ machine }, pass) => (machine === 'gamma' ? GONE : pass());
+  lab.file.settings = { signing: { deadline: '3s' } };
+  lab.file.remove = { chains: [] };
+  // The first chain goes together with the new setting, and the second one in a later run.
+  for (const id of ['side-2', 'side-1']) {
+    lab.file.chains.pop();
+    lab.file.remove.chains?.push(id);
+    expect((await lab.apply()).later.join()).toContain('alpha has to restart');
+    for (const name of ['alpha', 'beta']) {
+      expect(lab.cluster.cosigner(name)?.status().chains).toHaveLength(lab.file.chains.length);
+      expect(readFileSync(join(lab.cluster.home(name), 'quorumsign.yaml'), 'utf8')).toContain('deadline: 3s');
+    }
+  }
+  await lab.apply({ renewCertificates: true });
+  expect(lab.cluster.log('alpha')).toContain('between cosigners renewed');
+  lab.file.settings = undefined;
+  expect(await lab.apply()).toMatchObject(DONE);
 });

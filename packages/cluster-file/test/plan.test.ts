@@ -191,3 +191,21 @@ it('advice to delete, obeyed wherever it is printed, leaves t shares', () => {
   }
   expect(advised).toBeGreaterThan(0);
 });
+
+describe('a removed chain', () => {
+  const remove = { chains: ['side-1'] };
+
+  it('goes while an upgrade waits', () => {
+    const alpha = {
+      ...listing('alpha', { chainId: 'main-1' }, { chainId: 'side-1' }),
+      ...status('alpha', { others: [] }),
+    };
+    const found = planned({ alpha }, { remove, release: 'quorumsign-2.0.0-linux-x64.tar.gz' }, ['alpha']);
+    expect([kinds(found), written(found)]).toEqual([['settings'], [{ chainId: 'main-1' }]]);
+  });
+
+  it('is named while a cosigner signs it, whatever its file says', () => {
+    const beta = status('beta', { chains: [{ chainId: 'side-1', address: KEY.address }] });
+    expect(planned({ beta }, { remove }).later.join()).toContain('beta STILL SIGNS side-1');
+  });
+});

@@ -33,11 +33,13 @@ export async function giveNextKey(
     );
   // Once a member has accepted a share, the others take only those of the same dealing.
   if (next.length === 0) await deliver(session, { epoch, keys: [{ keyId, keyFile, address }] });
-  for (const { name, delivery } of seen) {
+  for (const { name, delivery, needs, config: text } of seen) {
     const host = session.host(name);
     if (delivery?.keys.some(({ dealing }) => dealing === next[0]?.dealing))
       await host.change({ do: 'accept', run: session.run });
-    await host.must(host.command(['config', 'reload']));
+    // A plain reload is refused while a restart waits.
+    if (needs === 'restart' && text) await host.change({ do: 'settings', run: session.run, text, needs });
+    else await host.must(host.command(['config', 'reload']));
   }
   await session.look();
   const lacking = seen.find(

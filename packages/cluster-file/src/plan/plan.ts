@@ -14,7 +14,16 @@ import { planOtherKeys } from './other-keys.js';
 import { unsettled, wouldResume } from './quorum.js';
 import { homeProblems, identityProblems, settingsProblems, standbyProblems } from './refusals.js';
 import type { Draft, Epoch, Observed, Plan, PlanOptions, Seen } from './types.js';
-import { planBackup, planCertificate, planInstall, planSettings, planUpgrade, runningThen } from './upkeep.js';
+import {
+  planBackup,
+  planCertificate,
+  planInstall,
+  planRemovals,
+  planSettings,
+  planStillSigned,
+  planUpgrade,
+  runningThen,
+} from './upkeep.js';
 
 export function plan(wanted: Wanted, observed: Observed, options: PlanOptions): Plan {
   const isMeant = ({ name }: { name: string }): boolean => !options.only?.length || options.only.includes(name);
@@ -65,6 +74,7 @@ function planSteps(draft: Draft): void {
   }
   planGenerated(draft);
   planOtherKeys(draft);
+  for (const machine of seen) planStillSigned(draft, machine);
   for (const machine of seen) planBackup(draft, machine);
   for (const { name, status } of seen)
     for (const { chainId } of status?.badChains ?? [])
@@ -93,7 +103,9 @@ function planCluster(draft: Draft, newest: Seen, epoch: Epoch): void {
   const names = runningThen(draft);
   const isWhole = names.length === wanted.cosigners.length;
   const keysOf = planKeys(draft, epoch, isWhole && draft.absent.length === 0);
-  for (const machine of upgraded) planSettings(draft, machine, keysOf(machine));
+  for (const machine of running)
+    if (upgraded.includes(machine)) planSettings(draft, machine, keysOf(machine));
+    else planRemovals(draft, machine);
   for (const machine of running) planCertificate(draft, machine);
   const waitsFor = isWhole ? unsettled(draft, names) : undefined;
   if (waitsFor !== undefined) steps.push({ kind: 'wait', name: '', text: '', waitsFor });

@@ -7,8 +7,7 @@ import { configSchema, peerListenOf } from '@quorumsign/home';
 import { type CosignerEntry, hasSecret, type Settings, type Wanted } from '../file/schema.js';
 import type { Epoch } from './types.js';
 
-/** A running cosigner refuses to reload these. */
-export const NEED_A_RESTART: readonly string[] = ['peer', 'raft', 'signing', 'http', 'audit', 'log'];
+export { NEED_A_RESTART } from '@quorumsign/home/apply';
 
 /** @param keyed - the chains of which the home has a key share by then. A chain without any key is left out */
 export function settingsFor(

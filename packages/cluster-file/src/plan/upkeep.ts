@@ -9,6 +9,7 @@ import type { Draft, Seen } from './types.js';
 
 /** A month before the cosigner begins to warn. */
 const RENEW_MS = 60 * 86_400_000;
+const STOP = 'STOP SIGNING, and keep the key shares of';
 
 export function planInstall({ wanted, steps, refusals }: Draft, { name, entry, probe, isRead }: Seen): void {
   const release = releaseOf(wanted, entry);
@@ -78,7 +79,7 @@ export function planSettings(draft: Draft, machine: Seen, keyed: readonly string
   const named = [...new Set([...changed, ...(needsBackupKey(draft, machine) ? ['keys'] : [])])].sort();
   const lines = Object.entries({
     add: added,
-    'STOP SIGNING, and keep the key shares of': removed,
+    [STOP]: removed,
     change: named,
   }).flatMap(([verb, list]) => (list.length === 0 ? [] : `${verb} ${list.join(', ')}`));
   const needs =
@@ -86,6 +87,25 @@ export function planSettings(draft: Draft, machine: Seen, keyed: readonly string
   if (lines.length > 0 || machine.needs === 'reload')
     draft.steps.push({ kind: 'settings', name, text: lines.join('\n') || 'reload its settings', settings, needs });
   if (needs === 'restart' && status !== undefined) planRestart(draft, machine, 'restart with its new settings');
+}
+
+/** A cosigner whose upgrade waits gets no other settings, but every release can drop a chain. */
+export function planRemovals({ wanted, steps, later }: Draft, { name, settings: present }: Seen): void {
+  if (present === undefined) return;
+  later.push(`Added chains and changed settings reach ${name} after its upgrade`);
+  const chains = present.chains.filter(({ chainId }) => !wanted.remove?.chains?.includes(chainId));
+  const settings = { ...present, chains };
+  const { removed } = differences(present, settings);
+  if (removed.length > 0 && chains.length > 0)
+    steps.push({ kind: 'settings', name, text: `${STOP} ${removed.join(', ')}`, settings, needs: 'reload' });
+}
+
+/** Written is not in effect. The cosigner itself says what it signs, and the operator may start another signer next. */
+export function planStillSigned({ wanted, steps, later }: Draft, { name, status }: Seen): void {
+  if (steps.some((step) => step.name === name && ['settings', 'restart'].includes(step.kind))) return;
+  for (const { chainId, pause } of status?.chains ?? [])
+    if (!pause && wanted.remove?.chains?.includes(chainId))
+      later.push(`${name} STILL SIGNS ${chainId}. Start no other signer before quorumsign pause has succeeded for it`);
 }
 
 export function planCertificate({ wanted, options, steps, later }: Draft, machine: Seen): void {

@@ -15,4 +15,5 @@ export {
   reportSchema,
 } from './messages.js';
 export { doPart } from './part.js';
+export { NEED_A_RESTART } from './running.js';
 export { holdTether, PING } from './tether.js';

@@ -7,11 +7,19 @@ import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { adminRequest, ConsoleError } from '@quorumsign/console';
 import { removePrivate, replacePrivateFile } from '@quorumsign/keystore';
+import { stringify } from 'yaml';
 import { z } from 'zod';
+import { CONFIG_BYTES_MAX, parseWritten } from '../config/parse-config.js';
+import { configSchema } from '../config/schema.js';
 import { HomeError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
+import { readTextFile } from '../text-file.js';
 
+/** A running cosigner refuses to reload these. */
+export const NEED_A_RESTART: readonly string[] = ['peer', 'raft', 'signing', 'http', 'audit', 'log'];
 const NOTE = 'apply.pending';
+/** While a restart waits: the last quorumsign.yaml that needed none. Its first line names the start. */
+const STARTED = 'apply.started';
 /** A reload opens each new key share. */
 const ANSWER_MS_MAX = 60_000;
 const NEEDS = ['reload', 'restart'] as const;
@@ -38,14 +46,46 @@ export async function readNeed(home: string): Promise<Need | undefined> {
   return NEEDS.find((need) => note === `${need} ${started}`);
 }
 
-/** Reloads after `write`, unless a restart is needed. @throws as `askCosigner` */
+/**
+ * Reloads after `write`. If some settings wait for a restart, all the others still take effect.
+ *
+ * @throws as `askCosigner`
+ */
 export async function changeFiles(home: string, wanted: Need, write: () => Promise<unknown>): Promise<void> {
-  const need = (await readNeed(home)) === 'restart' ? 'restart' : wanted;
-  await replacePrivateFile(join(home, NOTE), `${need} ${await startOf(home)}`);
+  const start = await startOf(home);
+  const note = (need: Need): Promise<void> => replacePrivateFile(join(home, NOTE), `${need} ${start}`);
+  const before = await readFile(join(home, STARTED), 'utf8').catch(() => '');
+  let started = before.startsWith(`# ${start}\n`) ? before : undefined;
+  if (started === undefined && (wanted === 'restart' || (await readNeed(home)) === 'restart')) {
+    started = `# ${start}\n${await readTextFile(homePaths(home).config, CONFIG_BYTES_MAX)}`;
+    await replacePrivateFile(join(home, STARTED), started);
+  }
+  await note('reload');
   await write();
-  if (need === 'restart') return;
-  await askCosigner(home, '/config/reload');
-  await removePrivate([join(home, NOTE)]);
+  try {
+    await askCosigner(home, '/config/reload');
+  } catch (error) {
+    if (started === undefined || !(error instanceof HomeError)) throw error;
+    return await reloadBeside(home, started).finally(() => note('restart'));
+  }
+  await removePrivate([join(home, NOTE), join(home, STARTED)]);
+}
+
+/**
+ * A cosigner refuses a whole file for one setting that needs a restart. So the file has those
+ * settings as at the start while it is read. After a kill in between, the next plan writes it again.
+ */
+async function reloadBeside(home: string, started: string): Promise<void> {
+  const { config } = homePaths(home);
+  const text = await readTextFile(config, CONFIG_BYTES_MAX);
+  const old = parseWritten(configSchema, started, STARTED);
+  const fixed = Object.fromEntries(NEED_A_RESTART.map((key) => [key, Reflect.get(old, key)]));
+  await replacePrivateFile(config, stringify({ ...parseWritten(configSchema, text, config), ...fixed }));
+  try {
+    await askCosigner(home, '/config/reload');
+  } finally {
+    await replacePrivateFile(config, text);
+  }
 }
 
 /** Each start makes the socket anew. */
