@@ -1,6 +1,8 @@
 // One mutation for each safety rule of docs/internals/safety.md: the code that keeps the rule, the
 // code without the rule, and the test that must then fail.
 
+import { CLUSTER_FILE_MUTANTS } from './cluster-file.mjs';
+
 const RELEASE = 'packages/cosigner/src/core/signer/share-release.ts';
 const REPORTS = 'packages/cosigner/src/core/coordinator/mark-reports.ts';
 const REQUESTS = 'packages/cosigner/src/core/requests/requests.ts';
@@ -10,6 +12,7 @@ const NONCE_USE = 'packages/cosigner/src/core/signer/nonce-use.ts';
 const RULE = 'packages/sign-state/src/rule.ts';
 
 export const MUTANTS = [
+  ...CLUSTER_FILE_MUTANTS,
   {
     rule: 'the rule: other bytes at one HRS are denied',
     file: RULE,

@@ -107,11 +107,14 @@ it("a keyFile of another key than the cluster's is never passed over", async () 
   const next = [`--key=${right.keyFile}`, '--while-held'];
   await expect(must('keys next', ...next)).rejects.toThrow('Run quorumsign pause first');
   await must('pause');
+  const validators = [{ address: right.address, voting_power: '10' }];
+  mock.faults = { results: { validators: { block_height: `${chain.height}`, total: '1', validators } } };
   await must('keys next', ...next);
   await must('keys switch', '--height=now');
   await must('keys remove', `--address=${key.address}`, '--without-votes');
   expect(planText(await lab.plan())).toBe('The cluster is as the file says.');
   expect(lab.told).not.toContain('Destroy');
+  mock.faults = {};
   await expect(must('resume')).rejects.toThrow('still signs');
   votes = 'missed';
   await vi.waitFor(() => must('resume'), PATIENCE);

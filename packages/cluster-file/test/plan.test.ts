@@ -1,69 +1,31 @@
 // Each guard of the planner by itself, on machines that are only data.
 
+import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { describe, expect, it } from 'vitest';
-import type { Settings, Wanted } from '../src/file/schema.js';
-import { plan } from '../src/plan/plan.js';
-import { firstEpoch } from '../src/plan/refusals.js';
-import { emptySettings } from '../src/plan/settings.js';
 import { stopBySeconds } from '../src/plan/turns.js';
-import type { Plan, Seen } from '../src/plan/types.js';
+import type { Seen } from '../src/plan/types.js';
+import {
+  CA,
+  EMPTY,
+  EPOCH,
+  entryOf,
+  KEY,
+  kinds,
+  listing,
+  MAIN,
+  machine,
+  NAMES,
+  planned,
+  refusal,
+  SIDE,
+  STOPPED,
+  type Status,
+  status,
+  WANTED,
+  written,
+} from './planned.js';
 
-const NAMES = ['alpha', 'beta', 'gamma'];
-const CA = '-----BEGIN CERTIFICATE-----a-----END CERTIFICATE-----';
-const KEY = { keyId: 'main-1', address: 'A'.repeat(40), dealing: 'first' };
-const MAIN = { chainId: 'main-1', keyFile: 'main.json' };
-const entryOf = (name: string) => ({ name, ssh: name, address: `${name}.example:7070` });
-const WANTED: Wanted = {
-  cluster: 'lab',
-  threshold: 2,
-  cosigners: NAMES.map(entryOf),
-  chains: [MAIN],
-  offline: 'offline',
-  pin: { file: 'lab.ca.pem', ca: CA },
-  hasCaKey: true,
-  addresses: new Map([
-    ['main-1', KEY.address],
-    ['side-1', 'B'.repeat(40)],
-  ]),
-  backupKeys: [],
-  fetched: [],
-};
-const EPOCH = firstEpoch(WANTED);
-const SIDE = { chains: [MAIN, { chainId: 'side-1', keyFile: 'side.json' }] };
-const STOPPED = { status: undefined };
-const EMPTY = { ...STOPPED, hasStore: false, hasShares: false, epoch: undefined, settings: undefined, keys: [] };
-type Status = NonNullable<Seen['status']>;
-
-function status(cosigner: string, more: Partial<Status> = {}): { status: Status } {
-  const peers = NAMES.map((name) => ({ name, connected: true }));
-  const chains = [{ chainId: 'main-1', address: KEY.address }];
-  const own = { cluster: 'lab', cosigner, version: '1.0.0', ready: true, role: 'follower', epoch: 1, peers, chains };
-  return { status: { ...own, others: NAMES.map((name) => ({ name, status: own })), ...more } };
-}
-
-function listing(name: string, ...chains: Settings['chains']): { settings: Settings } {
-  return { settings: { ...emptySettings(WANTED, entryOf(name), EPOCH), chains } };
-}
-
-function machine(name: string, seconds = 0): Seen {
-  return {
-    ...{ name, entry: entryOf(name), ca: CA, epoch: EPOCH, keys: [KEY], held: [], formerMembers: [], proposals: [] },
-    ...{ isRead: true, hasStore: true, hasShares: true, isEncrypted: true },
-    probe: { id: name, linked: '', seconds, has: { release: true, user: true, files: true } },
-    ...listing(name, { chainId: 'main-1' }),
-    ...status(name),
-  };
-}
-
-function planned(machines: Record<string, Partial<Seen>>, file: Partial<Wanted> = {}, only: string[] = []): Plan {
-  const wanted = { ...WANTED, ...file };
-  const seen = wanted.cosigners.map(({ name }) => ({ ...machine(name), ...machines[name] }));
-  return plan(wanted, { seen, away: [], unreadable: [] }, { nowMs: 0, only });
-}
-
-const kinds = ({ steps }: Plan) => steps.flatMap(({ kind }) => (kind === 'wait' ? [] : kind));
-const written = ({ steps }: Plan) => steps.flatMap((step) => ('settings' in step ? [step.settings.chains] : []))[0];
-const refusal = ({ refusals, steps }: Plan) => (steps.length === 0 ? refusals.join() : 'it has steps');
+const BACKUP_KEY = await identityToRecipient(await generateX25519Identity());
 
 it('a cluster that is as the file says gets no step', () => {
   expect(planned({})).toMatchObject({ steps: [], refusals: [], later: [] });
@@ -168,6 +130,71 @@ describe('a restart', () => {
   });
 });
 
+describe('a removed chain', () => {
+  const remove = { chains: ['side-1'] };
+
+  it('goes while an upgrade waits', () => {
+    const alpha = {
+      ...listing('alpha', { chainId: 'main-1' }, { chainId: 'side-1' }),
+      ...status('alpha', { others: [] }),
+    };
+    const found = planned({ alpha }, { remove, release: 'quorumsign-2.0.0-linux-x64.tar.gz' }, ['alpha']);
+    expect([kinds(found), written(found)]).toEqual([['settings'], [{ chainId: 'main-1' }]]);
+  });
+
+  it('is named while a cosigner signs it, whatever its file says', () => {
+    const beta = status('beta', { chains: [{ chainId: 'side-1', address: KEY.address }] });
+    expect(planned({ beta }, { remove }).later.join()).toContain('beta STILL SIGNS side-1');
+  });
+});
+
+it.each<[string, Partial<Seen>]>([
+  ['are one machine', { probe: machine('alpha').probe }],
+  ['are one machine', { homeKey: 'of alpha' }],
+  ['has the home of gamma', listing('gamma', { chainId: 'main-1' })],
+  ['in the cluster "other"', { settings: { ...listing('beta', { chainId: 'main-1' }).settings, cluster: 'other' } }],
+  ['of another cluster', { ca: CA.replace('a', 'b') }],
+  ['report different members', { epoch: { ...EPOCH, threshold: 3 } }],
+  ['has release 1.1.0', status('beta', { version: '1.1.0' })],
+])('a machine is refused with %j', (text, beta) => {
+  const release = 'quorumsign-1.0.0-linux-x64.tar.gz';
+  expect(refusal(planned({ alpha: { homeKey: 'of alpha' }, beta }, { release }))).toContain(text);
+});
+
+it('a new cluster needs every machine, and no trace of an earlier one', () => {
+  const [empty, pin] = [
+    { alpha: EMPTY, beta: EMPTY, gamma: EMPTY },
+    { file: 'lab.ca.pem', ca: undefined },
+  ];
+  expect(kinds(planned(empty, { pin }))).toContain('deal');
+  expect(refusal(planned(empty, { pin }, ['alpha', 'beta']))).toContain('needs every machine');
+  const fetched = [{ cosigner: 'alpha', content: 'old' }];
+  expect(refusal(planned(empty, { pin, backups: 'backups', fetched }))).toContain('was made before');
+});
+
+it.each([
+  ['alpha', 'new', []],
+  ['alpha', 'old', ['backup']],
+  ['beta', 'new', ['backup']],
+])('a backup of %s with %s content leaves alpha the steps %j', (cosigner, content, steps) => {
+  const settings = { ...listing('alpha', { chainId: 'main-1' }).settings, keys: { backup: [BACKUP_KEY] } };
+  const file = { backups: 'backups', fetched: [{ cosigner, content }] };
+  expect(kinds(planned({ alpha: { settings, backup: 'new' } }, file, ['alpha']))).toEqual(steps);
+});
+
+it.each([
+  [{}, 0],
+  [{ pause: { cause: 'standby' } }, 1],
+  [{ onChain: { active: false } }, 1],
+])('another key in keyFile of a chain with %j leaves %i job for later', (more, count) => {
+  const alpha = {
+    ...status('alpha', { chains: [{ chainId: 'main-1', address: KEY.address, ...more }] }),
+    needs: 'reload',
+  } as const;
+  const found = planned({ alpha }, { addresses: new Map([['main-1', 'C'.repeat(40)]]) }, ['alpha']);
+  expect([found.later.length, found.otherKeys, kinds(found)]).toEqual([count, ['main-1'], ['settings']]);
+});
+
 it('advice to delete, obeyed wherever it is printed, leaves t shares', () => {
   const side = { keyId: 'side-1', address: 'B'.repeat(40), dealing: 'second' };
   const states: Partial<Seen>[] = [
@@ -190,22 +217,4 @@ it('advice to delete, obeyed wherever it is printed, leaves t shares', () => {
       expect(kept.filter(([, { keys }]) => keys?.includes(key)).length, lines.join('\n')).toBeGreaterThanOrEqual(2);
   }
   expect(advised).toBeGreaterThan(0);
-});
-
-describe('a removed chain', () => {
-  const remove = { chains: ['side-1'] };
-
-  it('goes while an upgrade waits', () => {
-    const alpha = {
-      ...listing('alpha', { chainId: 'main-1' }, { chainId: 'side-1' }),
-      ...status('alpha', { others: [] }),
-    };
-    const found = planned({ alpha }, { remove, release: 'quorumsign-2.0.0-linux-x64.tar.gz' }, ['alpha']);
-    expect([kinds(found), written(found)]).toEqual([['settings'], [{ chainId: 'main-1' }]]);
-  });
-
-  it('is named while a cosigner signs it, whatever its file says', () => {
-    const beta = status('beta', { chains: [{ chainId: 'side-1', address: KEY.address }] });
-    expect(planned({ beta }, { remove }).later.join()).toContain('beta STILL SIGNS side-1');
-  });
 });

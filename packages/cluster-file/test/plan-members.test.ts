@@ -1,0 +1,67 @@
+// Which changes of the members a plan approves.
+
+import { expect, it } from 'vitest';
+import { isWantedChange } from '../src/plan/members.js';
+import type { Change } from '../src/plan/types.js';
+import { EMPTY, EPOCH, entryOf, kinds, planned, refusal, STOPPED, WANTED } from './planned.js';
+
+const cosigners = WANTED.cosigners.with(2, { ...entryOf('delta'), replaces: 'gamma' });
+const DELTA = { name: 'delta', identifier: 4, address: entryOf('delta').address };
+const members = EPOCH.members.with(2, DELTA);
+
+/** The planner reads no other field. */
+function change(more: object = {}, id = 'wanted'): Change {
+  return {
+    id,
+    change: { cluster: 'lab', from: new Uint8Array(), epoch: 2, threshold: 2, members, ...more },
+  } as unknown as Change;
+}
+
+it.each<[string, object]>([
+  ['another cluster', { cluster: 'other' }],
+  ['another epoch', { from: Uint8Array.of(1) }],
+  ['another threshold', { threshold: 3 }],
+  ['a further member', { members: [...members, { ...DELTA, name: 'stranger', identifier: 5 }] }],
+  ['another address of the newcomer', { members: members.with(2, { ...DELTA, address: 'stranger.example:1' }) }],
+  ["a leaver's share for the newcomer", { members: members.with(2, { ...DELTA, identifier: 3 }) }],
+  ['a stayer that is renewed', { members: members.with(1, { ...DELTA, name: 'beta', identifier: 5 }) }],
+])('a proposal with %s is not the wanted change', (_what, more) => {
+  const difference = { from: EPOCH, add: ['delta'], renew: [], remove: ['gamma'] };
+  const verdicts = [change(), change(more)].map((each) => isWantedChange({ ...WANTED, cosigners }, difference, each));
+  expect(verdicts).toEqual([true, false]);
+});
+
+it('a change that a machine has is approved only if the file asks for it', () => {
+  const other = change({ threshold: 3 }, 'other');
+  const delta = (admitted: Change) => ({ epoch: undefined, keys: [], admitted });
+  expect(kinds(planned({ delta: delta(change()) }, { cosigners }))).toEqual(['approve', 'approve']);
+  expect(refusal(planned({ delta: delta(change()), beta: { underWay: other } }, { cosigners }))).toContain(
+    'has approved another change',
+  );
+  expect(refusal(planned({ delta: delta(other) }, { cosigners }))).toContain('empty its home');
+  for (const beta of [STOPPED, { underWay: other }])
+    expect(refusal(planned({ delta: delta(other), beta }, { cosigners }))).toContain('Keep it');
+});
+
+it('a proposal admits an empty machine only once', () => {
+  const { steps } = planned({ alpha: { proposals: [change()] }, delta: EMPTY }, { cosigners });
+  expect(steps.find(({ kind }) => kind === 'admit')).toMatchObject({ change: { known: undefined } });
+});
+
+it('an old file brings back no member, home or threshold', () => {
+  expect(refusal(planned({ alpha: { formerMembers: ['delta'] }, delta: EMPTY }, { cosigners }))).toContain(
+    'former member',
+  );
+  const renewed = { ...EPOCH, number: 2, name: 'ab', members: members.with(2, { ...DELTA, name: 'gamma' }) };
+  expect(refusal(planned({ alpha: { epoch: renewed } }))).toContain('replaced since');
+  expect(refusal(planned({ alpha: { epoch: { ...EPOCH, threshold: 3 } } }, {}, ['alpha']))).toContain('is lower');
+});
+
+it('no threshold is raised until every machine is needed', () => {
+  expect(refusal(planned({}, { threshold: 3 }))).toContain('one machine that fails');
+});
+
+it('nothing restarts during a change of epoch', () => {
+  const { steps } = planned({ alpha: { needs: 'restart' }, beta: { underWay: change() } });
+  expect(steps[0]).toMatchObject({ kind: 'restart', waitsFor: 'the change of epoch to end' });
+});

@@ -1,0 +1,69 @@
+/** Machines that are only data, for the planner. */
+
+import type { Settings, Wanted } from '../src/file/schema.js';
+import { plan } from '../src/plan/plan.js';
+import { firstEpoch } from '../src/plan/refusals.js';
+import { emptySettings } from '../src/plan/settings.js';
+import type { Plan, Seen } from '../src/plan/types.js';
+
+export const NAMES = ['alpha', 'beta', 'gamma'];
+export const CA = '-----BEGIN CERTIFICATE-----a-----END CERTIFICATE-----';
+export const KEY = { keyId: 'main-1', address: 'A'.repeat(40), dealing: 'first' };
+export const MAIN = { chainId: 'main-1', keyFile: 'main.json' };
+export const entryOf = (name: string) => ({ name, ssh: name, address: `${name}.example:7070` });
+export const WANTED: Wanted = {
+  cluster: 'lab',
+  threshold: 2,
+  cosigners: NAMES.map(entryOf),
+  chains: [MAIN],
+  offline: 'offline',
+  pin: { file: 'lab.ca.pem', ca: CA },
+  hasCaKey: true,
+  addresses: new Map([
+    ['main-1', KEY.address],
+    ['side-1', 'B'.repeat(40)],
+  ]),
+  backupKeys: [],
+  fetched: [],
+};
+export const EPOCH = firstEpoch(WANTED);
+export const SIDE = { chains: [MAIN, { chainId: 'side-1', keyFile: 'side.json' }] };
+export const STOPPED = { status: undefined };
+export const EMPTY = { ...STOPPED, hasStore: false, hasShares: false, epoch: undefined, settings: undefined, keys: [] };
+export type Status = NonNullable<Seen['status']>;
+
+export function status(cosigner: string, more: Partial<Status> = {}): { status: Status } {
+  const peers = NAMES.map((name) => ({ name, connected: true }));
+  const chains = [{ chainId: 'main-1', address: KEY.address }];
+  const own = { cluster: 'lab', cosigner, version: '1.0.0', ready: true, role: 'follower', epoch: 1, peers, chains };
+  return { status: { ...own, others: NAMES.map((name) => ({ name, status: own })), ...more } };
+}
+
+export function listing(name: string, ...chains: Settings['chains']): { settings: Settings } {
+  return { settings: { ...emptySettings(WANTED, entryOf(name), EPOCH), chains } };
+}
+
+export function machine(name: string, seconds = 0): Seen {
+  return {
+    ...{ name, entry: entryOf(name), ca: CA, epoch: EPOCH, keys: [KEY], held: [], formerMembers: [], proposals: [] },
+    ...{ isRead: true, hasStore: true, hasShares: true, isEncrypted: true },
+    probe: { id: name, linked: '', seconds, has: { release: true, user: true, files: true } },
+    ...listing(name, { chainId: 'main-1' }),
+    ...status(name),
+  };
+}
+
+export function planned(
+  machines: Record<string, Partial<Seen>>,
+  file: Partial<Wanted> = {},
+  only: string[] = [],
+): Plan {
+  const wanted = { ...WANTED, ...file };
+  const seen = wanted.cosigners.map(({ name }) => ({ ...machine(name), ...machines[name] }));
+  return plan(wanted, { seen, away: [], unreadable: [] }, { nowMs: 0, only });
+}
+
+export const kinds = ({ steps }: Plan) => steps.flatMap(({ kind }) => (kind === 'wait' ? [] : kind));
+export const written = ({ steps }: Plan) =>
+  steps.flatMap((step) => ('settings' in step ? [step.settings.chains] : []))[0];
+export const refusal = ({ refusals, steps }: Plan) => (steps.length === 0 ? refusals.join() : 'it has steps');
