@@ -186,6 +186,16 @@ const CLUSTER_FILE = [
     'mishaps',
     ['a pending restart holds back no reload', 'reloadBeside(home, started).finally', 'Promise.resolve().finally'],
   ],
+  [
+    'cluster-file/src/commands/pause-homes',
+    'pause-homes',
+    ['a pause needs t homes', 'stored.length < epoch.threshold', 'false'],
+    ['paused homes are of the newest epoch', 'isSameEpoch(machine.epoch, epoch)', 'true'],
+    ['paused homes have one reset number', 'resetOf(machine) === reset', 'true'],
+    ['a refusal is no pause', '!isUnconfirmed(answer)', 'false'],
+    ['a pause is on the disk', '!held.includes(chainId)', 'false'],
+    ['a pause prints the highest state', 'compareHrs(b, a)', 'compareHrs(a, b)'],
+  ],
 ];
 
 const BACKUPS = [

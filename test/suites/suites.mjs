@@ -117,7 +117,7 @@ export const SUITES = [
   {
     name: 'cluster-file',
     shows: '`cluster apply` with kills, old files and faulty machines',
-    both: [600, 'npm run test:cluster-file'],
+    both: [900, 'npm run test:cluster-file'],
   },
   {
     name: 'apply',
@@ -150,7 +150,7 @@ export const SUITES = [
     name: 'mutants',
     shows: 'each safety rule has a test that fails without it',
     short: [600, 'npm run test:mutants -- mark'],
-    long: [3600, 'npm run test:mutants'],
+    long: [5400, 'npm run test:mutants'],
   },
   {
     name: 'stryker',

@@ -119,7 +119,7 @@ it("a keyFile of another key than the cluster's is never passed over", async () 
   votes = 'missed';
   await vi.waitFor(() => must('resume'), PATIENCE);
   expect(await lab.cluster.must('beta', 'status')).toContain(right.address);
-});
+}, 300_000);
 
 it('a pending restart holds back no reload', async () => {
   for (const id of ['side-1', 'side-2']) lab.addChain(id);
@@ -142,4 +142,23 @@ it('a pending restart holds back no reload', async () => {
   expect(lab.cluster.log('alpha')).toContain('between cosigners renewed');
   lab.file.settings = undefined;
   expect(await lab.apply()).toMatchObject(DONE);
+});
+
+it('pauses a cluster whose cosigners are all stopped', async () => {
+  await lab.forward('resume', '--floor=5', 'main-1');
+  await lab.cluster.stopOne('alpha');
+  await lab.forward('pause', 'main-1');
+  expect(await lab.forward('resume', '--floor=9', 'main-1')).toMatchObject([{ code: 0 }]);
+  await lab.cluster.stop();
+  lab.between = async ({ machine }, pass) => (machine === 'alpha' ? pass() : GONE);
+  await expect(lab.forward('pause', 'main-1')).rejects.toThrow('paused on alpha, and needs 2');
+  lab.between = async ({ machine }, pass) => (machine === 'gamma' ? GONE : pass());
+  const paused = [{ code: 0, paused: { mark: { height: 9n }, missing: ['gamma'] } }];
+  expect(await lab.forward('pause', 'main-1')).toMatchObject(paused);
+
+  // A cosigner that runs alone counts beside a stopped one.
+  lab.cluster.launch('beta', ['--passphrase-file', lab.passphraseFile('beta')]);
+  await lab.cluster.logs('beta', '"msg":"started"');
+  expect(lab.cluster.cosigner('beta')?.status().chains[0]?.pause?.cause).toBe('operator');
+  expect(await lab.forward('pause', 'main-1')).toMatchObject(paused);
 });

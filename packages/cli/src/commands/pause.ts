@@ -25,6 +25,19 @@ async function pauseCluster(chainId: string, options: GlobalOptions, context: Co
   const answer = await ask(options, { method: 'POST', path: '/pause', body: { chainId }, timeoutMs: ANSWER_MS_MAX });
   const { mark: record, missing } = pausedSchema.parse(answer);
   const mark = record === null ? undefined : decodeMarkRecord(Buffer.from(record, 'base64'));
+  printPaused({ chainId, mark, missing }, options, context);
+}
+
+/** For a pause that t members have stored. `missing` names the others. */
+export function printPaused(
+  {
+    chainId,
+    mark,
+    missing,
+  }: { readonly chainId: string; readonly mark: MarkRecord | undefined; readonly missing: readonly string[] },
+  options: GlobalOptions,
+  context: CommandContext,
+): void {
   const state = handOverStates(mark);
   const away = `Not stored on ${missing.join(' and ')}, but too few cosigners are left to sign. They pause when they hear of it.`;
   printAnswer(context, options, {

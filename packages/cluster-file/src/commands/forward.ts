@@ -17,8 +17,9 @@ import { identityProblems } from '../plan/refusals.js';
 import type { Seen } from '../plan/types.js';
 import { tellWhetherReleased } from './lost-resume.js';
 import { giveNextKey } from './next-key.js';
+import { hasTooFewRunning, pauseHomes } from './pause-homes.js';
 import { recover } from './recover.js';
-import { type Answer, type ForwardRequest, flagOf, isUnclear, READS, runOn } from './request.js';
+import { type Answer, type ForwardRequest, flagOf, isUnclear, isUnconfirmed, READS, runOn } from './request.js';
 
 /** After these, votes are missed until the operator's next step. */
 const URGENT: readonly string[] = ['pause', 'resume', 'recover'];
@@ -60,6 +61,7 @@ async function runCommand(session: Session, request: ForwardRequest): Promise<An
     case 'keys show':
       return await Promise.all(session.hosts.map(({ name }) => on(name)));
     case 'pause':
+      return [await (hasTooFewRunning(session) ? pauseHomes(session, request) : untilConfirmed(session, on))];
     case 'resume':
       return [await untilConfirmed(session, on)];
     case 'keys generate':
@@ -101,8 +103,7 @@ function best(session: Session): string {
 async function untilConfirmed(session: Session, on: (name: string) => Promise<Answer>): Promise<Answer> {
   let answer = await on(best(session));
   for (const name of ranked(session).slice(1))
-    if (answer.code !== 0 && /\bUNCONFIRMED\b/.test(answer.stderr) && session.seen(name)?.status)
-      answer = await on(name);
+    if (isUnconfirmed(answer) && session.seen(name)?.status) answer = await on(name);
   return answer;
 }
 

@@ -1,6 +1,7 @@
 /** A command that the operator has given with `--file`, and how it runs on one machine. */
 
 import { parseDurationMs, shellWord } from '@quorumsign/home';
+import type { MarkRecord } from '@quorumsign/sign-state';
 import type { Session } from '../apply/session.js';
 import { NO_ANSWER, type Outcome } from '../machines/machine.js';
 
@@ -31,6 +32,8 @@ export interface ForwardRequest {
 
 export interface Answer extends Outcome {
   readonly name: string;
+  /** In place of the output, for a pause whose homes were counted on this computer. */
+  readonly paused?: { readonly chainId: string; readonly mark: MarkRecord | undefined; readonly missing: string[] };
 }
 
 /** If a change gets no clear answer, the operator is told what is known of it. */
@@ -66,6 +69,11 @@ export async function runOn(session: Session, name: string, request: ForwardRequ
   } finally {
     for (const remove of listeners) remove?.();
   }
+}
+
+/** This cosigner has done its part, and too few others have. */
+export function isUnconfirmed({ code, stderr }: Outcome): boolean {
+  return code !== 0 && /\bUNCONFIRMED\b/.test(stderr);
 }
 
 export function isUnclear({ code }: Outcome): boolean {

@@ -57,6 +57,13 @@ const status = z.object({
       z.object({
         chainId: word,
         address: word.nullable(),
+        height: z
+          .string()
+          .regex(/^\d{1,19}$/)
+          .nullish(),
+        round: z.int().nullish(),
+        step: z.enum(['proposal', 'prevote', 'precommit']).nullish(),
+        resetNumber: z.int().optional(),
         pause: z.object({ cause: word }).optional(),
         onChain: z.object({ active: z.boolean().nullable() }).optional(),
       }),
@@ -93,6 +100,11 @@ export const reportSchema = z.object({
   keys: z.array(key).max(KEYS_MAX).default([]),
   /** The chains that this home would not sign after a start. */
   held: z.array(word).max(KEYS_MAX).default([]),
+  /** The chains that have begun again. */
+  resets: z
+    .array(z.object({ chainId: word, resetNumber: z.int() }))
+    .max(KEYS_MAX)
+    .optional(),
   delivery: z
     .object({
       isAccepted: z.boolean(),

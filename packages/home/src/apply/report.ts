@@ -76,6 +76,7 @@ async function readEpoch(home: string): Promise<Partial<HomeReport>> {
     formerMembers: [...new Set([...config.cosigners, ...earlier].map(({ name }) => name))],
     keys,
     held: (snapshot?.standings ?? []).flatMap(({ chainId, hold }) => (hold === undefined ? [] : chainId)),
+    resets: snapshot?.standings?.flatMap(({ chainId, life }) => (life > 0 ? { chainId, resetNumber: life } : [])),
     backup: snapshot && contentName(snapshot, { recipients: config.keys.backup }),
   };
 }

@@ -7,6 +7,7 @@ import { type CommandContext, type GlobalOptions, printAnswer, withoutControls }
 import { CliError, usageError } from '../../errors.js';
 import { EXIT_FAILED, EXIT_OK, EXIT_UNREACHABLE, type ExitCode } from '../../exit-code.js';
 import { confirm } from '../confirm.js';
+import { printPaused } from '../pause.js';
 import { riskOfResume, WAITING, waitsForBlocks } from '../resume.js';
 import { doctorText } from './doctor-text.js';
 import { clusterContext } from './file-commands.js';
@@ -58,6 +59,7 @@ export async function onMachines(
       if (name === 'resume' && waitsForBlocks(command.opts())) context.stderr.write(WAITING);
     },
     show: (given, isEach) => {
+      if (given[0]?.paused) return printPaused(given[0].paused, options, context);
       // A machine repeats what was said here before it was asked.
       const answers = given.map((each) => ({
         ...each,
