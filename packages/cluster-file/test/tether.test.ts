@@ -12,16 +12,17 @@ describe('a tethered command', () => {
     return { input, cancel, begin, pass };
   }
 
-  it('never begins without a whole answer', async () => {
+  it.each(['begin aGFs', '\n'])('never begins after only %j', async (text) => {
     const { input, cancel, begin } = held();
-    input.end(btoa('half'));
+    input.end(text);
     await turn();
-    expect([cancel.mock.calls.length, begin.mock.calls]).toEqual([1, []]);
+    expect(cancel).toHaveBeenCalled();
+    expect(begin).not.toHaveBeenCalled();
   });
 
   it('runs while it gets answers, and ends after five pings without one', async () => {
     const { input, cancel, begin, pass } = held();
-    for (const line of [btoa('state'), '', '']) {
+    for (const line of [`begin ${btoa('state')}`, '', '']) {
       input.write(`${line}\n`);
       await turn();
       pass(5);

@@ -1,7 +1,7 @@
 /** The process on this computer that carries one command, and the operator's end of its tether. */
 
 import { spawn } from 'node:child_process';
-import { PING } from '@quorumsign/home/apply';
+import { BEGIN, PING } from '@quorumsign/home/apply';
 
 /** The backup of the largest cluster is about half of this. */
 const ANSWER_BYTES_MAX = 32 * 1024 * 1024;
@@ -52,17 +52,18 @@ export function runHere([program = '', ...args]: readonly string[], options: Run
       end({ code: NO_ANSWER, stdout: '', stderr });
     };
     const interrupt = (): void => giveUp('interrupted');
-    const awaitPing = (): void => {
+    const awaitPing = (ms: number = SILENCE_MS_MAX): void => {
       clearTimeout(silence);
       silence = setTimeout(() => {
-        if (!notBegun || child.stdin.writableEnded) return giveUp(`no answer within ${SILENCE_MS_MAX / 1000} s`);
+        if (!notBegun || child.stdin.writableEnded) return giveUp(`no answer within ${ms / 1000} s`);
         child.stdin.end();
-        awaitPing();
-      }, SILENCE_MS_MAX);
+        // Nothing can begin any more, so a slow machine may take its time.
+        awaitPing(3 * SILENCE_MS_MAX);
+      }, ms);
     };
     const answerPing = (): void => {
       const isOpen = !child.stdin.writableEnded;
-      if (isOpen) child.stdin.write(`${notBegun ? Buffer.from(stdin ?? '').toString('base64') : ''}\n`);
+      if (isOpen) child.stdin.write(`${notBegun ? BEGIN + Buffer.from(stdin ?? '').toString('base64') : ''}\n`);
       notBegun = isOpen ? undefined : 'late';
       awaitPing();
     };

@@ -3,7 +3,7 @@
  * nor kubectl ends a command when its caller is gone, and a dead connection can look open for hours.
  *
  * So the command sends a ping each second, and the operator's computer answers each with a line.
- * The first line is the command's input, in base64. The command begins only with that line, so one
+ * The first line is `BEGIN` and the command's input, in base64. The command waits for it, so one
  * that arrives late never runs. It ends when the answers do.
  */
 
@@ -12,6 +12,8 @@ import type { HomeContext } from '../context.js';
 
 /** On standard error. No message has this control character. */
 export const PING = '\u0005';
+/** A gateway may add a line break of its own, which must not count as an answer. */
+export const BEGIN = 'begin ';
 const PING_MS = 1000;
 /** Pings are counted in place of time, so that a command which is busy itself is not cancelled. */
 const UNANSWERED_MAX = 5;
@@ -38,7 +40,8 @@ export function holdTether({ input, stderr, every, cancel }: Tether): Promise<Bu
       line += String(chunk);
       if (line.length > INPUT_CHARACTERS_MAX) return cancel();
       if (!line.includes('\n')) return;
-      resolve(Buffer.from(line, 'base64'));
+      if (!line.startsWith(BEGIN)) return cancel();
+      resolve(Buffer.from(line.slice(BEGIN.length), 'base64'));
       line = undefined;
     });
     every(PING_MS, ping);
