@@ -78,10 +78,10 @@ it("a keyFile of another key than the cluster's is never passed over", async () 
     chainId: 'main-1',
     privateKey: createPrivateKey({ key: der, format: 'der', type: 'pkcs8' }),
   });
-  chain.addPast(5, 200);
+  chain.addPast(5, 1000);
   const mock = await new MockEndpoint(chain).listen();
   let votes: 'signed' | 'missed' = 'signed';
-  const blocks = setInterval(() => chain.add(votes), 200);
+  const blocks = setInterval(() => chain.add(votes), 1000);
   onTestFinished(() => {
     clearInterval(blocks);
     return mock.close();

@@ -16,4 +16,4 @@ export {
 } from './messages.js';
 export { doPart } from './part.js';
 export { NEED_A_RESTART } from './running.js';
-export { BEGIN, holdTether, PING } from './tether.js';
+export { BEGIN, holdTether, inputAsFile, PING } from './tether.js';

@@ -7,6 +7,8 @@
  * that arrives late never runs. It ends when the answers do.
  */
 
+import { openSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import type { HomeContext } from '../context.js';
 
@@ -47,4 +49,20 @@ export function holdTether({ input, stderr, every, cancel }: Tether): Promise<Bu
     every(PING_MS, ping);
     ping();
   });
+}
+
+/**
+ * The standard input stays open, so a command reads its input from a file that has no name any more.
+ * A pod can write only to its home.
+ *
+ * @returns a path that this process can read once
+ */
+export function inputAsFile(home: string, input: Uint8Array): string {
+  const file = join(home, `input.${process.pid}.tmp`);
+  try {
+    writeFileSync(file, input, { mode: 0o600 });
+    return `/dev/fd/${openSync(file, 'r')}`;
+  } finally {
+    rmSync(file, { force: true });
+  }
 }
