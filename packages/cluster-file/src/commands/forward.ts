@@ -4,23 +4,25 @@ import { decodeChange } from '@quorumsign/home';
 import { chainOfKeyId, nextKeyId } from '@quorumsign/sign-state';
 import { z } from 'zod';
 import { fetchNewBackups } from '../apply/backups.js';
-import { approveOn, settingsText } from '../apply/deliveries.js';
+import { approveOn, assertNothingOwed, settingsText } from '../apply/deliveries.js';
 import { LOOK_MS, WAIT_MS_MAX } from '../apply/perform.js';
 import { Session } from '../apply/session.js';
 import { type ClusterContext, messageOf, refused } from '../context.js';
+import { ignoreSecrets } from '../file/git-ignore.js';
 import { loadFile } from '../file/load.js';
 import { serviceOf } from '../file/schema.js';
 import { NO_ANSWER } from '../machines/machine.js';
 import { isWantedChange } from '../plan/members.js';
 import { identityProblems } from '../plan/refusals.js';
 import type { Seen } from '../plan/types.js';
+import { tellWhetherReleased } from './lost-resume.js';
 import { giveNextKey } from './next-key.js';
+import { hasTooFewRunning, pauseHomes } from './pause-homes.js';
 import { recover } from './recover.js';
-import { type Answer, type ForwardRequest, flagOf, runOn } from './request.js';
+import { type Answer, type ForwardRequest, flagOf, isUnclear, isUnconfirmed, READS, runOn } from './request.js';
 
 /** After these, votes are missed until the operator's next step. */
 const URGENT: readonly string[] = ['pause', 'resume', 'recover'];
-const READS: readonly string[] = ['status', 'explain', 'doctor', 'keys show', 'keys pubkey'];
 
 /** @throws HomeError, KeystoreError, MachineError */
 export async function forward(context: ClusterContext, request: ForwardRequest): Promise<void> {
@@ -36,6 +38,7 @@ export async function forward(context: ClusterContext, request: ForwardRequest):
   try {
     const answers = await runCommand(session, request);
     request.show(answers, ['doctor', 'keys show', 'keys remove', 'recover'].includes(request.command));
+    if (request.command === 'resume' && answers.some(isUnclear)) await tellWhetherReleased(session, request);
     if (READS.includes(request.command) || request.args.includes('--dry-run')) return;
     if (session.wanted.backups === undefined || answers.every(({ code }) => code !== 0)) return;
     if (URGENT.includes(request.command)) {
@@ -58,6 +61,7 @@ async function runCommand(session: Session, request: ForwardRequest): Promise<An
     case 'keys show':
       return await Promise.all(session.hosts.map(({ name }) => on(name)));
     case 'pause':
+      return [await (hasTooFewRunning(session) ? pauseHomes(session, request) : untilConfirmed(session, on))];
     case 'resume':
       return [await untilConfirmed(session, on)];
     case 'keys generate':
@@ -99,17 +103,23 @@ function best(session: Session): string {
 async function untilConfirmed(session: Session, on: (name: string) => Promise<Answer>): Promise<Answer> {
   let answer = await on(best(session));
   for (const name of ranked(session).slice(1))
-    if (answer.code !== 0 && /\bUNCONFIRMED\b/.test(answer.stderr) && session.seen(name)?.status)
-      answer = await on(name);
+    if (isUnconfirmed(answer) && session.seen(name)?.status) answer = await on(name);
   return answer;
 }
 
 async function makeNextKey(session: Session, request: ForwardRequest): Promise<Answer> {
   const [chainId, keyFile] = [flagOf(request, 'chain-id'), request.keyFile];
+  const args = request.args.filter((each) => each !== '--while-held');
+  if (keyFile !== undefined) await ignoreSecrets(session.context, request.file, [keyFile]);
   if (keyFile === undefined) await permitNextKey(session, chainId, 'generate');
-  else await giveNextKey(session, { chainId, keyFile });
+  else await giveNextKey(session, { chainId, keyFile, whileHeld: request.args.includes('--while-held') });
   // With a next key in place, the command only tries the endpoints and prints the transaction.
-  return await runOn(session, best(session), request);
+  const answer = await runOn(session, best(session), { ...request, args });
+  if (!request.args.includes('--while-held') || answer.code !== 0 || request.globals.includes('--output=json'))
+    return answer;
+  const stdout =
+    'Every cosigner has the key. Send no transaction, and keep the key file. Go on with docs/operation/one-file.md#the-wrong-key-was-split';
+  return { ...answer, stdout };
 }
 
 async function permitNextKey(session: Session, chainId: string, nextKey: 'generate' | undefined): Promise<void> {
@@ -165,6 +175,7 @@ async function refresh(session: Session, { globals }: ForwardRequest): Promise<A
   const from = session.seen(name)?.epoch;
   if (from === undefined || seen.filter(({ status }) => status).length < wanted.cosigners.length)
     throw refused('A refresh needs every cosigner. See quorumsign status');
+  assertNothingOwed(session);
   const propose = async () => {
     const made = await session.host(name).ask(z.object({ id: z.string(), change: z.string() }), ['keys', 'refresh']);
     return { id: made.id, change: decodeChange(made.change) };

@@ -4,7 +4,7 @@
  */
 
 import type { Wanted } from '../file/schema.js';
-import { unsettled } from './quorum.js';
+import { hasWholeQuorum, unsettled } from './quorum.js';
 import { isSameEpoch } from './refusals.js';
 import type { Draft, Epoch, Seen, Step } from './types.js';
 
@@ -22,11 +22,21 @@ export function acceptShares(name: string): Step {
   return { kind: 'accept', name, text: 'take its new key shares' };
 }
 
+/** The keys of a delivery that another member has accepted. Nobody can make these shares again. */
+export function owedKeys({ delivery }: Seen, members: readonly Seen[]): string[] {
+  const taken = members.flatMap((each) => [...each.keys, ...(each.delivery?.isAccepted ? each.delivery.keys : [])]);
+  const keys = delivery?.keys ?? [];
+  return keys.every(({ dealing }) => taken.some((key) => key.dealing === dealing))
+    ? keys.map(({ keyId }) => keyId)
+    : [];
+}
+
 /** Finishes a dealing that some members have accepted. No change of epoch can begin before that. */
 export function planDelivered({ seen, steps, refusals }: Draft, epoch: Epoch): void {
   const members = seen.filter((each) => isSameEpoch(each.epoch, epoch));
   const inUse = members.flatMap(({ keys }) => keys);
-  for (const { name, keys, delivery } of members) {
+  for (const machine of members) {
+    const { name, keys } = machine;
     const mixed = keys.find((own) =>
       inUse.some((key) => key.keyId === own.keyId && key.address === own.address && key.dealing !== own.dealing),
     );
@@ -34,14 +44,13 @@ export function planDelivered({ seen, steps, refusals }: Draft, epoch: Epoch): v
       refusals.push(
         `The key shares of ${mixed.keyId} do not fit together. Compare the homes' shares/ with their backups`,
       );
-    if (delivery?.keys.length && delivery.keys.every(({ dealing }) => inUse.some((key) => key.dealing === dealing)))
-      steps.push(acceptShares(name));
+    if (owedKeys(machine, members).length > 0) steps.push(acceptShares(name));
   }
 }
 
 /** @returns the chains of which a machine has a key share when these steps are done */
 export function planKeys(draft: Draft, epoch: Epoch, isWhole: boolean): (machine: Seen) => string[] {
-  const { wanted, seen, steps, refusals, later, notes } = draft;
+  const { wanted, seen, steps, refusals, later } = draft;
   const inUse = seen.filter((each) => isSameEpoch(each.epoch, epoch)).flatMap(({ keys }) => keys);
   const keysOf = (machine: Seen): string[] => {
     const accepts = steps.some(({ kind, name }) => kind === 'accept' && name === machine.name);
@@ -49,19 +58,17 @@ export function planKeys(draft: Draft, epoch: Epoch, isWhole: boolean): (machine
     return (isSameEpoch(machine.epoch, epoch) ? own : inUse).map(({ keyId }) => keyId);
   };
   const chainIds: string[] = [];
-  for (const { chainId, key, keyOf, keyFile } of wanted.chains) {
+  for (const { chainId, key, keyOf } of wanted.chains) {
     if (key || keyOf) continue;
-    const address = inUse.find(({ keyId }) => keyId === chainId)?.address;
-    if (address === undefined) {
+    if (inUse.every(({ keyId }) => keyId !== chainId)) {
       chainIds.push(chainId);
       continue;
     }
-    if ((wanted.addresses.get(chainId) ?? address) !== address)
-      notes.push(
-        `${chainId} keeps its key ${address}. ${keyFile} is another key, and is not used. A node with a remote signer makes a dummy key there. Remove keyFile to end this note`,
-      );
+    const remedy = hasWholeQuorum(seen)
+      ? ', or stop it and empty its home'
+      : '. Keep every home: too few others show all keys. Without a backup, see docs/operation/one-file.md#if-it-does-not-finish';
     for (const { name } of seen.filter((each) => !keysOf(each).includes(chainId)))
-      later.push(`${name} has no key share of ${chainId}. Copy it from its backup, or stop it and empty its home`);
+      later.push(`${name} has no key share of ${chainId}. Copy it from its backup${remedy}`);
   }
   if (chainIds.length === 0) return keysOf;
   if (!isWhole) {

@@ -15,3 +15,5 @@ export {
   reportSchema,
 } from './messages.js';
 export { doPart } from './part.js';
+export { NEED_A_RESTART } from './running.js';
+export { BEGIN, holdTether, inputAsFile, PING } from './tether.js';

@@ -53,7 +53,21 @@ const status = z.object({
   epoch: z.int(),
   peers: fewOf(z.object({ name: word, connected: z.boolean() })),
   chains: z
-    .array(z.object({ chainId: word, address: word.nullable(), pause: z.object({ cause: word }).optional() }))
+    .array(
+      z.object({
+        chainId: word,
+        address: word.nullable(),
+        height: z
+          .string()
+          .regex(/^\d{1,19}$/)
+          .nullish(),
+        round: z.int().nullish(),
+        step: z.enum(['proposal', 'prevote', 'precommit']).nullish(),
+        resetNumber: z.int().optional(),
+        pause: z.object({ cause: word }).optional(),
+        onChain: z.object({ active: z.boolean().nullable() }).optional(),
+      }),
+    )
     .max(CHAINS_MAX),
   badChains: z
     .array(z.object({ chainId: word }))
@@ -64,6 +78,8 @@ const status = z.object({
 export const reportSchema = z.object({
   /** The run that may change this home. */
   lease: z.object({ run: runId, idleMs: z.number() }).optional(),
+  /** Its commands can be tied to the operator (`tether.ts`). Missing in release 0.3.0. */
+  hasTether: z.boolean().optional(),
   config: configText.optional(),
   ca: pem.optional(),
   certificate: pem.optional(),
@@ -84,6 +100,11 @@ export const reportSchema = z.object({
   keys: z.array(key).max(KEYS_MAX).default([]),
   /** The chains that this home would not sign after a start. */
   held: z.array(word).max(KEYS_MAX).default([]),
+  /** The chains that have begun again. */
+  resets: z
+    .array(z.object({ chainId: word, resetNumber: z.int() }))
+    .max(KEYS_MAX)
+    .optional(),
   delivery: z
     .object({
       isAccepted: z.boolean(),

@@ -40,6 +40,7 @@ async function readOnce(home: string, now: Date): Promise<HomeReport> {
   // The schema drops every other field, such as the content of a delivery.
   return reportSchema.parse({
     lease: await readLease(home, now),
+    hasTether: true,
     config: await textOf(paths.config),
     ca: await textOf(join(paths.tls, 'ca.pem')),
     certificate: await textOf(join(paths.tls, 'cert.pem')),
@@ -75,6 +76,7 @@ async function readEpoch(home: string): Promise<Partial<HomeReport>> {
     formerMembers: [...new Set([...config.cosigners, ...earlier].map(({ name }) => name))],
     keys,
     held: (snapshot?.standings ?? []).flatMap(({ chainId, hold }) => (hold === undefined ? [] : chainId)),
+    resets: snapshot?.standings?.flatMap(({ chainId, life }) => (life > 0 ? { chainId, resetNumber: life } : [])),
     backup: snapshot && contentName(snapshot, { recipients: config.keys.backup }),
   };
 }

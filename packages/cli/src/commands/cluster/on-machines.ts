@@ -7,6 +7,7 @@ import { type CommandContext, type GlobalOptions, printAnswer, withoutControls }
 import { CliError, usageError } from '../../errors.js';
 import { EXIT_FAILED, EXIT_OK, EXIT_UNREACHABLE, type ExitCode } from '../../exit-code.js';
 import { confirm } from '../confirm.js';
+import { printPaused } from '../pause.js';
 import { riskOfResume, WAITING, waitsForBlocks } from '../resume.js';
 import { doctorText } from './doctor-text.js';
 import { clusterContext } from './file-commands.js';
@@ -27,21 +28,22 @@ export async function onMachines(
   options: GlobalOptions,
   context: CommandContext,
 ): Promise<ExitCode> {
-  const { file, only, state, chainId, key, neverSigned } = command.opts<{
+  const { file, only, state, chainId, key, neverSigned, whileHeld } = command.opts<{
     file: string;
     only: string[];
     state?: string;
     chainId?: string;
     key?: string;
     neverSigned?: boolean;
+    whileHeld?: boolean;
   }>();
   const keyFile = name === 'keys next' ? key : undefined;
   // The chain's mark knows nothing of what another signer has signed with this key.
-  if (keyFile !== undefined && !neverSigned)
+  if (keyFile !== undefined && !neverSigned && !whileHeld)
     throw usageError(
       `A next key must never have signed on ${chainId}, and no other signer may have it. If that is so, add --never-signed.`,
     );
-  const ownRisk = name === 'resume' ? riskOfResume(`${command.args[0]}`) : RISKS[name];
+  const ownRisk = name === 'resume' ? riskOfResume(`${command.args[0] ?? chainId}`) : RISKS[name];
   let exitCode: ExitCode = EXIT_OK;
   await forward(clusterContext(context), {
     file,
@@ -57,6 +59,7 @@ export async function onMachines(
       if (name === 'resume' && waitsForBlocks(command.opts())) context.stderr.write(WAITING);
     },
     show: (given, isEach) => {
+      if (given[0]?.paused) return printPaused(given[0].paused, options, context);
       // A machine repeats what was said here before it was asked.
       const answers = given.map((each) => ({
         ...each,

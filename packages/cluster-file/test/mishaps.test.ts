@@ -1,0 +1,164 @@
+// What goes wrong halfway, or is typed wrongly. Each test has a cluster of its own, in standby.
+
+import { createPrivateKey } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { MockChain, MockEndpoint } from '../../../test/support/mock-rpc.mjs';
+import { ALL, PATIENCE } from '../../cli/test/running-cluster.js';
+import { planText } from '../src/index.js';
+import { GONE, Lab } from './lab.js';
+
+const DONE = { refusals: [], later: [] };
+let lab: Lab;
+let key: ReturnType<Lab['addChain']>;
+
+beforeEach(async () => {
+  lab = await Lab.create();
+  lab.file.backups = undefined;
+  key = lab.addChain('main-1');
+  await lab.apply();
+});
+afterEach(() => lab.cluster.end());
+
+it('says whether the chain was released', async () => {
+  const toldWith = async (between: Lab['between']): Promise<string> => {
+    Object.assign(lab, { between, told: '' });
+    expect(await lab.forward('resume', '--floor=5', 'main-1')).toMatchObject([{ code: 255 }]);
+    expect(lab.told).toContain('Start no other signer before this has succeeded: quorumsign pause main-1 -f ');
+    return lab.told;
+  };
+  const RESUME = 'resume main-1';
+  expect(await toldWith(async ({ what }, pass) => (what === RESUME ? GONE : pass()))).toContain('was not released');
+  let isCut = false;
+  const cutAll: Lab['between'] = async ({ what, machine }, pass) => {
+    isCut ||= what === RESUME;
+    return isCut && machine !== 'gamma' ? GONE : pass();
+  };
+  expect(await toldWith(cutAll)).toContain('not known whether main-1 was released');
+  const loseAnswer: Lab['between'] = ({ what }, pass) => pass().then((outcome) => (what === RESUME ? GONE : outcome));
+  expect(await toldWith(loseAnswer)).toContain('main-1 IS RELEASED');
+});
+
+it.each(['release 0.3.0', 'holds input back'])('resumes with a warning where it cannot cancel: %s', async (why) => {
+  const isOld = why === 'release 0.3.0';
+  lab.between = async ({ argv }, pass) => {
+    if (argv.includes('--tethered')) return { ...GONE, notBegun: isOld ? 'unheard' : 'late' };
+    const outcome = await pass();
+    return isOld ? { ...outcome, stdout: outcome.stdout.replace('"hasTether": true,', '') } : outcome;
+  };
+  expect(await lab.forward('resume', '--floor=5', 'main-1')).toMatchObject([{ code: 0 }]);
+  expect(lab.told).toMatch(new RegExp(`Ctrl-C will NOT stop .*${why}.*quorumsign pause main-1`));
+});
+
+/** A key file that no chain of the file names. */
+function spareKey(): typeof key {
+  const made = lab.addChain('unused');
+  lab.file.chains.pop();
+  return made;
+}
+
+it('another command keeps the deliveries of an interrupted apply', async () => {
+  const next = ['--chain-id=main-1', `--key=${spareKey().keyFile}`, '--never-signed'];
+  lab.addChain('side-1');
+  lab.between = async ({ machine, what }, pass) => (machine === 'beta' && what === 'accept' ? GONE : pass());
+  await expect(lab.apply()).rejects.toThrow('no route');
+  lab.between = (_call, pass) => pass();
+  await expect(lab.forward('keys next', ...next)).rejects.toThrow('Run quorumsign cluster apply first');
+  await expect(lab.forward('keys refresh')).rejects.toThrow('Run quorumsign cluster apply first');
+  expect(await lab.apply()).toMatchObject(DONE);
+  await lab.cluster.have(ALL, ['1 main-1', '1 side-1']);
+  expect(await lab.forward('keys next', ...next)).toMatchObject([{ code: 0 }]);
+});
+
+it("a keyFile of another key than the cluster's is never passed over", async () => {
+  const right = spareKey();
+  const der = Buffer.concat([Buffer.from('302e020100300506032b657004220420', 'hex'), right.seed]);
+  const chain = new MockChain({
+    chainId: 'main-1',
+    privateKey: createPrivateKey({ key: der, format: 'der', type: 'pkcs8' }),
+  });
+  chain.addPast(5, 1000);
+  const mock = await new MockEndpoint(chain).listen();
+  let votes: 'signed' | 'missed' = 'signed';
+  const blocks = setInterval(() => chain.add(votes), 1000);
+  onTestFinished(() => {
+    clearInterval(blocks);
+    return mock.close();
+  });
+  const must = async (command: string, ...flags: string[]) => {
+    for (const { code, stderr } of await lab.forward(command, '--chain-id=main-1', ...flags))
+      expect(code, stderr).toBe(0);
+  };
+  lab.file.chains = [{ chainId: 'main-1', keyFile: right.keyFile }];
+  expect((await lab.apply()).later.join()).toMatch(new RegExp(`${key.address}.*${right.address}.*KEEP THE FILE`));
+  // Once the chain is resumed, the file may have a node's dummy key. Only an endpoint can tell.
+  await must('resume', '--floor=1');
+  expect(await lab.apply()).toMatchObject({
+    ...DONE,
+    notes: expect.arrayContaining([expect.stringContaining('KEEP')]),
+  });
+  expect(planText(await lab.plan())).not.toContain('as the file says');
+  lab.file.chains = [{ chainId: 'main-1', keyFile: right.keyFile, rpc: [mock.url] }];
+  await lab.apply();
+  await vi.waitFor(async () => expect((await lab.plan()).later.join()).toContain('KEEP THE FILE'), PATIENCE);
+
+  // The way out, as the manual has it.
+  const next = [`--key=${right.keyFile}`, '--while-held'];
+  await expect(must('keys next', ...next)).rejects.toThrow('Run quorumsign pause first');
+  await must('pause');
+  const validators = [{ address: right.address, voting_power: '10' }];
+  mock.faults = { results: { validators: { block_height: `${chain.height}`, total: '1', validators } } };
+  await must('keys next', ...next);
+  await must('keys switch', '--height=now');
+  await must('keys remove', `--address=${key.address}`, '--without-votes');
+  expect(planText(await lab.plan())).toBe('The cluster is as the file says.');
+  expect(lab.told).not.toContain('Destroy');
+  mock.faults = {};
+  await expect(must('resume')).rejects.toThrow('still signs');
+  votes = 'missed';
+  await vi.waitFor(() => must('resume'), PATIENCE);
+  expect(await lab.cluster.must('beta', 'status')).toContain(right.address);
+}, 300_000);
+
+it('a pending restart holds back no reload', async () => {
+  for (const id of ['side-1', 'side-2']) lab.addChain(id);
+  await lab.apply();
+  await lab.cluster.stopOne('gamma');
+  lab.between = async ({ machine }, pass) => (machine === 'gamma' ? GONE : pass());
+  lab.file.settings = { signing: { deadline: '3s' } };
+  lab.file.remove = { chains: [] };
+  // The first chain goes together with the new setting, and the second one in a later run.
+  for (const id of ['side-2', 'side-1']) {
+    lab.file.chains.pop();
+    lab.file.remove.chains?.push(id);
+    expect((await lab.apply()).later.join()).toContain('alpha has to restart');
+    for (const name of ['alpha', 'beta']) {
+      expect(lab.cluster.cosigner(name)?.status().chains).toHaveLength(lab.file.chains.length);
+      expect(readFileSync(join(lab.cluster.home(name), 'quorumsign.yaml'), 'utf8')).toContain('deadline: 3s');
+    }
+  }
+  await lab.apply({ renewCertificates: true });
+  expect(lab.cluster.log('alpha')).toContain('between cosigners renewed');
+  lab.file.settings = undefined;
+  expect(await lab.apply()).toMatchObject(DONE);
+});
+
+it('pauses a cluster whose cosigners are all stopped', async () => {
+  await lab.forward('resume', '--floor=5', 'main-1');
+  await lab.cluster.stopOne('alpha');
+  await lab.forward('pause', 'main-1');
+  expect(await lab.forward('resume', '--floor=9', 'main-1')).toMatchObject([{ code: 0 }]);
+  await lab.cluster.stop();
+  lab.between = async ({ machine }, pass) => (machine === 'alpha' ? pass() : GONE);
+  await expect(lab.forward('pause', 'main-1')).rejects.toThrow('paused on alpha, and needs 2');
+  lab.between = async ({ machine }, pass) => (machine === 'gamma' ? GONE : pass());
+  const paused = [{ code: 0, paused: { mark: { height: 9n }, missing: ['gamma'] } }];
+  expect(await lab.forward('pause', 'main-1')).toMatchObject(paused);
+
+  // A cosigner that runs alone counts beside a stopped one.
+  lab.cluster.launch('beta', ['--passphrase-file', lab.passphraseFile('beta')]);
+  await lab.cluster.logs('beta', '"msg":"started"');
+  expect(lab.cluster.cosigner('beta')?.status().chains[0]?.pause?.cause).toBe('operator');
+  expect(await lab.forward('pause', 'main-1')).toMatchObject(paused);
+});
