@@ -5,7 +5,7 @@ import { install } from '../support/chain/nodes.mjs';
 import { generated } from './generated-row.mjs';
 import { isolated, noIsolation } from './isolated.mjs';
 import { runRows } from './run-rows.mjs';
-import { fromKeyFile, fromTmkms } from './standby-rows.mjs';
+import { afterOutage, fromKeyFile, fromTmkms } from './standby-rows.mjs';
 import { haltedKeyFile, haltedTmkms, rolledBack } from './state-rows.mjs';
 import { throughTmkms } from './tmkms-row.mjs';
 
@@ -27,6 +27,12 @@ await runRows([
     name: 'a cluster stands by for a key file, takes over, and pauses for a second signer',
     transport: 'tcp, standby',
     run: fromKeyFile,
+  },
+  {
+    ...ON,
+    name: 'cosigners that return after an outage sign nothing beside the key file that has taken over',
+    transport: 'tcp, fallback',
+    run: afterOutage,
   },
   {
     ...ON,

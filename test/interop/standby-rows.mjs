@@ -2,8 +2,8 @@
 // (docs/operation/moving-a-validator.md). Then the old signer comes back, and the cluster pauses
 // (docs/operation/a-second-signer.md).
 
-import { deepEqual, equal, match, ok } from 'node:assert/strict';
-import { copyFileSync, rmSync } from 'node:fs';
+import { deepEqual, doesNotMatch, equal, match, ok } from 'node:assert/strict';
+import { copyFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { tmkmsLines } from '../../packages/cli/dist/commands/keys/tmkms-lines.js';
 import { run, SENTRIES } from '../support/chain/net.mjs';
@@ -44,6 +44,54 @@ export function fromKeyFile({ program, keep }) {
     copyFileSync(key, join(net.home(OTHER_NODE), 'config', 'priv_validator_key.json'));
     await secondSigner(net, cluster, move);
     return outcome;
+  });
+}
+
+/** All cosigners die, and a second node signs with the key file. The first node waits for them to return. */
+export function afterOutage({ program, keep }) {
+  return onNet({ program, commit: COMMIT, keep }, async (net, adopt) => {
+    const move = new Move(net, net.address, 1);
+    const key = join(net.directory, 'key.json');
+    copyFileSync(net.keyFile, key);
+    const nodes = [net.signerAddress(NODE, 'tcp')];
+    net.setSigner(NODE, nodes[0]);
+    const keyFlags = ['--key', key, '--never-signed', '--plaintext-shares', ...rpcFlags(net)];
+    const cluster = adopt(await Cluster.create({ chainId: net.chainId, nodes, keyFlags, heightJump: HEIGHT_JUMP }));
+    await checkAndStart(cluster, []);
+    await net.start(net.nodes.filter((at) => at !== OTHER_NODE));
+    await move.untilSigned();
+
+    await Promise.all(cluster.names.map((name) => cluster.kill(name)));
+    const last = (await net.height()) + 2;
+    const home = net.home(OTHER_NODE);
+    copyFileSync(key, join(home, 'config', 'priv_validator_key.json'));
+    const state = JSON.stringify({ height: `${last}`, round: 0, step: 3 });
+    writeFileSync(join(home, 'data', 'priv_validator_state.json'), state);
+    await net.start([OTHER_NODE]);
+    await move.untilSigned();
+
+    const returnedAt = await net.height();
+    await cluster.startAll();
+    await move.signedByOther('the key file, beside the cosigners that have returned');
+    deepEqual(await pauses(cluster), Array(3).fill('second-signer'));
+    let denied = 0;
+    for (const name of cluster.names) {
+      const { findings } = await cluster.status(name);
+      const critical = findings
+        .filter((each) => each.severity === 'critical' && !each.hiddenBy)
+        .map(({ code }) => code);
+      deepEqual(critical, ['second-signer']);
+      // Two signers mostly vote for the same block, so a chain without evidence would prove little.
+      const metrics = await (await fetch(`http://127.0.0.1:${cluster.httpPorts.get(name)}/metrics`)).text();
+      doesNotMatch(metrics, /^quorumsign_sign_results_total.*"signed"\} [1-9]/m);
+      denied += Number(/^quorumsign_sign_results_total.*"denied"\} (\d+)/m.exec(metrics)?.[1] ?? 0);
+    }
+    ok(denied > 0, 'the node has asked for nothing');
+    console.log(`   back at height ${returnedAt}: 0 votes signed, ${denied} denied, and one critical finding`);
+
+    await net.end(`node${OTHER_NODE}`);
+    await takeOver(move, resume(cluster, net), await net.height());
+    return move.outcome();
   });
 }
 
