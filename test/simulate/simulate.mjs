@@ -6,7 +6,8 @@
 // changes its speed. `--resets 1` says the same of `state reset`, `--recoveries 1` of disasters,
 // `--endpoints 1` of RPC endpoints and second signers, `--rotations 1` of next keys, and
 // `--removals 1` of chains that are removed for a while. `--careless 1` is the share of schedules
-// with a careless operator, whose slips are counted in the summary.
+// with a careless operator, whose slips are counted in the summary. `--sick 1` is the share in which
+// all but t members fall sick for good.
 
 import { spawnSync } from 'node:child_process';
 import { availableParallelism } from 'node:os';
@@ -30,6 +31,7 @@ const { values } = parseArgs({
     resets: { type: 'string' },
     recoveries: { type: 'string' },
     careless: { type: 'string' },
+    sick: { type: 'string' },
     explain: { type: 'boolean', default: false },
     shrink: { type: 'boolean', default: false },
     workers: { type: 'string', default: String(Math.min(availableParallelism(), 8)) },
@@ -50,6 +52,7 @@ const options = /** @type {import('@quorumsign/simulator').PlanOptions} */ ({
   removals: shareOf(values.removals),
   resets: shareOf(values.resets),
   recoveries,
+  sick: shareOf(values.sick),
   careless: shareOf(values.careless),
 });
 const first = Number(values.seed);
@@ -151,6 +154,7 @@ function flags() {
     removals: values.removals,
     careless: values.careless,
     resets: values.resets,
+    sick: values.sick,
     recoveries,
   })
     .filter(([key, value]) => value !== undefined && !(key === 'raft' && value === 'sound'))

@@ -46,6 +46,7 @@ export interface ProcessSurroundings {
   readonly disk: Pick<Disk, 'open' | 'kill' | 'losePower'>;
   readonly random: Random;
   readonly tell: Tell;
+  disconnectNodes?(): void;
   /** The process has ended. `silently`: its machine is down too. */
   ended(process: CosignerProcess, silently: boolean): void;
 }
@@ -272,6 +273,7 @@ export class CosignerProcess implements Endpoint {
         this.#scheduleCompute();
         break;
       case 'disconnect-nodes':
+        this.#world.disconnectNodes?.();
         break;
       case 'stop-for-safety':
         this.isFenced = true;

@@ -24,6 +24,14 @@ export const DEADLINE_MS = 2500;
 /** That a process signs as the last release does. */
 const LAST_RELEASE_CHANCE = 0.15;
 
+/** Those of a cosigner whose configuration names none. */
+export const DEFAULT_TIMERS: NonNullable<MachineOptions['timers']> = {
+  tickMs: 10,
+  heartbeatMs: 100,
+  electionMs: 300,
+  leadsMsMin: 10_000,
+};
+
 export type MachineClock = TickerDeps['clock'];
 
 /** A clock that runs fast or slow. Its timers are a little late, as real ones are. */
@@ -51,6 +59,8 @@ export interface MachineOptions {
   readonly createRaft: RaftFactory;
   /** The wall time by this machine's clock, ms since 1970. It may jump. */
   readonly wallMs: () => number;
+  /** It never signs as the last release does. */
+  readonly isUpgraded?: boolean;
   /** Slower timers make a long schedule cheap. */
   readonly timers?: {
     readonly tickMs: number;
@@ -73,7 +83,7 @@ export function hmacSha256(key: Uint8Array, bytes: Uint8Array): Uint8Array {
 }
 
 export function createCore(
-  { name, home, policies, frost, verify, createRaft, wallMs, timers }: MachineOptions,
+  { name, home, policies, frost, verify, createRaft, wallMs, timers, isUpgraded }: MachineOptions,
   { clock, random, disk, emit }: CoreSurroundings,
 ): EpochedCore {
   return new EpochedCore(
@@ -94,7 +104,7 @@ export function createCore(
       startsPerTurn: 1,
       // So a schedule has upgrades and rollbacks, and clusters of both releases.
       // Only the bit of `pause` stays, because this core follows a hold whatever it announces.
-      ...(random.chance(LAST_RELEASE_CHANCE) ? { features: 0b100 } : {}),
+      ...(random.chance(LAST_RELEASE_CHANCE) && !isUpgraded ? { features: 0b100 } : {}),
     },
     {
       frost,

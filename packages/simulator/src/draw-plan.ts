@@ -17,6 +17,7 @@ import type { Fault, NodePlan, Plan } from './plan.js';
 import { Random } from './random.js';
 import { withRemovedChains } from './removed-chains.js';
 import { withReset } from './resets.js';
+import { withSickness } from './sick/draw-sickness.js';
 
 export interface PlanOptions {
   readonly raft?: 'sound' | 'broken';
@@ -67,6 +68,8 @@ export interface PlanOptions {
   readonly recoveries?: number;
   /** How often the schedule is that of a careless operator, 0 to 1; default 0. */
   readonly careless?: number | undefined;
+  /** How often all but t members fall sick for good, 0 to 1; default 0. */
+  readonly sick?: number | undefined;
 }
 
 /**
@@ -147,6 +150,8 @@ export function drawPlan(seed: number, options: PlanOptions = {}): Plan {
   const steady = drawSteadyPlan(seed, options);
   const ofCareless = new Random(seed).fork('careless');
   if (ofCareless.chance(options.careless ?? 0)) return withCarelessOperator(steady, ofCareless, options.size);
+  const ofSickness = new Random(seed).fork('sick');
+  if (ofSickness.chance(options.sick ?? 0)) return withSickness(steady, ofSickness);
   const ofDisasters = new Random(seed).fork('recoveries');
   if (ofDisasters.chance(options.recoveries ?? 0)) return withDisasters(steady, ofDisasters);
   const usual = options.faults === undefined ? 0.1 : 0;

@@ -55,6 +55,8 @@ interface Link {
 export class Network {
   /** Extra latency of everything that a cosigner sends, ms. */
   readonly slow = new Map<string, number>();
+  /** Extra latency of one frame, ms. */
+  extraMs: (from: string, to: string) => number = () => 0;
   readonly #queue: EventQueue;
   readonly #random: Random;
   readonly #options: NetworkOptions;
@@ -219,7 +221,8 @@ export class Network {
     }
     const { latencyMs, jitterMs } = this.#options;
     const slowMs = this.slow.get(sender.endpoint.name) ?? 0;
-    const delayMs = latencyMs + this.#random.next() * jitterMs + slowMs;
+    const delayMs =
+      latencyMs + this.#random.next() * jitterMs + slowMs + this.extraMs(sender.endpoint.name, target.endpoint.name);
     target.lastArrivalMs = Math.max(target.lastArrivalMs, this.#queue.nowMs + delayMs);
     this.#queue.at(target.lastArrivalMs, () => this.#deliver(link, target, bytes));
   }

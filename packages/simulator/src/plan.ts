@@ -133,6 +133,30 @@ export interface CarelessPlan {
   readonly acts: readonly { readonly kind: ActKind; readonly seed: number; readonly mishaps: number }[];
 }
 
+/** A fault that does not heal. */
+export interface Illness {
+  readonly kind:
+    | 'slow-disk'
+    | 'hung-disk'
+    | 'stuttering-disk'
+    | 'starved-cpu'
+    | 'far'
+    | 'sends-nothing'
+    | 'hears-nothing'
+    | 'lossy'
+    | 'mute-leader';
+  /** The length of a write, a stall, a round trip or the first pause before a resend. */
+  readonly ms: number;
+  /** Whom it strikes. `node`: the cosigner that serves the node. */
+  readonly at: 'leader' | 'follower' | 'node';
+}
+
+/** See `sick/`. Each illness strikes another member. */
+export interface SicknessPlan {
+  readonly atMs: number;
+  readonly illnesses: readonly Illness[];
+}
+
 export interface Plan {
   readonly seed: number;
   readonly members: readonly string[];
@@ -176,6 +200,8 @@ export interface Plan {
   readonly disasters?: number;
   /** The schedule is that of a careless operator (`careless/`); default: it is not. */
   readonly careless?: CarelessPlan;
+  /** All but t members fall sick for good (`sick/`); default: none does. */
+  readonly sickness?: SicknessPlan;
 }
 
 /** One seed of this many has a rush, because a rush takes longer than a schedule. */
@@ -189,7 +215,7 @@ export function endsInRush(plan: Plan): boolean {
   const { seed, raft, network, disk, faulty, change } = plan;
   if (seed % RUSHED_SEEDS !== 0 || change !== undefined || raft === 'broken' || faulty.length > 0 || disk === 'store')
     return false;
-  if (struckBy(plan, 'disk-lost').size > 0) return false;
+  if (struckBy(plan, 'disk-lost').size > 0 || plan.sickness !== undefined) return false;
   // A disk that was slow still has old writes to finish, and votes wait behind them.
   const isQuick = struckBy(plan, 'slow-disk').size === 0;
   return isQuick && network.latencyMs <= 1 && network.jitterMs <= 2 && !network.datagrams;

@@ -28,6 +28,7 @@ import { runCareless } from './careless/careless.js';
 import { Chain } from './chain.js';
 import { createCheckers } from './checkers/index.js';
 import { CosignerProcess } from './cosigner-process.js';
+import { DEFAULT_TIMERS } from './create-core.js';
 import { runDisasters } from './disasters/disasters.js';
 import type { Disk } from './disk.js';
 import { Endpoints } from './endpoints.js';
@@ -49,6 +50,7 @@ import { RecordDisk } from './record-disk.js';
 import { Replacements } from './replacements.js';
 import { RESET_CHAIN, Resets, withoutResetChain } from './resets.js';
 import { ShareLog } from './share-log.js';
+import { Sickness } from './sick/sickness.js';
 import { StoreDisk } from './store-disk.js';
 import { watchedFrost } from './watched-frost.js';
 import { type Checker, type Report, Violation, type Watch, type WorldEvent } from './world-events.js';
@@ -88,6 +90,7 @@ class World {
   readonly #replacements: Replacements;
   readonly #resets: Resets | undefined;
   readonly #endpoints: Endpoints | undefined;
+  readonly #sickness: Sickness | undefined;
   readonly #verify: (key: Uint8Array, message: Uint8Array, signature: Uint8Array) => boolean;
   readonly #counts = { signed: 0, denied: 0, shares: 0 };
   #violation: Report['violation'];
@@ -165,6 +168,9 @@ class World {
     };
     this.#endpoints =
       plan.sight && new Endpoints(plan, plan.sight, { ...ofEndpoints, random: this.#random.fork('endpoints') });
+    const ofSickness = { ...ofResets, network: this.#network, height: () => this.#height() };
+    this.#sickness =
+      plan.sickness && new Sickness(plan, plan.sickness, { ...ofSickness, random: this.#random.fork('sickness') });
     for (const machine of this.#machines) machine.start();
     for (const fault of plan.faults) this.#queue.at(fault.atMs, () => this.#strike(fault));
     this.#queue.at(plan.durationMs, () => this.#heal());
@@ -241,6 +247,7 @@ class World {
   }
 
   #heal(): void {
+    this.#sickness?.heal();
     for (const node of this.#nodes) node.stop();
     for (const machine of this.#machines) {
       machine.heal();
@@ -321,19 +328,21 @@ class World {
         keyFor: (message) => this.#keyNamed(keyIdOf(this.#plan, message)),
         createRaft: this.#raftFactory(random),
         clockRate,
+        ...(this.#sickness && { timers: DEFAULT_TIMERS, isUpgraded: true }),
         wallMs: () => this.#queue.nowMs * clockRate + machine.wallOffsetMs + this.#chain.leaptMs(this.#queue.nowMs),
         outgoing: (peer, frame) => {
           shares.sent(peer, frame);
-          return liar === undefined ? [frame] : liar.outgoing(frame);
+          return liar === undefined ? [this.#sickness?.outgoing(name, frame) ?? frame] : liar.outgoing(frame);
         },
       },
       {
         queue: this.#queue,
         network: this.#network,
-        disk: (disk === machine.disk ? this.#resets?.diskOf(name, disk) : undefined) ?? disk,
+        disk: (disk === machine.disk ? (this.#resets ?? this.#sickness)?.diskOf(name, disk) : undefined) ?? disk,
         random,
         tell: this.#tell,
         ended,
+        disconnectNodes: () => this.#sickness?.node.disconnectedBy(name),
       },
     );
   }

@@ -9,6 +9,7 @@ import { ClosedEpochs } from './closed-epochs.js';
 import { DurableMarks } from './durable-marks.js';
 import { EntryBeforeAnswer } from './entry-before-answer.js';
 import { FirstStoreWaits } from './first-store-waits.js';
+import { HealthySign } from './healthy-sign.js';
 import { HonestHeights } from './honest-heights.js';
 import { HonestNotFenced } from './honest-not-fenced.js';
 import { Liveness } from './liveness.js';
@@ -69,6 +70,7 @@ function checkersOfChains(plan: Plan, verify: VerifySignature): Checker[] {
     new HonestNotFenced(plan),
     new ShareToLeader(plan),
     new Liveness(plan),
+    ...(plan.sickness === undefined ? [] : [new HealthySign(plan, plan.sickness)]),
     ...(plan.liars.length === 0 ? [new HonestHeights()] : []),
     ...(plan.faulty.length === 0 ? [new ChangeEnds(plan)] : []),
   ];

@@ -1,0 +1,49 @@
+/**
+ * While t members are healthy, votes are signed at their speed. A block is missed unless its node has
+ * the precommit within half of the block time. Each sick member may cost a few blocks and elections,
+ * and no more however long its fault lasts.
+ */
+
+import type { Plan, SicknessPlan } from '../plan.js';
+import { readSignBytes } from '../read-sign-bytes.js';
+import { STEADY_NODE } from '../sick/steady-node.js';
+import { type Checker, Violation, type WorldEvent } from '../world-events.js';
+
+const MISSED_MAX = 2;
+const ELECTIONS_MAX = 2;
+
+export class HealthySign implements Checker {
+  readonly #plan: Plan;
+  readonly #sickness: SicknessPlan;
+  /** By height: the votes that were signed in time. */
+  readonly #votes = new Map<number, number>();
+  #elections = 0;
+
+  constructor(plan: Plan, sickness: SicknessPlan) {
+    this.#plan = plan;
+    this.#sickness = sickness;
+  }
+
+  observe(event: WorldEvent, nowMs: number): void {
+    if (nowMs < this.#sickness.atMs) return;
+    if (event.kind === 'healed') this.#judge();
+    if (event.kind === 'core' && event.core.kind === 'role' && event.core.role === 'leader') this.#elections++;
+    if (event.kind !== 'answered' || event.node !== STEADY_NODE || event.outcome.kind !== 'signed') return;
+    const height = Number(readSignBytes(event.message)?.height);
+    if (nowMs <= (height - 0.5) * this.#plan.blockMs) this.#votes.set(height, (this.#votes.get(height) ?? 0) + 1);
+  }
+
+  #judge(): void {
+    const { blockMs, durationMs } = this.#plan;
+    const { atMs, illnesses } = this.#sickness;
+    let blocks = '';
+    for (let height = Math.ceil(atMs / blockMs) + 1; height * blockMs <= durationMs; height++)
+      blocks += this.#votes.get(height) === 2 ? '.' : 'X';
+    const beside = `beside ${illnesses.map(({ kind, at }) => `${kind} (${at})`).join(' and ')}`;
+    if (blocks.replaceAll('.', '').length > MISSED_MAX * illnesses.length)
+      throw new Violation('t healthy members sign at their speed', `${blocks} ${beside}`);
+    // One more lets the leadership follow the node.
+    if (this.#elections > ELECTIONS_MAX * illnesses.length + 1)
+      throw new Violation('a sick member causes few elections', `${this.#elections} ${beside}`);
+  }
+}
