@@ -116,7 +116,8 @@ export class Source {
 
   /** @param report - undefined: the peer does not poll it, or fails to */
   takeReport(peer: string, report: Reading | undefined): void {
-    if (report === undefined || !this.#trusts(peer)) this.#reports.delete(peer);
+    // That a block is old rests on the peer's clock alone, so this cosigner looks for itself.
+    if (report === undefined || report.problem?.cause === 'clock' || !this.#trusts(peer)) this.#reports.delete(peer);
     else if (peer !== this.readBy) this.#reports.set(peer, report);
     else if (this.#jumps(report)) this.#distrust(peer, `it reports a jump to height ${report.height}`);
     else {

@@ -46,6 +46,13 @@ describe('cosigners that share an endpoint', () => {
     for (const each of others) expect(each.endpoint()).toMatchObject({ state: 'live', readBy: poller.name });
   });
 
+  it('a poller whose clock is ahead does not make the endpoint stale for the others', async () => {
+    const { world, poller, others } = await settled();
+    poller.aheadMs = 600_000;
+    await world.run(8);
+    for (const each of others) expect(each.endpoint()?.state).toBe('live');
+  });
+
   it('the poller dies, and another takes over within a few seconds', async () => {
     const { world, pollers, poller, others } = await settled();
     poller.watcher.stop();

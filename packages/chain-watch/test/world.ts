@@ -108,6 +108,8 @@ export class World {
 }
 
 export class TestCosigner {
+  /** By how much its wall clock is wrong. */
+  aheadMs = 0;
   readonly name: string;
   readonly watcher: Watcher;
   readonly views: Views;
@@ -125,7 +127,8 @@ export class TestCosigner {
   readonly #world: World;
 
   constructor(name: string, world: World) {
-    const { clock, wallMs } = world;
+    const { clock } = world;
+    const wallMs = (): number => world.wallMs() + this.aheadMs;
     const quiet = (): void => {};
     const warn = (fields: object, text: string): void => void this.warnings.push(`${text} ${JSON.stringify(fields)}`);
     this.name = name;
