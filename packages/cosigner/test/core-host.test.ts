@@ -40,7 +40,7 @@ async function askedHost() {
     position: () => position,
     append: vi.fn(async () => {}),
     snapshotDue: () => false,
-    assertInPlace: async () => {},
+    assertInPlace: vi.fn(async () => {}),
   };
   const host = new CoreHost(
     { cluster: 'test', cosigner: 'alpha', chains, deadlineMs: 2000, heartbeatMs: 50, electionMs: 300 },
@@ -61,7 +61,7 @@ async function askedHost() {
     const vote = encodeVoteSignBytes({ type: 'prevote', height: 1n, round: 0, timestamp, chainId });
     host.queue((core) => core.sign(vote, undefined, ({ kind }) => outcomes.push(kind)));
   }
-  return { host, outcomes };
+  return { host, outcomes, log };
 }
 
 it('a host gives queued votes their turns', async () => {
@@ -69,6 +69,14 @@ it('a host gives queued votes their turns', async () => {
   await advance(1000);
   host.stopTicks();
   expect(outcomes).toEqual(CHAINS.map(() => 'signed'));
+});
+
+it('a volume that hangs holds only one thread for the check of its files', async () => {
+  const { host, log } = await askedHost();
+  log.assertInPlace.mockClear().mockReturnValue(new Promise(() => {}));
+  await advance(4000);
+  host.stopTicks();
+  expect(log.assertInPlace).toHaveBeenCalledTimes(1);
 });
 
 it('a host that stops begins no queued vote, and comes to rest', async () => {

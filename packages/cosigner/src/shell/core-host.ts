@@ -139,8 +139,17 @@ export class CoreHost {
       tick: () => this.#run((core) => core.tick(this.#backlog.ageMs)),
     });
     this.#ticker.plan();
+    let isChecking = false;
     this.#placeTimer = setInterval(() => {
-      this.#deps.log.assertInPlace().catch((error: unknown) => this.#fail(error));
+      // On a volume that hangs, each further check would take one more of the four threads for files.
+      if (isChecking) return;
+      isChecking = true;
+      this.#deps.log.assertInPlace().then(
+        () => {
+          isChecking = false;
+        },
+        (error: unknown) => this.#fail(error),
+      );
     }, PLACE_CHECK_MS);
   }
 
