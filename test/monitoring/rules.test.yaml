@@ -357,3 +357,21 @@ tests:
             exp_annotations:
               summary: "No RPC endpoint of c shows new blocks, so missed blocks and a second signer go unseen"
               runbook: docs/operation/runbook.md#noliveendpoint
+
+  - name: the disk of a cosigner hangs while no chain is asked
+    interval: 15s
+    input_series:
+      - { series: 'quorumsign_sick{job="q", instance="alpha", member="beta", cause="disk"}', values: '1x20' }
+      - { series: 'quorumsign_sick{job="q", instance="beta", member="beta", cause="disk"}', values: '1x20' }
+      - { series: 'quorumsign_ready{job="q", instance="beta"}', values: '0x20' }
+      - { series: 'quorumsign_hidden{job="q", instance="beta", code="not-ready"}', values: '1x20' }
+    alert_rule_test:
+      - { eval_time: 15s, alertname: QuorumsignCosignerSick }
+      - { eval_time: 4m, alertname: QuorumsignCosignerNotReady }
+      - eval_time: 4m
+        alertname: QuorumsignCosignerSick
+        exp_alerts:
+          - exp_labels: { severity: warning, job: q, member: beta, cause: disk }
+            exp_annotations:
+              summary: "beta is too slow for the chains (disk). Look at its machine, and stop no other cosigner"
+              runbook: docs/operation/runbook.md#cosignersick

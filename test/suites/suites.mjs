@@ -187,6 +187,12 @@ export const SUITES = [
     short: [300, 'npm run simulate -- --schedules 400 --careless 1'],
     long: [3600, 'npm run simulate -- --schedules 20000 --careless 1'],
   },
+  {
+    name: 'simulate-sick',
+    shows: 't healthy members sign in time beside faults that never heal',
+    short: [300, 'npm run simulate -- --schedules 60 --sick 1'],
+    long: [7200, 'npm run simulate -- --schedules 10000 --sick 1'],
+  },
   { name: 'simulate-mutants', shows: 'the simulator finds planted bugs', long: [7200, 'npm run simulate:mutants'] },
   { name: 'every-step', shows: 'a fault at every step of a change of epoch', long: [3600, 'npm run test:every-step'] },
 ];

@@ -1,6 +1,13 @@
 /** The table of checks says one true thing, and `status` and the page begin with it. */
 
-import { type ConsoleChain, type ConsoleStatus, renderStatus, viewChain, viewCluster } from '@quorumsign/console';
+import {
+  type ConsoleChain,
+  type ConsoleStatus,
+  createMetrics,
+  renderStatus,
+  viewChain,
+  viewCluster,
+} from '@quorumsign/console';
 import { CHECKS } from '@quorumsign/daemon';
 import { describe, expect, it } from 'vitest';
 import { clusterText } from '../../packages/cli/src/commands/cluster-text.js';
@@ -61,6 +68,37 @@ describe('hiding', () => {
   it('a pause that only another cosigner claims hides nothing', () => {
     const others = agreeing(withChains({ ...PLAIN, pause: { cause: 'second-signer', text: '' } }));
     expect(shown(withChains({ ...PLAIN, ...silent('refused') }), { others }).codes).toContain('no-votes');
+  });
+});
+
+describe('a sick member', () => {
+  const sick = (name: string, lasting = true) => [{ name, cause: 'disk', delayMs: 700, lasting, needed: false }];
+
+  it('one alert names the machine and the cause, also while no chain is asked', async () => {
+    const others = agreeing(withChains(PLAIN));
+    const here = shown({ ...withChains(PLAIN), ready: false, sick: sick('alpha') }, { others });
+    expect(here.codes).toEqual(['cosigner-sick']);
+    expect(here.headline).toContain('alpha is sick: a write to its disk takes 700 ms');
+    expect(await createMetrics({ processMetrics: false }).render(here.status)).toContain(
+      'quorumsign_sick{member="alpha",cause="disk"} 1',
+    );
+    const unready = others.map((each) => ({ ...each, status: { ...each.status, ready: each.name !== 'beta' } }));
+    expect(shown({ ...withChains(PLAIN), sick: sick('beta') }, { others: unready }).codes).toEqual(['cosigner-sick']);
+  });
+
+  it('a busy moment gives no warning', () => {
+    expect(shown({ ...withChains(PLAIN), sick: sick('beta', false) }).codes).toEqual([]);
+  });
+
+  it('nobody misses a node that a cosigner behind a broken link may serve', () => {
+    const peers = (gamma: boolean) => [
+      { name: 'beta', connected: true },
+      { name: 'gamma', connected: gamma },
+    ];
+    const own = { ...withChains({ ...PLAIN, nodes: NODE_DOWN.nodes }), peers: peers(false) };
+    const beta = (gamma: boolean) => [{ name: 'beta', status: renderStatus({ ...own, peers: peers(gamma) }) }];
+    expect(shown(own, { others: beta(false) }).codes).toContain('no-node');
+    expect(shown(own, { others: beta(true) }).codes).not.toContain('no-node');
   });
 });
 

@@ -257,8 +257,15 @@ groups:
         annotations:
           summary: "The cosigner at {{ $labels.instance }} does not answer Prometheus"
           runbook: docs/operation/runbook.md#cosignerdown
+      - alert: QuorumsignCosignerSick
+        expr: group by (namespace, job, member, cause) (quorumsign_sick{})
+        for: 30s
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.member }} is too slow for the chains ({{ $labels.cause }}). Look at its machine, and stop no other cosigner"
+          runbook: docs/operation/runbook.md#cosignersick
       - alert: QuorumsignCosignerNotReady
-        expr: quorumsign_ready{} == 0
+        expr: quorumsign_ready{} == 0 unless on (job, instance) quorumsign:hidden{code="not-ready"}
         for: 2m
         labels: { severity: warning }
         annotations:

@@ -20,7 +20,10 @@ export function createFindingMetrics(registry: Registry): (status: ConsoleStatus
     'kind',
   );
   const hidden = gauge('quorumsign_hidden', '1 while a cause hides the findings with this code', 'code', 'chain');
-  return ({ findings, chains }) => {
+  const ailing = gauge('quorumsign_sick', '1 while a cosigner is too slow for the chains', 'member', 'cause');
+  return ({ findings, chains, sick = [] }) => {
+    ailing.reset();
+    for (const { name, cause, lasting } of sick) if (lasting) ailing.set({ member: name, cause }, 1);
     shown.reset();
     hidden.reset();
     checked.set(Number(findings !== undefined));

@@ -4,6 +4,7 @@ export { causeWords, type Finding, findingText, hiderAmong, type Problem, senten
 export { groupBy } from './names.js';
 export { isServed, nodeLine } from './node-view.js';
 export { keepsUp } from './on-chain.js';
+export { ailmentWords } from './sick.js';
 export { MISSED_IN_A_ROW_MIN, partStandby } from './sight-view.js';
 export { CAUSE_WORDS, headlineOf } from './silence.js';
 export { LIST_MAX, statusSchema, text as statusText } from './status-schema.js';

@@ -1,8 +1,12 @@
 /** Says in words why a cosigner is not ready, from its status. */
 
+import { ailmentWords, type SickJson } from './sick.js';
+
 /** What readiness depends on; part of `ConsoleStatus`. */
 export interface Readiness {
   readonly ready: boolean;
+  readonly cosigner?: string;
+  readonly sick?: readonly SickJson[] | undefined;
   /** 0: the cosigner is in no epoch yet. */
   readonly epoch: number;
   /** The cosigner has a new store, and has not heard from all others yet. */
@@ -35,6 +39,8 @@ export function unreadyReason(status: Readiness): string | undefined {
   if (reachable < status.threshold) {
     return `${reachable} of ${status.threshold} needed cosigners reachable; not connected: ${names}`;
   }
+  const sick = status.sick?.find(({ name, lasting }) => lasting && name === status.cosigner);
+  if (sick !== undefined && sick.cause !== 'link') return `it is sick: ${ailmentWords(sick)}`;
   if (status.leader === undefined) return 'no leader elected';
   return `not ready to take requests yet${names === '' ? '' : `; after a start it waits up to 2 s for cosigners that are not connected: ${names}`}`;
 }

@@ -38,6 +38,17 @@ const peer = z.object({
   lastError: text.optional(),
 });
 
+export const sick = z.object({
+  name: text,
+  /** `disk`, `cpu`, `link` or `silent`. */
+  cause: text,
+  delayMs: z.number(),
+  /** It has shown for 10 s or more. */
+  lasting: z.boolean(),
+  /** Too few others are quicker, so it stays in use. */
+  needed: z.boolean(),
+});
+
 const height = z.string().regex(/^[0-9]{1,19}$/);
 
 const ms = z.number().nonnegative();
@@ -275,6 +286,8 @@ export const statusSchema = z.object({
   safetyMargin: z.number(),
   /** The share of the last minute in which the signing thread had work. Absent in the first minute. */
   busy: z.number().optional(),
+  /** The cosigners that are too slow for the chains. Absent if there is none. */
+  sick: z.array(sick).optional(),
   epoch: z.number().default(0),
   peers: z.array(peer).max(LIST_MAX),
   chains: z.array(chain),

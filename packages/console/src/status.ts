@@ -118,6 +118,7 @@ export function renderStatus(status: ConsoleStatus): StatusJson {
     threshold,
     safetyMargin,
     ...(status.busy === undefined ? {} : { busy: status.busy }),
+    ...(status.sick?.length ? { sick: status.sick } : {}),
     epoch,
     peers: status.peers.map((peer) => ({
       name: peer.name,

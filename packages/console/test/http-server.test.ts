@@ -26,6 +26,14 @@ describe('http server', () => {
     expect((await fetch(`${base}/healthz`)).status).toBe(200);
   });
 
+  it('a sick member is not ready, and stays live', async () => {
+    const sick = [{ name: sampleStatus().cosigner, cause: 'disk', delayMs: 12_000, lasting: true, needed: false }];
+    const base = await serve(sampleStatus({ ready: false, sick }));
+    const answer = await fetch(`${base}/readyz`);
+    expect([answer.status, await answer.text()]).toEqual([503, 'it is sick: a write to its disk takes 12 s\n']);
+    expect((await fetch(`${base}/healthz`)).status).toBe(200);
+  });
+
   it('is ready when the cosigner is', async () => {
     const answer = await fetch(`${await serve(sampleStatus())}/readyz`);
     expect([answer.status, await answer.text()]).toEqual([200, 'ready\n']);

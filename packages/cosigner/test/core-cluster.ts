@@ -13,6 +13,7 @@ import {
   type RawBytesPolicy,
 } from '@quorumsign/sign-state';
 import { createRaft } from 'raft-ts';
+import { ALL_FEATURES, PULSES } from '../src/core/cluster/features.js';
 import { CosignerCore } from '../src/core/core.js';
 import { Driver } from '../src/core/driver.js';
 import { FIRST_EPOCH } from '../src/core/epoch.js';
@@ -63,6 +64,8 @@ interface Member {
   storeId: Uint8Array;
   /** Synced to the disk. */
   batches: bigint;
+  /** The nodes that it has disconnected one by one. */
+  readonly passed: string[];
   /** Why the core said that its process has to end. */
   stopped: string | undefined;
   events: CoreEvent[];
@@ -83,6 +86,8 @@ export interface ClusterOptions {
   readonly delayMs?: number;
   /** Where the cosigners take the chain to be, or below; default far above every test. */
   readonly chainHeight?: bigint;
+  /** No member measures itself, so a slow or silent leader stays. */
+  readonly keepsLeader?: boolean;
   /** Makes every member's Raft; default `createRaft`. */
   readonly makeRaft?: RaftFactory;
 }
@@ -125,6 +130,7 @@ export class CoreCluster {
   readonly #shares: SigningShare[];
   readonly #threshold: number;
   readonly #delayMs: number;
+  readonly #features: number;
   readonly #makeRaft: RaftFactory;
 
   static async create(options: ClusterOptions): Promise<CoreCluster> {
@@ -135,6 +141,7 @@ export class CoreCluster {
   private constructor(options: ClusterOptions, frost: Frost) {
     const { seed, members = 3, threshold = 2, delayMs = 3, makeRaft = createRaft } = options;
     this.#makeRaft = makeRaft;
+    this.#features = options.keepsLeader ? ALL_FEATURES & ~PULSES : ALL_FEATURES;
     this.random = prng(seed);
     this.#frost = frost;
     this.#threshold = threshold;
@@ -164,6 +171,7 @@ export class CoreCluster {
         batches: 0n,
         stopped: undefined,
         events: [],
+        passed: [],
       });
     }
     for (const name of this.names) this.start(name);
@@ -245,7 +253,7 @@ export class CoreCluster {
           // Curve points take most of the time.
           noncesReady: 4,
           compactAfterEntries: 24,
-          ...(this.ofLastRelease.has(name) ? { features: 0 } : {}),
+          features: this.ofLastRelease.has(name) ? 0 : this.#features,
         },
         {
           frost: this.#frost,
@@ -276,6 +284,7 @@ export class CoreCluster {
             here((core) => core.compute()),
           );
         if (effect.kind === 'stop-for-safety') member.stopped = effect.reason;
+        if (effect.kind === 'disconnect-nodes' && effect.only) member.passed.push(effect.only.node);
         if (effect.kind === 'event') member.events.push(effect.event);
       },
       fatal: (error) => {

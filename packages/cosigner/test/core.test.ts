@@ -133,7 +133,7 @@ describe('a signature', () => {
   });
 
   it("is hedged when a member is silent, even while the leader's own share waits for a slow disk", async () => {
-    const cluster = await ready(24);
+    const cluster = await ready(24, { keepsLeader: true });
     const leader = cluster.leader() as string;
     cluster.slowDisks.set(leader, 150);
     for (let height = 1n; height <= 4n; height++) cluster.ask(leader, cluster.vote({ height }));
@@ -366,7 +366,7 @@ describe('a chain that is set while running', () => {
 
 describe('durable before answered', () => {
   it('a leader with a slow disk answers only when its own entry is on disk, even if others made the shares', async () => {
-    const cluster = await ready(7);
+    const cluster = await ready(7, { keepsLeader: true });
     const leader = cluster.leader() as string;
     cluster.ask(leader, cluster.vote({ height: 1n }));
     cluster.run(100);
@@ -384,7 +384,7 @@ describe('durable before answered', () => {
   });
 
   it('a leader waits for its own entry even if its disk once had as many entries, which were then cut off', async () => {
-    const cluster = await ready(23);
+    const cluster = await ready(23, { keepsLeader: true });
     const old = cluster.leader() as string;
     cluster.ask(old, cluster.vote({ height: 1n }));
     cluster.run(100);

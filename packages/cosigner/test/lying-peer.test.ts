@@ -188,7 +188,8 @@ describe('a leader', () => {
   });
 
   it('proposes an open intent again if its entry was compacted', async () => {
-    const cluster = await ready(5, 3, 2);
+    const cluster = await CoreCluster.create({ seed: 5, keepsLeader: true });
+    cluster.run(1000);
     const leader = cluster.leader() as string;
     for (const name of cluster.names) {
       const chain = cluster.chains.get(name);

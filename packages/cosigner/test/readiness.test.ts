@@ -27,3 +27,13 @@ describe('a cosigner is ready', () => {
     expect(isReady({ ...WELL, ...change }, { threshold: 2, peers: meets(true, true), upMs })).toBe(false);
   });
 });
+
+it.each([
+  ['a sick member is not ready', {}, false],
+  ['a sick member that is needed stays ready', { needed: true }, true],
+  ['a busy moment leaves a member ready', { lasting: false }, true],
+  ['a far member stays ready, so that a rolling restart goes on', { cause: 'link' }, true],
+])('%s', (_, change, ready) => {
+  const sick = { name: 'alpha', cause: 'disk', delayMs: 700, lasting: true, needed: false, ...change };
+  expect(isReady(WELL, { threshold: 2, peers: meets(true, true), upMs: MEET_MS_MAX, sick })).toBe(ready);
+});

@@ -8,8 +8,10 @@ import type { Message } from 'raft-ts';
 import { Admission } from '../gen/cosigner/cosigner.js';
 import { hexToBytes } from './bytes.js';
 import { Announcements } from './cluster/announcements.js';
+import { Checkup } from './cluster/checkup.js';
 import { ClusterView } from './cluster/cluster-view.js';
 import { LeaderPolicy } from './cluster/leader-policy.js';
+import { Vitals } from './cluster/vitals.js';
 import { Coordinator } from './coordinator/coordinator.js';
 import { createFence, type FenceComponents } from './fence/create-fence.js';
 import { IdleWork } from './idle-work.js';
@@ -50,6 +52,8 @@ export interface Components extends FenceComponents, RequestComponents {
   readonly outbox: Outbox;
   readonly lives: OwnLives;
   readonly view: ClusterView;
+  readonly vitals: Vitals;
+  readonly checkup: Checkup;
   readonly announcements: Announcements;
   readonly policy: LeaderPolicy;
   readonly signer: Signer;
@@ -87,9 +91,10 @@ export function createComponents(
     isHeld: (chainId) => permission.permits.of(chainId) !== undefined,
     isAdmitted: (name) =>
       name === self.name ? !ownStore.isJoining : fence.stores().get(name)?.admission === Admission.ADMITTED,
-    isQuick: (peer) => coordinator.sessions.isQuick(peer),
+    delays: (member) => vitals.of(member),
   });
   const outbox = new Outbox(hexToBytes(options.epoch.name), view.ownFeatures);
+  const vitals: Vitals = new Vitals({ options, outbox, nowMs });
   const common = { options, deps, self, own, outbox, lives, view, chains, chain, isConnection };
 
   const signer: Signer = new Signer(
@@ -153,7 +158,18 @@ export function createComponents(
     nowMs(),
   );
   const log = new ReplicatedLog(
-    { options, deps, state, batches, isConnected, mayVote: () => !ownStore.isJoining, post, changed },
+    {
+      options,
+      deps,
+      state,
+      batches,
+      isConnected,
+      mayVote: () => !ownStore.isJoining,
+      writingMs: () => vitals.writingMs,
+      delayMs: () => view.delayMs(self.name) ?? 0,
+      post,
+      changed,
+    },
     restored.raft,
   );
   const coordinator: Coordinator = new Coordinator({
@@ -176,7 +192,6 @@ export function createComponents(
     log,
     nowMs,
     isBusy: () => !requests.requests.isEmpty() || !requests.results.isEmpty,
-    measureAnew: (peer) => coordinator.sessions.measureAnew(peer),
     beforeHandOver: hooks.beforeHandOver,
   });
   const requests = createRequests({
@@ -191,6 +206,19 @@ export function createComponents(
     accept,
     ...common,
   });
+  const checkup = new Checkup({
+    options,
+    view,
+    vitals,
+    chains,
+    nowMs,
+    isConnected,
+    leader: () => log.leader,
+    progress: () => ({ signatures: state.resultEntries, answers: requests.requests.answered }),
+    waitsFor: (leader) => requests.requests.waitsFor(leader),
+    withholds: () => requests.requests.withholds(),
+    probeDisk: () => isAdmitted() && signer.closing.change === '' && fence.rewrite(),
+  });
   return {
     parse,
     idle,
@@ -198,6 +226,8 @@ export function createComponents(
     outbox,
     lives,
     view,
+    vitals,
+    checkup,
     announcements,
     policy,
     signer,

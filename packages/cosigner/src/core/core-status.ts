@@ -57,6 +57,7 @@ export function statusOf(
     isJoining: ownStore.isJoining,
     position: ownStore.position(),
     hasLeader: log.hasLeader,
+    sick: view.sick(),
     held: requests.size,
     nonces: signer.nonces.pairs.size(),
     chains: [...chainIds].map((chainId) => ({

@@ -274,6 +274,7 @@ export class CosignerCore {
     const lateMs = Math.max(unreadMs, now - Math.max(this.#tickedMs + this.#options.tickMs, this.#heardMs));
     const dueMs = this.#requestsDueMs ?? now + this.#options.tickMs;
     this.#tickedMs = now;
+    this.#components.vitals.behind(unreadMs);
     log.tick(now, this.#strain.tick(now, now - dueMs));
     signer.answers.retryEarly();
     requests.expire(now, ({ arrivedMs }) => leaderless.givesUpRequest(arrivedMs, now));
@@ -330,6 +331,7 @@ export class CosignerCore {
     fence.disconnected(connection);
     outbox.drop(peer);
     view.disconnected(peer);
+    this.#components.vitals.disconnected(peer);
     this.#components.permission.notes.forget(peer);
     if (wasOutside) return;
     this.#connections.delete(peer);
@@ -505,7 +507,7 @@ export class CosignerCore {
   }
 
   #accept(asked: IncomingRequest): void {
-    const { parse, requests, policy } = this.#components;
+    const { parse, requests, policy, checkup, passing } = this.#components;
     const request = readRequest(asked, {
       parse,
       sha256: (bytes) => this.#deps.sha256(bytes),
@@ -517,6 +519,9 @@ export class CosignerCore {
       return;
     }
     policy.asked(request.message.chainId, asked.origin);
+    checkup.asked(request.message);
+    if (asked.origin === undefined && asked.node !== undefined && this.#chains.has(request.message.chainId))
+      passing.asked(request.message.chainId, asked.node, request.arrivedMs);
     requests.add(request);
   }
 

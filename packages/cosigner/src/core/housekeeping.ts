@@ -40,6 +40,8 @@ export interface HousekeepingDeps {
     | 'requests'
     | 'coordinator'
     | 'policy'
+    | 'checkup'
+    | 'passing'
     | 'signs'
     | 'state'
     | 'announcements'
@@ -84,17 +86,15 @@ export class Housekeeping {
   /** A frame leaves now, with all that waited for it. So the next pause begins, unless another peer's waits. */
   join(nowMs: number): void {
     // Heartbeats put off the ticks of an idle follower for seconds.
-    this.#deps.components.policy.tick();
-    this.#deps.components.announcements.tick(nowMs);
+    this.#lookAtCluster(nowMs);
     this.#deps.components.fence.tick([...this.#deps.connections.keys()], false);
     if (!this.#deps.components.outbox.hasWaiting) this.#all.restart(nowMs);
   }
 
   /** @returns whether it was time for it. All frames are to leave then */
   tick(nowMs: number): boolean {
-    const { outbox, fence, signer, log, results, requests, coordinator, policy, announcements } = this.#deps.components;
-    policy.tick();
-    announcements.tick(nowMs);
+    const { outbox, fence, signer, log, results, requests, coordinator } = this.#deps.components;
+    this.#lookAtCluster(nowMs);
     if (this.#retry.isDue(nowMs)) {
       requests.advanceAll();
       coordinator.refill.keepReady();
@@ -110,6 +110,14 @@ export class Housekeeping {
     if (this.#expire.isDue(nowMs)) signer.nonces.pairs.expire(nowMs - NONCES_EXPIRE_MS);
     if (waits) this.#tellWaiting();
     return true;
+  }
+
+  #lookAtCluster(nowMs: number): void {
+    const { checkup, policy, passing, announcements } = this.#deps.components;
+    checkup.tick(nowMs);
+    policy.tick();
+    passing.tick(nowMs);
+    announcements.tick(nowMs);
   }
 
   #lookAtHeights(nowMs: number): void {

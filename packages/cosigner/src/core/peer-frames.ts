@@ -33,7 +33,18 @@ export interface PeerFramesDeps {
   readonly emit: CoreDeps['emit'];
   readonly components: Pick<
     Components,
-    'fence' | 'requests' | 'forwarding' | 'coordinator' | 'signer' | 'permission' | 'log' | 'outbox' | 'copies' | 'view'
+    | 'fence'
+    | 'requests'
+    | 'forwarding'
+    | 'coordinator'
+    | 'signer'
+    | 'permission'
+    | 'log'
+    | 'outbox'
+    | 'copies'
+    | 'view'
+    | 'vitals'
+    | 'checkup'
   >;
   isConnected(peer: string): boolean;
   isConnection(connection: Connection): boolean;
@@ -76,6 +87,7 @@ export class PeerFrames {
       assertBounded(frame);
       view.heard(member.name, frame);
       if (!fence.take(connection, frame)) return;
+      if (frame.pulse !== undefined) components.vitals.heard(member.name, frame.pulse);
       const answersBefore = requests.answered;
       for (const reply of frame.shareReplies) coordinator.sessions.shareReplied(member, reply);
       for (const copy of frame.shareCopies?.copies ?? []) copies.received(member, copy);
@@ -130,6 +142,7 @@ export class PeerFrames {
     }
     signer.nonces.requested(connection, frame.nonceRequests);
     if (frame.askedHeights.length > 0) components.view.nodeAsked(peer);
+    for (const asked of frame.askedHeights) components.checkup.asked(asked);
     for (const asked of frame.askedHeights) requests.askedOfPeer(peer, asked);
     for (const request of frame.forwardRequests) forwarding.asked(connection, request);
     for (const reply of frame.forwardReplies) forwarding.answered(connection, reply);
@@ -168,6 +181,8 @@ function assertBounded(frame: Frame): void {
   assertShort(frame.shareCopies?.copies ?? []);
   assertShort(frame.lives?.chains ?? []);
   assertShort(frame.served?.chainIds ?? []);
+  assertShort(frame.served?.priorities?.high ?? []);
+  assertShort(frame.served?.priorities?.low ?? []);
   assertShort(frame.pauses?.notes ?? []);
   assertShort(frame.stores?.positions ?? []);
   for (const { reached } of forwardRequests) assertShort(reached);

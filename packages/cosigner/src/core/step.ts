@@ -19,7 +19,7 @@ const ROUNDS_MAX = 100;
 
 type StepComponents = Pick<
   Components,
-  'state' | 'log' | 'batches' | 'outbox' | 'idle' | 'signer' | 'coordinator' | 'requests' | 'announcements'
+  'state' | 'log' | 'batches' | 'outbox' | 'idle' | 'signer' | 'coordinator' | 'requests' | 'announcements' | 'vitals'
 >;
 
 export class Step {
@@ -51,7 +51,9 @@ export class Step {
   end(all = false): void {
     const { emit } = this.#deps;
     const closed = this.#settle();
-    const { state, outbox, announcements } = this.#components;
+    const { state, outbox, announcements, vitals } = this.#components;
+    vitals.awakeMs();
+    if (closed.kind === 'batch') vitals.wrote(closed.ticket);
     announcements.addReminders();
     // The next epoch waits for what ends this one.
     const isEager = all || state.hasEnd || this.#deps.monotonicMs() < this.#eagerUntilMs;
@@ -79,6 +81,7 @@ export class Step {
 
   /** Batches up to `ticket` are on disk. */
   persisted(ticket: bigint): void {
+    this.#components.vitals.persisted(ticket);
     for (const waiting of this.#components.batches.persisted(ticket)) this.#setFree(waiting);
   }
 

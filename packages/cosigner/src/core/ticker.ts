@@ -5,6 +5,12 @@
 
 import type { Clock } from '@quorumsign/runtime';
 
+/**
+ * Longest time between two ticks, ms. If more has passed, this process was stopped or had no
+ * processor. The rest does not count, because frames of the others may lie unread.
+ */
+export const QUIET_MS_MAX = 150;
+
 export interface TickerDeps {
   readonly clock: Clock;
   /** See {@link EpochedCore.quietMs}. */

@@ -165,8 +165,13 @@ export type Effect =
    * with disk and network.
    */
   | { readonly kind: 'compute' }
-  /** Close the nodes' connections, so that they go over to cosigners on the majority's side. */
-  | { readonly kind: 'disconnect-nodes'; readonly reason: string }
+  /** Close the nodes' connections, so that they go over to cosigners that can serve them better. */
+  | {
+      readonly kind: 'disconnect-nodes';
+      readonly reason: string;
+      /** Undefined: all of them. */
+      readonly only?: { readonly chainId: string; readonly node: string };
+    }
   /** End the process, for an operator to look at: signing with this store could sign twice. */
   | { readonly kind: 'stop-for-safety'; readonly reason: string }
   /** For logs and metrics. */
@@ -323,6 +328,17 @@ export interface HeldRequest {
   forwardedTo: { readonly connection: Connection; readonly term: bigint } | undefined;
 }
 
+/** Why a member would hold votes up, and for how long. `silent`: as leader, it had nothing signed. */
+export type Ailment = { readonly cause: 'disk' | 'cpu' | 'link' | 'silent'; readonly delayMs: number };
+
+export interface SickMember extends Ailment {
+  readonly name: string;
+  /** The ailment has shown for longer than a busy moment does. */
+  readonly lasting: boolean;
+  /** Some chain lacks t quicker members, so this one stays in use. */
+  readonly needed: boolean;
+}
+
 /** The status of the core, for an operator. */
 export interface CoreStatus {
   readonly role: Role;
@@ -336,6 +352,8 @@ export interface CoreStatus {
   /** With a new store it takes no part until enough of the others were heard. */
   readonly isJoining: boolean;
   readonly hasLeader: boolean;
+  /** This cosigner may be among them. */
+  readonly sick?: readonly SickMember[] | undefined;
   readonly held: number;
   readonly nonces: number;
   readonly chains: readonly {

@@ -239,8 +239,10 @@ class CosignerShell implements Cosigner {
     const peers = this.#peers.transport.status().filter((peer) => isMember(peer.name));
     const nodesOf = this.#nodes.statusByChain();
     const byId = new Map(status.chains.map((chain) => [chain.chainId, chain]));
+    const sick = status.sick?.find(({ name }) => name === this.#config.cosigner);
     return {
-      ready: !this.#stopped && isReady(status, { threshold, peers, upMs: this.#upMs() }),
+      ready: !this.#stopped && isReady(status, { threshold, peers, upMs: this.#upMs(), sick }),
+      sick: status.sick,
       joining: status.isJoining,
       closed: status.isClosed,
       role: status.role,
@@ -367,6 +369,10 @@ class CosignerShell implements Cosigner {
           this.#reloadNotes?.push(effect.event.text);
         break;
       case 'disconnect-nodes':
+        if (effect.only !== undefined) {
+          this.#nodes.pass(effect.only.chainId, effect.only.node, effect.reason);
+          break;
+        }
         this.#logger.warn({ reason: effect.reason }, 'disconnecting the nodes');
         this.#nodes.giveUp(effect.reason);
         break;

@@ -3,7 +3,7 @@
  * only when this one is ready.
  */
 
-import type { CoreStatus } from '../core/types.js';
+import type { CoreStatus, SickMember } from '../core/types.js';
 
 /**
  * After its start, a cosigner is ready only when all others are connected, or after this time.
@@ -18,12 +18,16 @@ export interface Surroundings {
   readonly peers: readonly { readonly connected: boolean }[];
   /** Time since the start was complete. Undefined before that. */
   readonly upMs: number | undefined;
+  /** What ails this cosigner. */
+  readonly sick?: SickMember | undefined;
 }
 
 export function isReady(
   { hasLeader, isJoining, connected }: Pick<CoreStatus, 'hasLeader' | 'isJoining' | 'connected'>,
-  { threshold, peers, upMs }: Surroundings,
+  { threshold, peers, upMs, sick }: Surroundings,
 ): boolean {
   if (upMs === undefined || !hasLeader || isJoining || connected.length + 1 < threshold) return false;
+  // A far cosigner is as well as it will ever be, and a rolling restart would wait for it for ever.
+  if (sick?.lasting && !sick.needed && sick.cause !== 'link') return false;
   return upMs >= MEET_MS_MAX || peers.every((peer) => peer.connected);
 }

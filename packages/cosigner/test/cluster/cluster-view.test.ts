@@ -19,9 +19,9 @@ it.each([
 it('counts a chain in the life of the leader, and sees a hold in another life', () => {
   const { view, holds } = oneView();
   for (const peer of 'bc') view.heardLives(peer, RESET);
-  expect([...'abc'].map((name) => view.signableChains(name))).toEqual([1, 2, 2]);
+  expect(view.candidates().map(({ worth }) => worth)).toEqual([1, 2, 2]);
   holds('c', 'x');
-  expect(view.signableChains('b')).toBe(1);
+  expect(view.candidates()[1]?.worth).toBe(1);
 });
 
 it('takes its own hold for that of the cluster, until the peers say otherwise', () => {
@@ -34,6 +34,6 @@ it('takes its own hold for that of the cluster, until the peers say otherwise', 
 it('counts no chain that a Byzantine member invents', () => {
   const { view, serves } = oneView();
   serves('b', 'xyz');
-  expect(view.signableChains('b')).toBe(2);
+  expect(view.candidates()[1]?.worth).toBe(2);
   expect(view.shortage('z')).toContain('not served by a and c');
 });

@@ -6,15 +6,31 @@ import { oneView } from './one-view.js';
 const LONG_MS = 20_000;
 
 describe('the leader policy', () => {
-  it('ranks by signable chains, then speed, then nearness to the nodes', () => {
-    const member = { isTrusted: true, signableChains: 1, isQuick: true, isNear: false };
+  it('ranks by the chains of healthy members, then all chains, then health, then speed, then nearness to the nodes', () => {
+    const member = { isTrusted: true, worth: 1, healthyWorth: 0, isQuick: true, isSidelined: false, isNear: false };
     const candidates = () => [
+      { ...member, name: 'sick', isSidelined: true, isNear: true },
       { ...member, name: 'slow', isQuick: false, isNear: true },
       { ...member, name: 'far' },
       { ...member, name: 'near', isNear: true },
-      { ...member, name: 'most', signableChains: 2, isQuick: false },
+      { ...member, name: 'most', worth: 2, isSidelined: true },
+      { ...member, name: 'healthy', healthyWorth: 1 },
     ];
-    expect(rank({ candidates }).map(({ name }) => name)).toEqual(['most', 'near', 'far', 'slow']);
+    expect(rank({ candidates }).map(({ name }) => name)).toEqual(['healthy', 'most', 'near', 'far', 'slow', 'sick']);
+  });
+
+  it.each([
+    ['the ranking puts a chain of high priority before any number of lower ones', 'bc', ['b']],
+    ['counts all chains the same beside a release that does so', 'b', []],
+  ])('%s', (_, upgraded, moves) => {
+    const { view, chains, run, to } = oneView();
+    for (const chainId of 'pqrs') chains.set(chainId, {});
+    for (const [peer, chainIds] of Object.entries({ b: [...'hxpq'], c: [...'hyrs'] }))
+      view.heard(peer, {
+        served: { chainIds, priorities: upgraded.includes(peer) ? { high: [0], low: [] } : undefined },
+      });
+    run(500);
+    expect(to).toEqual(moves);
   });
 
   it('keeps the leader on a tie', () => {
@@ -91,7 +107,7 @@ describe('a leader hands over', () => {
     expect(to).toEqual(['b', 'b']);
   });
 
-  it('to one of two others that serve nodes, even if they ask in turn while it measures', () => {
+  it('to one of two others that serve nodes, even if they ask in turn', () => {
     const { state, run, to, ask } = oneView();
     run(11_000, () => ask(state.nowMs % 200 === 0 ? 'b' : 'c'));
     expect(to).toEqual(['b']);

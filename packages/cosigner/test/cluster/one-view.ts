@@ -10,9 +10,12 @@ export function oneView(given = {}) {
     leader: 'a',
     busy: false,
     lags: false,
+    loaded: false,
     away: '',
     joining: '',
     slow: '',
+    slowMs: 100,
+    delays: {},
     held: '',
     ...given,
   };
@@ -27,7 +30,13 @@ export function oneView(given = {}) {
     isHeld: (chainId) => state.held.includes(chainId),
     isConnected: (peer) => !state.away.includes(peer),
     isAdmitted: (name) => !state.joining.includes(name),
-    isQuick: (peer) => !state.slow.includes(peer),
+    delays: (name) => ({
+      diskMs: state.slow.includes(name) ? state.slowMs : 1,
+      cpuMs: 0,
+      linkMs: 1,
+      latestMs: 1,
+      ...state.delays[name],
+    }),
   });
   /** Where the policy has tried to move the leadership. */
   const to: (string | undefined)[] = [];
@@ -45,7 +54,6 @@ export function oneView(given = {}) {
       takeOver: () => to.push('a'),
     },
     isBusy: () => state.busy,
-    measureAnew: () => {},
     beforeHandOver: () => {},
   });
   const serves = (peer: string, chainIds: string) => view.heard(peer, { served: { chainIds: [...chainIds] } });
@@ -59,6 +67,7 @@ export function oneView(given = {}) {
     for (let ms = 0; ms < forMs; ms += 100) {
       state.nowMs += 100;
       each();
+      view.judge({ slowMs: 200, isLoaded: state.loaded });
       policy.tick();
     }
   };

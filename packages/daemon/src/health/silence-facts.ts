@@ -10,6 +10,7 @@ import { floorMark, type Hrs } from '@quorumsign/sign-state';
 import { type ChainReport, FAULT_MS, judgeSilence, parseHrs, signedAgeMs, type Verdict } from './judge-silence.js';
 import { MarkRises } from './mark-rises.js';
 import { RequestRecord } from './request-record.js';
+import { hasUnheardPeer } from './unheard.js';
 
 /** A ready cosigner waits this long for enough answers, before it judges without them. */
 const HEARING_MS = 10_000;
@@ -98,7 +99,11 @@ export class SilenceFacts {
     };
     const reports = [mine, ...theirs];
     const isServed = reports.some(({ isHeard, nodes }) => isHeard && nodes.some(({ connected }) => connected));
-    this.#unservedSinceMs = isServed || hasUnheardPeer(look) ? undefined : (this.#unservedSinceMs ?? nowMs);
+    const isPartial = hasUnheardPeer([
+      own,
+      ...others.map(({ name, status }) => ({ cosigner: name, peers: status.peers })),
+    ]);
+    this.#unservedSinceMs = isServed || isPartial ? undefined : (this.#unservedSinceMs ?? nowMs);
     const canSign = own.ready || others.some(({ status }) => status.ready);
     const isDeaf = canSign && reports.filter(({ isHeard }) => isHeard).length < own.threshold;
     this.#unreadySinceMs = canSign ? undefined : (this.#unreadySinceMs ?? nowMs);
@@ -160,14 +165,6 @@ function markOf(of: { height: string | null; round: number | null; step: string 
   const { height, round, step } = of;
   if (height === null || round === null || step === null || round === FLOOR_ROUND) return undefined;
   return parseHrs({ height, round, step });
-}
-
-/** Whether a cosigner runs that did not answer. It may serve a node. */
-function hasUnheardPeer({ own, others }: Look): boolean {
-  const heard = [own.cosigner, ...others.map(({ name }) => name)];
-  return [own, ...others.map(({ status }) => status)]
-    .flatMap(({ peers }) => peers)
-    .some(({ name, connected }) => connected && !heard.includes(name));
 }
 
 function aged({ signed, unsigned, ...report }: ChainReport, ms: number): ChainReport {

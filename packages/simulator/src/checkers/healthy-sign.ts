@@ -10,6 +10,8 @@ import { STEADY_NODE } from '../sick/steady-node.js';
 import { type Checker, Violation, type WorldEvent } from '../world-events.js';
 
 const MISSED_MAX = 2;
+/** Loss is random, so it takes longer to tell from a hiccup. */
+const MISSED_BY_LOSS_MAX = 6;
 const ELECTIONS_MAX = 2;
 
 export class HealthySign implements Checker {
@@ -40,7 +42,11 @@ export class HealthySign implements Checker {
     for (let height = Math.ceil(atMs / blockMs) + 1; height * blockMs <= durationMs; height++)
       blocks += this.#votes.get(height) === 2 ? '.' : 'X';
     const beside = `beside ${illnesses.map(({ kind, at }) => `${kind} (${at})`).join(' and ')}`;
-    if (blocks.replaceAll('.', '').length > MISSED_MAX * illnesses.length)
+    const missedMax = illnesses.reduce(
+      (sum, { kind }) => sum + (kind === 'lossy' ? MISSED_BY_LOSS_MAX : MISSED_MAX),
+      0,
+    );
+    if (blocks.replaceAll('.', '').length > missedMax)
       throw new Violation('t healthy members sign at their speed', `${blocks} ${beside}`);
     // One more lets the leadership follow the node.
     if (this.#elections > ELECTIONS_MAX * illnesses.length + 1)

@@ -7,6 +7,7 @@
  */
 
 import { Periodic } from '../periodic.js';
+import type { CoreChain, Priority } from '../types.js';
 import type { Outbox } from '../wire/outbox.js';
 
 const REMINDER_MS = 1000;
@@ -21,7 +22,7 @@ export interface ChainNotes {
 }
 
 export interface AnnouncementsDeps {
-  readonly chains: ReadonlyMap<string, unknown>;
+  readonly chains: ReadonlyMap<string, Pick<CoreChain, 'priority'>>;
   /** By peer that the fence has let in. */
   readonly connections: ReadonlyMap<string, unknown>;
   readonly outbox: Pick<Outbox, 'frame' | 'has'>;
@@ -89,6 +90,12 @@ export class Announcements {
 
   #sendList(peer: string): void {
     this.#listDue.delete(peer);
-    this.#deps.outbox.frame(peer).served = { chainIds: [...this.#deps.chains.keys()] };
+    const { chains, outbox } = this.#deps;
+    const having = (wanted: Priority): number[] =>
+      [...chains.values()].flatMap(({ priority }, at) => (priority === wanted ? at : []));
+    outbox.frame(peer).served = {
+      chainIds: [...chains.keys()],
+      priorities: { high: having('high'), low: having('low') },
+    };
   }
 }

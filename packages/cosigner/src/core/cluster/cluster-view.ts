@@ -1,20 +1,26 @@
 /**
- * Who can sign what, as far as this cosigner knows (ADR 36). There is one record for each member.
- * Requests, signer sets, the leader policy and the status all read it here.
+ * Who can sign what, and how fast, as far as this cosigner knows (ADR 36). There is one record for each
+ * member. Requests, signer sets, the leader policy and the status all read it here.
  *
  * A member announces only facts about itself. They decide whether it is asked and who leads. They
  * never release a share, hold a chain or move this cosigner to another life.
  */
 
-import type { CurrentLife, CurrentLives, Frame } from '../../gen/cosigner/cosigner.js';
+import type { CurrentLife, CurrentLives, Frame, ServedChainIds } from '../../gen/cosigner/cosigner.js';
 import type { OwnLives } from '../lives/own-lives.js';
-import type { CoreOptions, LifeMismatch } from '../types.js';
+import type { Ailment, CoreChain, CoreOptions, LifeMismatch, Priority, SickMember } from '../types.js';
+import { Ailments, type Circumstances } from './ailments.js';
 import { ALL_FEATURES } from './features.js';
+import type { Delays } from './vitals.js';
 
 /** A member is near the nodes for this long after one of its nodes has asked. */
 const NEAR_MS = 10_000;
 /** An honest leader gives useless answers too at times, so distrust has to end. */
 const DISTRUST_MS = 600_000;
+/** A difference in speed that may be chance. */
+const SLOWER_MS_MAX = 10;
+/** A list has at most 2^12 chains. So one chain outweighs all those of a lower priority. */
+const WORTH: Readonly<Record<Priority, number>> = { low: 1, normal: 2 ** 13, high: 2 ** 26 };
 
 export type CanSign =
   | { readonly ok: true }
@@ -30,9 +36,13 @@ const CAUSES: Partial<Record<Extract<CanSign, { ok: false }>['reason'], string>>
 export interface Member {
   readonly name: string;
   readonly isTrusted: boolean;
-  readonly signableChains: number;
-  /** Undefined: it was not measured. */
-  readonly isQuick: boolean | undefined;
+  /** The chains that would be signed if it led, each weighted by its priority. */
+  readonly worth: number;
+  /** The same for the chains that would wait for no sidelined member. */
+  readonly healthyWorth: number;
+  readonly isSidelined: boolean;
+  /** Its delay is known, and about as short as any. */
+  readonly isQuick: boolean;
   /** Nodes ask through it, and it is not known to lack a connection. */
   readonly isNear: boolean;
 }
@@ -40,14 +50,14 @@ export interface Member {
 /** What other parts of this cosigner know first hand. The view reads it there, and keeps no copy. */
 export interface ClusterViewDeps {
   readonly options: Pick<CoreOptions, 'name' | 'members' | 'threshold' | 'features'>;
-  readonly chains: ReadonlyMap<string, unknown>;
+  readonly chains: ReadonlyMap<string, Pick<CoreChain, 'priority'>>;
   readonly lives: OwnLives;
   nowMs(): number;
   isHeld(chainId: string): boolean;
   isConnected(peer: string): boolean;
   /** Whether the others have admitted a member's store. Until then it neither signs nor leads. */
   isAdmitted(member: string): boolean;
-  isQuick(peer: string): boolean | undefined;
+  delays(member: string): Delays | undefined;
 }
 
 interface MemberRecord {
@@ -55,6 +65,8 @@ interface MemberRecord {
   features: number;
   /** Undefined: it is away, or its release sends no list. It may then serve any chain. */
   served: Pick<ReadonlySet<string>, 'has' | 'keys'> | undefined;
+  /** Those that are not normal. Undefined: it has not named any. */
+  priorities?: ReadonlyMap<string | undefined, Priority> | undefined;
   /** Only the chains that it has reset. */
   lives: ReadonlyMap<string, CurrentLife>;
   /** What its last note of each served chain said. */
@@ -69,6 +81,7 @@ export class ClusterView {
   readonly #self: string;
   readonly #names: readonly string[];
   readonly #records = new Map<string, MemberRecord>();
+  readonly #ailments: Ailments;
   #distrusted: { readonly name: string; readonly untilMs: number } | undefined;
 
   constructor(deps: ClusterViewDeps) {
@@ -76,6 +89,10 @@ export class ClusterView {
     this.#deps = deps;
     this.#self = options.name;
     this.#names = options.members.map(({ name }) => name);
+    this.#ailments = new Ailments({
+      ...deps,
+      delays: (name) => (this.#takesPart(name) ? deps.delays(name) : undefined),
+    });
     this.ownFeatures = options.features ?? ALL_FEATURES;
     for (const { name, identifier } of options.members) {
       const isSelf = name === options.name;
@@ -98,6 +115,7 @@ export class ClusterView {
     record.features = features & this.ownFeatures;
     if (served !== undefined) {
       record.served = new Set(served.chainIds);
+      record.priorities = prioritiesOf(served);
       for (const chainId of record.held.keys()) if (!record.served.has(chainId)) record.held.delete(chainId);
     }
     // Notes of other chains are dropped, so that a Byzantine peer cannot fill the memory.
@@ -139,7 +157,39 @@ export class ClusterView {
     if (record === undefined) return;
     record.served = undefined;
     record.held.clear();
+    record.priorities = undefined;
+    this.#ailments.forget(peer);
     record.askedMs = Number.NEGATIVE_INFINITY;
+  }
+
+  /** Decides anew which members are sick. */
+  judge(circumstances: Circumstances): void {
+    this.#ailments.judge(circumstances);
+  }
+
+  ailment(member: string): Ailment | undefined {
+    return this.#ailments.of(member);
+  }
+
+  /** Whether a member is sick, and t much quicker ones can do its work; with a chain, sign that chain. */
+  isSidelined(member: string, chainId?: string): boolean {
+    const standIns = this.#ailments.standIns(member);
+    const able = chainId === undefined ? standIns : standIns.filter((name) => this.canSign(name, chainId, member).ok);
+    return able.length >= this.#deps.options.threshold;
+  }
+
+  sick(): SickMember[] {
+    return this.#ailments.all().map((each) => {
+      const { name } = each;
+      const isNeeded =
+        !this.isSidelined(name) || this.#signable(name).some((chainId) => !this.isSidelined(name, chainId));
+      return { ...each, needed: isNeeded };
+    });
+  }
+
+  /** What a vote would wait for if this member led; undefined: not known. */
+  delayMs(member: string): number | undefined {
+    return this.#ailments.delayMs(member);
   }
 
   /** Whether a member would give a share of a chain to a leader; by default, to this cosigner. */
@@ -152,18 +202,11 @@ export class ClusterView {
   }
 
   /** Whether a chain would be signed if this member led: it can sign, and so can t − 1 others. */
-  isSignable(leader: string, chainId: string): boolean {
-    if (!this.canSign(leader, chainId, leader).ok) return false;
+  isSignable(leader: string, chainId: string, among: readonly string[] = this.#names): boolean {
+    if (!among.includes(leader) || !this.canSign(leader, chainId, leader).ok) return false;
     let missing = this.#deps.options.threshold - 1;
-    for (const name of this.#names)
-      if (missing > 0 && name !== leader && this.canSign(name, chainId, leader).ok) missing--;
+    for (const name of among) if (missing > 0 && name !== leader && this.canSign(name, chainId, leader).ok) missing--;
     return missing === 0;
-  }
-
-  /** How many chains would be signed if this member led. */
-  signableChains(leader: string): number {
-    const chainIds = this.#records.get(leader)?.served?.keys() ?? this.#chainIds();
-    return [...chainIds].filter((chainId) => this.isSignable(leader, chainId)).length;
   }
 
   /** Whether a leader cannot sign a chain that would be signed under another one. */
@@ -179,14 +222,20 @@ export class ClusterView {
   /** The members that could lead, in the order of the configuration. */
   candidates(): Member[] {
     const nowMs = this.#deps.nowMs();
+    const healthy = this.#names.filter((name) => !this.isSidelined(name));
+    const delayOf = (name: string): number =>
+      Math.max(this.delayMs(name) ?? Number.POSITIVE_INFINITY, this.#deps.delays(name)?.latestMs ?? 0);
+    const quickMs = 2 * Math.min(...this.#names.map(delayOf)) + SLOWER_MS_MAX;
+    const worthOf = this.#scale();
     return [...this.#records]
-      .filter(([name]) => this.#isPresent(name) && this.#deps.isAdmitted(name))
+      .filter(([name]) => this.#takesPart(name))
       .map(([name, { askedMs, reachesAll }]) => ({
         name,
         isTrusted: this.#distrusted?.name !== name || nowMs >= this.#distrusted.untilMs,
-        signableChains: this.signableChains(name),
-        // Otherwise a peer could win the leadership by not syncing its disk.
-        isQuick: name === this.#self || this.#deps.isQuick(name),
+        worth: worthOf(this.#signable(name)),
+        healthyWorth: worthOf(this.#signable(name, healthy)),
+        isSidelined: !healthy.includes(name),
+        isQuick: delayOf(name) < quickMs,
         isNear: reachesAll && nowMs - askedMs < NEAR_MS,
       }));
   }
@@ -234,6 +283,32 @@ export class ClusterView {
     return true;
   }
 
+  #signable(leader: string, among?: readonly string[]): string[] {
+    const chainIds = this.#records.get(leader)?.served?.keys() ?? this.#chainIds();
+    return [...chainIds].filter((chainId) => this.isSignable(leader, chainId, among));
+  }
+
+  /**
+   * Weighs chains. All members must agree on that, or the leadership would go back and forth. So a chain
+   * has the highest priority that any member gives it, and beside an older release all count the same.
+   */
+  #scale(): (chainIds: readonly string[]) => number {
+    const worths = new Map(
+      [...this.#deps.chains].map(([chainId, { priority = 'normal' }]) => [chainId, WORTH[priority]]),
+    );
+    for (const [name, { served, priorities }] of this.#records) {
+      if (name === this.#self || !this.#takesPart(name)) continue;
+      if (served === undefined || priorities === undefined) return ({ length }) => length;
+      for (const chainId of served.keys())
+        worths.set(chainId, Math.max(worths.get(chainId) ?? 0, WORTH[priorities.get(chainId) ?? 'normal']));
+    }
+    return (chainIds) => chainIds.reduce((sum, chainId) => sum + (worths.get(chainId) ?? 0), 0);
+  }
+
+  #takesPart(member: string): boolean {
+    return this.#isPresent(member) && this.#deps.isAdmitted(member);
+  }
+
   #isPresent(member: string): boolean {
     return member === this.#self || this.#deps.isConnected(member);
   }
@@ -254,6 +329,13 @@ export class ClusterView {
     for (const { served } of this.#records.values()) for (const chainId of served?.keys() ?? []) chainIds.add(chainId);
     return chainIds;
   }
+}
+
+function prioritiesOf({ chainIds, priorities }: ServedChainIds): MemberRecord['priorities'] {
+  const levels = ['low', 'high'] as const;
+  return (
+    priorities && new Map(levels.flatMap((level) => priorities[level].map((at) => [chainIds[at], level] as const)))
+  );
 }
 
 function byChain(lives: CurrentLives | undefined): Map<string, CurrentLife> {

@@ -9,4 +9,6 @@ export const ANY_CHAIN_NONCES = 1;
 export const SHARE_COPIES = 2;
 /** It follows `pause` (ADR 35). */
 export const NUMBERED_HOLDS = 4;
-export const ALL_FEATURES: number = ANY_CHAIN_NONCES | SHARE_COPIES | NUMBERED_HOLDS;
+/** It measures itself, and sends pulses (ADR 36). */
+export const PULSES = 8;
+export const ALL_FEATURES: number = ANY_CHAIN_NONCES | SHARE_COPIES | NUMBERED_HOLDS | PULSES;

@@ -19,15 +19,18 @@ const LOOK_MS = 100;
 const SETTLE_MS = 250;
 /** A follower leaves the leader this long to hand over, and each further follower a little longer. */
 const PATIENCE_MS = 1500;
+/** A sick leader costs every vote, and may be too slow to hand over. */
+const SICK_PATIENCE_MS = 200;
 const STAGGER_MS = 300;
 /** A leader has lost its nodes when this many requests in a row came through other members. */
 const FORWARDED_MIN = 8;
-/** Silence is not counted: an honest leader with slow disks is silent too (ADR 16). */
+/** So many answers that prove nothing end the trust in a leader (ADR 16). */
 const USELESS_ANSWERS_MAX = 3;
 
 /**
- * The members that may be given the leadership, the best first: by signable chains, then speed, then
- * nearness to the nodes. The leader wins a tie.
+ * The members that may be given the leadership, the best first: by the chains that healthy members would
+ * sign, then all signable chains, then health, then speed, then nearness to the nodes.
+ * The leader wins a tie.
  */
 export function rank(view: Pick<ClusterView, 'candidates'>, leader?: string): Member[] {
   return view
@@ -35,8 +38,8 @@ export function rank(view: Pick<ClusterView, 'candidates'>, leader?: string): Me
     .filter(({ isTrusted }) => isTrusted)
     .sort(
       (a, b) =>
-        b.signableChains - a.signableChains ||
-        Number(b.isQuick !== false) - Number(a.isQuick !== false) ||
+        byService(a, b) ||
+        Number(b.isQuick) - Number(a.isQuick) ||
         Number(b.isNear) - Number(a.isNear) ||
         Number(b.name === leader) - Number(a.name === leader),
     );
@@ -58,8 +61,6 @@ export interface LeaderPolicyDeps {
   nowMs(): number;
   /** Whether a node waits for an answer, or a signature for its entry in the log. */
   isBusy(): boolean;
-  /** Forgets how fast a peer was. The next signature asks it. */
-  measureAnew(peer: string): void;
   beforeHandOver(): void;
 }
 
@@ -68,13 +69,13 @@ export class LeaderPolicy {
   readonly #look: Periodic;
   /** By member: when its cooldown began. */
   readonly #triedMs = new Map<string, number>();
-  /** Since when a move would have more chains signed. */
+  /** Since when a move would have more chains signed, or signed faster. */
   #outrankedMs: number | undefined;
   #isUrgent = false;
   #hasHandedOver = false;
   #uselessAnswers = 0;
-  /** The requests since the last one of an own node, and the peer whose speed is being measured. */
-  #forwarded: { readonly sinceMs: number; count: number; measured?: string | undefined };
+  /** The requests since the last one of an own node. */
+  #forwarded: { readonly sinceMs: number; count: number };
 
   constructor(deps: LeaderPolicyDeps) {
     this.#deps = deps;
@@ -127,12 +128,12 @@ export class LeaderPolicy {
   /**
    * An operator moves the leadership, stops this cosigner, or gives it slow work.
    *
-   * @param to - undefined: of the peers with the most signable chains, the one with the longest log
+   * @param to - undefined: of the best peers, the one with the longest log
    * @returns undefined if the hand-over has begun, else the reason why not
    */
   handOver(to: string | undefined): string | undefined {
     const { options, view, log, beforeHandOver } = this.#deps;
-    const best = withMostChains(rank(view).filter(({ name }) => name !== options.name)).map(({ name }) => name);
+    const best = bestOf(rank(view).filter(({ name }) => name !== options.name)).map(({ name }) => name);
     beforeHandOver();
     const problem = log.transferLeadership(to, best.length === 0 ? undefined : best);
     if (problem !== undefined) return problem;
@@ -146,7 +147,8 @@ export class LeaderPolicy {
     const isUrgent = this.#isUrgent;
     this.#isUrgent = false;
     if (!this.#look.isDue(nowMs(), isUrgent) || !log.hasLeader || log.leader === undefined) return;
-    const move = view.leavesChainsOut(log.leader) ? this.#moveForChains(log.leader, isUrgent) : undefined;
+    const isFailing = view.isSidelined(log.leader) || view.leavesChainsOut(log.leader);
+    const move = isFailing ? this.#moveForChains(log.leader, isUrgent) : undefined;
     if (move === undefined) {
       this.#outrankedMs = undefined;
       if (log.leader === options.name) this.#followNodes();
@@ -154,50 +156,50 @@ export class LeaderPolicy {
     }
     this.#outrankedMs ??= nowMs();
     const to = move.to.find((name) => !this.#isCooling(name));
-    if (to !== undefined && nowMs() - this.#outrankedMs >= move.afterMs) this.#moveTo(to);
+    if (to === undefined || nowMs() - this.#outrankedMs < move.afterMs) return;
+    // Nothing shows whether it has recovered, unless it leads again.
+    if (view.ailment(log.leader)?.cause === 'silent') this.#coolForNearnessOnly(log.leader);
+    this.#moveTo(to);
   }
 
-  /** @returns undefined if no move that this cosigner can make would have more chains signed */
+  /** @returns undefined if no move that this cosigner can make would serve the chains better */
   #moveForChains(leader: string, isUrgent: boolean): { readonly to: string[]; readonly afterMs: number } | undefined {
     const { options, view } = this.#deps;
-    const signedNow = view.signableChains(leader);
-    const isBetter = ({ signableChains }: Member): boolean => signableChains > signedNow;
+    const candidates = view.candidates();
+    const current = candidates.find(({ name }) => name === leader) ?? { worth: 0, healthyWorth: 0, isSidelined: false };
+    const isBetter = (member: Member): boolean => byService(member, current) < 0;
     if (leader === options.name) {
-      const to = withMostChains(rank(view).filter(isBetter)).map(({ name }) => name);
+      const to = bestOf(rank(view).filter(isBetter)).map(({ name }) => name);
       // A hand-over that is under way gets its time.
-      const afterMs = this.#hasHandedOver ? PATIENCE_MS / 2 : isUrgent ? 0 : SETTLE_MS;
+      const afterMs = this.#hasHandedOver ? PATIENCE_MS / 2 : isUrgent || current.isSidelined ? 0 : SETTLE_MS;
       return to.length === 0 ? undefined : { to, afterMs };
     }
-    // Followers must agree on their turns. They agree on the chains, but not on speed or trust.
-    const better = view.candidates().filter(isBetter);
-    const turn = better
-      .sort((a, b) => b.signableChains - a.signableChains)
+    // Followers must agree on their turns, so trust and nearness do not count. Only those whose nodes
+    // wait know that a leader is silent, so they wait for no other.
+    const turn = candidates
+      .filter(isBetter)
+      .filter(({ name, isNear }) => isNear || name === options.name || view.ailment(leader)?.cause !== 'silent')
+      .sort(byService)
       .findIndex(({ name }) => name === options.name);
-    return turn < 0 ? undefined : { to: [options.name], afterMs: PATIENCE_MS + turn * STAGGER_MS };
+    const patienceMs = current.isSidelined ? SICK_PATIENCE_MS : PATIENCE_MS;
+    return turn < 0 ? undefined : { to: [options.name], afterMs: patienceMs + turn * STAGGER_MS };
   }
 
   /** A vote needs two hops less if the leader serves its node (ADR 22). That can wait for a quiet moment. */
   #followNodes(): void {
-    const { options, view, log, nowMs, isBusy, measureAnew } = this.#deps;
+    const { options, view, log, nowMs, isBusy } = this.#deps;
     const { leadsMsMin = COOLDOWN_MS } = options;
     const forwarded = this.#forwarded;
     if (forwarded.count < FORWARDED_MIN || nowMs() - forwarded.sinceMs < leadsMsMin || isBusy()) return;
-    const near = withMostChains(rank(view, options.name)).filter(
+    const near = bestOf(rank(view, options.name)).filter(
       ({ name, isNear }) => isNear && name !== options.name && !this.#isCooling(name, COOLDOWN_FACTOR * leadsMsMin),
     );
-    const next = near.find(({ name }) => name === forwarded.measured) ?? near[0];
+    // Every vote waits for the leader's disk and links.
+    const next = near.find(({ isQuick }) => isQuick);
     if (next === undefined) forwarded.count = 0;
     if (next === undefined || !log.hasAll(next.name)) return;
-    // A leader waits for its own disk at each vote, so an old measurement is not good enough.
-    if (forwarded.measured !== next.name) {
-      forwarded.measured = next.name;
-      measureAnew(next.name);
-    } else if (next.isQuick !== undefined) {
-      this.#forwarded = { sinceMs: nowMs(), count: 0 };
-      if (next.isQuick) this.#moveTo(next.name);
-      // Each measurement slows a vote. But the member must stay free to lead for the sake of a chain.
-      else this.#coolForNearnessOnly(next.name);
-    }
+    this.#forwarded = { sinceMs: nowMs(), count: 0 };
+    this.#moveTo(next.name);
   }
 
   #coolForNearnessOnly(member: string): void {
@@ -216,6 +218,13 @@ export class LeaderPolicy {
   }
 }
 
-function withMostChains(ranked: readonly Member[]): Member[] {
-  return ranked.filter(({ signableChains }) => signableChains === ranked[0]?.signableChains);
+type Service = Pick<Member, 'worth' | 'healthyWorth' | 'isSidelined'>;
+
+/** Negative if `a` would serve the chains better. */
+function byService(a: Service, b: Service): number {
+  return b.healthyWorth - a.healthyWorth || b.worth - a.worth || Number(a.isSidelined) - Number(b.isSidelined);
+}
+
+function bestOf(ranked: readonly Member[]): Member[] {
+  return ranked.filter((member) => byService(member, ranked[0] ?? member) === 0);
 }

@@ -29,8 +29,8 @@ export interface SessionsDeps {
   readonly options: CoreOptions;
   readonly deps: CoreDeps;
   readonly pool: CommitmentPool;
-  /** Without it, every member serves every chain. */
-  readonly view?: Pick<ClusterView, 'mayServe'>;
+  /** Without it, every member is healthy and serves every chain. */
+  readonly view?: Pick<ClusterView, 'mayServe' | 'isSidelined'>;
   isConnected(member: string): boolean;
   /** Which pool of a signer set serves a chain. */
   scopeOf(chainId: string, signerSet: readonly number[]): string;
@@ -172,28 +172,23 @@ export class Sessions {
     }
   }
 
-  /** Forgets how fast a member was. The next signature asks it, and measures that anew. */
-  measureAnew(name: string): void {
-    this.#ranking.measureNext(name);
-  }
-
   /** What the shares of a signature take at best; 0: not measured yet. */
   roundTripMs(): number {
     return this.#ranking.quickestMs(this.#deps.options.threshold);
   }
 
-  /** See {@link Ranking.isQuick}. */
-  isQuick(name: string): boolean | undefined {
-    const { options, isConnected } = this.#deps;
-    const others = options.members.flatMap((each) => (each.name !== name && isConnected(each.name) ? [each.name] : []));
-    return this.#ranking.isQuick(name, others);
-  }
-
-  /** Candidates for a signer set, the preferred first: itself, then the quickest. */
+  /** Candidates for a signer set, the preferred first: itself, then the quickest, and sick ones last. */
   preferred(names: readonly string[]): CoreMember[] {
     const { members, name } = this.#deps.options;
     const isThere = (member: CoreMember) => member.name === name || this.#deps.isConnected(member.name);
-    return this.#ranking.sorted(members.filter((member) => names.includes(member.name) && isThere(member)));
+    return this.#ranking
+      .sorted(members.filter((member) => names.includes(member.name) && isThere(member)))
+      .sort((a, b) => Number(this.#isAvoided(a.name)) - Number(this.#isAvoided(b.name)));
+  }
+
+  /** A leader waits for its own disk anyway. */
+  #isAvoided(member: string): boolean {
+    return member !== this.#deps.options.name && this.#deps.view?.isSidelined(member) === true;
   }
 
   #startSession(task: SigningTask): void {

@@ -20,8 +20,6 @@ export class Ranking {
   readonly #quickestMs = new Map<string, number>();
   /** By member: since when it has been too slow to sign for its own nodes. */
   readonly #slowSinceMs = new Map<string, number>();
-  /** The member that the next signer set has, whoever asks. */
-  #measured: string | undefined;
 
   constructor(self: string) {
     this.#self = self;
@@ -63,21 +61,10 @@ export class Ranking {
     this.#usualMs.delete(name);
   }
 
-  measureNext(name: string): void {
-    this.forget(name);
-    this.#measured = name;
-  }
-
-  /**
-   * Whether a member answers about as fast as the fastest of the others.
-   *
-   * @returns undefined if it was not asked yet
-   */
-  isQuick(name: string, others: readonly string[]): boolean | undefined {
-    const usualMs = this.#usualMs.get(name);
-    if (usualMs === undefined) return undefined;
+  /** Whether a member answers much slower than the fastest of the others. */
+  #lags(name: string, others: readonly string[]): boolean {
     const fastestMs = Math.min(...others.flatMap((each) => this.#usualMs.get(each) ?? []));
-    return usualMs <= 2 * fastestMs + SLOWER_MS_MAX;
+    return this.usualMs(name) > 2 * fastestMs + SLOWER_MS_MAX;
   }
 
   /** Sorts members: first this cosigner, whose share needs no network, then the fastest. */
@@ -91,12 +78,10 @@ export class Ranking {
    * their shares, so it does not pay if the asker is much slower than they are.
    */
   withAsker(sorted: readonly CoreMember[], askerName: string | undefined, nowMs: number): readonly CoreMember[] {
-    const measured = this.#measured;
-    this.#measured = undefined;
-    const asker = sorted.find(({ name }) => name === (measured ?? askerName));
+    const asker = sorted.find(({ name }) => name === askerName);
     if (asker === undefined) return sorted;
     const others = sorted.flatMap(({ name }) => (name === asker.name || name === this.#self ? [] : name));
-    if (this.isQuick(asker.name, others) === false) {
+    if (this.#lags(asker.name, others)) {
       const slowSinceMs = this.#slowSinceMs.get(asker.name) ?? nowMs;
       this.#slowSinceMs.set(asker.name, slowSinceMs);
       if (nowMs - slowSinceMs < AGAIN_MS) return sorted;

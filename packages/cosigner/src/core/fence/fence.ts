@@ -172,6 +172,14 @@ export class Fence {
     this.#hasNews = false;
   }
 
+  /** Writes again what is remembered of one peer. That changes nothing, and every release can read it. */
+  rewrite(): void {
+    const [first] = this.#stores;
+    if (first === undefined) return;
+    this.#deps.remember(...first);
+    this.#deps.flush(first[0]);
+  }
+
   /** What witnesses have passed on of the stores of its peers. */
   get hearsay(): HeardStores {
     return this.#hearsay.all;

@@ -18,10 +18,12 @@ import {
 import { isRaftErrorByPeer, PeerInputError, readFromPeer } from '../errors.js';
 import type { Batches } from '../storage/batches.js';
 import { readyRecords } from '../storage/records.js';
+import { QUIET_MS_MAX } from '../ticker.js';
 import type { CoreDeps, CoreOptions } from '../types.js';
 import { decodeSnapshotData, encodeIntent } from './entry-data.js';
 import type { ReplicatedState } from './replicated-state.js';
 import type { LogView, SignStateReplicator } from './sign-state-replicator.js';
+import { GRACE_MS_MAX } from './strain.js';
 
 /**
  * The log is compacted after this many committed entries. An eighth of them is kept for followers
@@ -42,10 +44,12 @@ const ENTRY_BYTES = 1024;
  */
 const CAMPAIGN_STAGGER_MS = 40;
 /**
- * Longest time between two ticks, ms. If more has passed, this process was stopped or had no
- * processor. The rest does not count, because frames of the others may lie unread.
+ * A member whose write has taken this long leaves Raft alone until it ends. Otherwise entries and
+ * replies would pile up behind the write, until a limit ended the process.
  */
-const QUIET_MS_MAX = 150;
+const STUCK_MS = 10_000;
+/** The candidate writes, and then the voters do. Each may first have to finish another write. */
+const DELAYS_PER_ELECTION = 4;
 
 export interface ReplicatedLogDeps {
   readonly options: CoreOptions;
@@ -55,6 +59,10 @@ export interface ReplicatedLogDeps {
   isConnected(peer: string): boolean;
   /** Whether this member may vote and stand for election. */
   mayVote(): boolean;
+  /** The age of the oldest write that is not synced. */
+  writingMs(): number;
+  /** What this member and its quickest peers need for a write and a round trip. */
+  delayMs(): number;
   /** Puts a message into the next frame for its receiver. */
   post(message: Message): void;
   /**
@@ -73,6 +81,8 @@ export class ReplicatedLog implements SignStateReplicator {
   #snapshot: Snapshot | undefined;
   #committed = 0n;
   #campaignAtMs: number | undefined;
+  /** When the election of this term began; undefined: it has a winner. */
+  #electingSinceMs: number | undefined;
   /** Until then, Raft has counted the time. */
   #countedMs: number;
   /** At least the size of the log. Entries that are gone count until the next exact count. */
@@ -133,7 +143,11 @@ export class ReplicatedLog implements SignStateReplicator {
 
   tick(now: number, graceMs = 0): void {
     const mayVote = this.#deps.mayVote();
-    this.#count(now, Number.POSITIVE_INFINITY, mayVote, graceMs);
+    // If slow members are needed, the usual timeout would end each election before its votes arrive.
+    const neededMs = Math.min(STUCK_MS, DELAYS_PER_ELECTION * this.#deps.delayMs());
+    const isElecting = this.#electingSinceMs !== undefined && now - this.#electingSinceMs < neededMs;
+    const slowMs = Math.min(GRACE_MS_MAX, neededMs - this.#deps.options.electionMs);
+    this.#count(now, Number.POSITIVE_INFINITY, mayVote && !isElecting && !this.#isStuck, Math.max(graceMs, slowMs));
     if (!mayVote) return;
     // A liar can fill this log right up to the limit. It then wins every election, but no follower
     // can take it with one more entry. So the limit holds for this member's own entries too.
@@ -145,13 +159,17 @@ export class ReplicatedLog implements SignStateReplicator {
     this.drain();
   }
 
+  get #isStuck(): boolean {
+    return this.#deps.writingMs() >= STUCK_MS;
+  }
+
   pass(now: number): void {
     this.#count(now, this.#raft.quietTicks - 1, false);
   }
 
   quietMs(now: number): number {
     const latestMs = this.#countedMs + QUIET_MS_MAX;
-    if (!this.#deps.mayVote()) return latestMs - now;
+    if (!this.#deps.mayVote() || this.#isStuck) return latestMs - now;
     const raftMs = this.#countedMs + this.#raft.quietTicks * this.#deps.options.tickMs;
     return Math.min(raftMs, this.#campaignAtMs ?? raftMs, latestMs) - now;
   }
@@ -199,6 +217,9 @@ export class ReplicatedLog implements SignStateReplicator {
   /** While this member may not vote, it ignores the messages of elections, and only follows. */
   step(message: Message): void {
     const { type } = message;
+    // It still learns who leads, because it forwards the requests of its nodes.
+    const isNews = message.term > this.term || (message.term === this.term && this.leader === undefined);
+    if (this.#isStuck && !(type === 'heartbeat' && isNews)) return;
     const isOfElection = type === 'vote' || type === 'pre-vote' || type === 'timeout-now';
     if (isOfElection && !this.#deps.mayVote()) return;
     // Decode the data before it gets into the log. If the log had data that cannot be read, this
@@ -332,6 +353,8 @@ export class ReplicatedLog implements SignStateReplicator {
     // In a newer term somebody else campaigns, or this member does. A slow disk must not make it
     // look like a member that is gone.
     if (soft.leader !== undefined || soft.term !== before.term) this.#campaignAtMs = undefined;
+    if (soft.leader !== undefined) this.#electingSinceMs = undefined;
+    else if (soft.term !== before.term) this.#electingSinceMs = this.#deps.deps.monotonicMs();
     const newTerm = soft.role !== before.role || soft.term !== before.term;
     if (newTerm || soft.leader !== before.leader) this.#deps.changed(newTerm);
   }

@@ -92,6 +92,8 @@ export interface ReplicatedStateDeps {
 }
 
 export class ReplicatedState {
+  /** How many results the log has brought, verified or not. */
+  resultEntries = 0;
   readonly #chains = new Map<string, ChainLog>();
   readonly #intentsByIndex = new Map<bigint, LoggedIntent>();
   /** The first valid end of the epoch in the log. */
@@ -111,6 +113,7 @@ export class ReplicatedState {
     if (kind?.$case === 'intent') {
       this.#takeIntent(entry, kind.intent);
     } else if (kind?.$case === 'result') {
+      this.resultEntries++;
       this.addUnverified(kind.result);
     } else if (kind?.$case === 'end' && this.#end === undefined && this.#deps.isValidEnd(kind.end)) {
       this.#end = { index: entry.index, end: kind.end };

@@ -15,6 +15,7 @@ import type { Outbox } from '../wire/outbox.js';
 import { Forwarding } from './forwarding.js';
 import { HeightSigns } from './height-signs.js';
 import { Leaderless } from './leaderless.js';
+import { NodePassing } from './node-passing.js';
 import { Requests } from './requests.js';
 import { ResultLog } from './result-log.js';
 import { ShareCopies } from './share-copies.js';
@@ -46,6 +47,7 @@ export interface RequestComponents {
   readonly forwarding: Forwarding;
   readonly copies: ShareCopies;
   readonly leaderless: Leaderless;
+  readonly passing: NodePassing;
   readonly signs: HeightSigns;
 }
 
@@ -105,13 +107,15 @@ export function createRequests(given: CreateRequestsDeps): RequestComponents {
     isConnected: (peer) => connections.has(peer),
     signed: () => leaderless.signed(),
   });
-  return { requests, results, forwarding, copies, leaderless, signs };
+  const passing = new NodePassing(options.name, given.view, (effect) => deps.emit(effect));
+  return { requests, results, forwarding, copies, leaderless, passing, signs };
 }
 
 /** Tells the operator why a request was not signed in time. */
 function whyUnsigned({ options, connections, log, view }: CreateRequestsDeps, chainId: string): string {
   const others = [...connections.keys()].join(' and ') || 'no other cosigner';
-  const seen = `${options.name} reaches ${others}, and needs ${options.threshold - 1}`;
+  const sick = view.sick().map(({ name, cause }) => `; ${name} is sick (${cause})`);
+  const seen = `${options.name} reaches ${others}, and needs ${options.threshold - 1}${sick.join('')}`;
   if (!log.hasLeader) return `no leader; ${seen}`;
   return (
     view.leaderProblem(log.leader, chainId) ??

@@ -79,6 +79,7 @@ export class Requests {
   readonly #deps: RequestsDeps;
   readonly #held = new HeldRequests();
   readonly #starts: StartQueue;
+  readonly #withheld = new WeakSet<HeldRequest>();
   #answered = 0;
 
   constructor(deps: RequestsDeps) {
@@ -213,6 +214,23 @@ export class Requests {
   /** Whether a node still waits for something at the height, round and step of a message. */
   hasWaiters(signed: ParsedSignBytes): boolean {
     return this.#held.ofChain(signed.chainId).some(({ message }) => compareHrs(message, signed) === 0);
+  }
+
+  /** Whether this cosigner leads, and keeps the request of a racing node waiting. */
+  withholds(): boolean {
+    return this.#deps.isLeader() && [...this.#held.values()].some((request) => this.#withheld.has(request));
+  }
+
+  /** Whether a request waits for a chain that both the leader and this cosigner can sign. */
+  waitsFor(leader: string): boolean {
+    const { options, view } = this.#deps;
+    for (const request of this.#held.values()) {
+      const { chainId } = request.message;
+      // A former leader keeps what was forwarded to it, but nobody waits for that here.
+      if (request.origin !== undefined && leader !== options.name) continue;
+      if (view.isSignable(options.name, chainId) && view.canSign(leader, chainId).ok) return true;
+    }
+    return false;
   }
 
   settle(request: HeldRequest, outcome: Outcome): void {
@@ -444,7 +462,9 @@ export class Requests {
 
   /** Whether a request for a new height has to wait for the other nodes. */
   #isRacing(request: HeldRequest): boolean {
-    return request.node !== undefined && this.#deps.signs.isRacing(request.message, this.#askedBy(request));
+    const isRacing = request.node !== undefined && this.#deps.signs.isRacing(request.message, this.#askedBy(request));
+    if (isRacing) this.#withheld.add(request);
+    return isRacing;
   }
 
   #askedBy({ origin, node = '' }: HeldRequest): AskedBy {

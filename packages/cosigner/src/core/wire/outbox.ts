@@ -71,6 +71,11 @@ export class Outbox {
     return this.#frames.has(peer);
   }
 
+  /** Whether a frame for a peer leaves at the end of this step. */
+  leavesNow(peer: string): boolean {
+    return this.#urgent.has(peer);
+  }
+
   /** The frame that is being filled for a peer. It leaves at the end of this step. */
   urgentFrame(peer: string): Frame {
     this.#urgent.add(peer);

@@ -38,7 +38,7 @@ export function splitFrame(frame: Frame, bytesMax: number, sizeOf: (frame: Frame
 
 /** Each function puts one item of the frame into another frame. */
 function* piecesOf(frame: Frame): Generator<(into: Frame) => void> {
-  const { position, remembered, lives, stores, marks, served } = frame;
+  const { position, remembered, lives, stores, marks, served, pulse } = frame;
   if (served !== undefined) {
     yield (into) => {
       into.served = served;
@@ -54,6 +54,11 @@ function* piecesOf(frame: Frame): Generator<(into: Frame) => void> {
       into.position = position;
       into.remembered = remembered;
       into.lives = lives;
+    };
+  }
+  if (pulse !== undefined) {
+    yield (into) => {
+      into.pulse = pulse;
     };
   }
   for (const each of frame.shareReplies) yield (into) => into.shareReplies.push(each);

@@ -127,12 +127,47 @@ export interface Frame {
   served?:
     | ServedChainIds
     | undefined;
+  /** Sent one to five times a second, if the receiver has that feature. */
+  pulse?:
+    | Pulse
+    | undefined;
   /** Sent when the record of a chain changes, and while the chain is held (ADR 27, ADR 35). */
   pauses?: PauseNotes | undefined;
 }
 
 export interface ServedChainIds {
   chainIds: string[];
+  /** Missing: the sender's release ranks leaders by the number of their chains. */
+  priorities?: ChainPriorities | undefined;
+}
+
+/** Positions in `chain_ids`. The other chains have the normal priority. */
+export interface ChainPriorities {
+  high: number[];
+  low: number[];
+}
+
+/** What the sender has measured of itself (ADR 36). */
+export interface Pulse {
+  /** The sender's monotonic clock, modulo 2^32. */
+  sentMs: number;
+  /** `sent_ms` of the receiver's slowest pulse since the last echo, plus the time since it arrived. */
+  echoMs?:
+    | number
+    | undefined;
+  /** How long its writes, and its waits for the CPU, keep taking. */
+  diskMs: number;
+  cpuMs: number;
+  /** The round trip and the write of its t - 1 quickest peers. Missing: it hears fewer. */
+  linkMs?:
+    | number
+    | undefined;
+  /** The longest of the three by their last samples alone. */
+  latestMs: number;
+  /** It has seen a long delay, and wants pulses more often. */
+  isWorried: boolean;
+  /** It leads, and keeps the request of a racing node waiting on purpose. */
+  withholds: boolean;
 }
 
 export interface PauseNotes {
@@ -967,6 +1002,7 @@ function createBaseFrame(): Frame {
     features: undefined,
     shareCopies: undefined,
     served: undefined,
+    pulse: undefined,
     pauses: undefined,
   };
 }
@@ -1042,6 +1078,9 @@ export const Frame: MessageFns<Frame> = {
     }
     if (message.served !== undefined) {
       ServedChainIds.encode(message.served, writer.uint32(178).fork()).join();
+    }
+    if (message.pulse !== undefined) {
+      Pulse.encode(message.pulse, writer.uint32(186).fork()).join();
     }
     if (message.pauses !== undefined) {
       PauseNotes.encode(message.pauses, writer.uint32(242).fork()).join();
@@ -1240,6 +1279,14 @@ export const Frame: MessageFns<Frame> = {
             message.served = ServedChainIds.decode(reader, reader.uint32());
             continue;
           }
+          case 23: {
+            if (tag !== 186) {
+              break;
+            }
+
+            message.pulse = Pulse.decode(reader, reader.uint32());
+            continue;
+          }
           case 30: {
             if (tag !== 242) {
               break;
@@ -1262,13 +1309,16 @@ export const Frame: MessageFns<Frame> = {
 };
 
 function createBaseServedChainIds(): ServedChainIds {
-  return { chainIds: [] };
+  return { chainIds: [], priorities: undefined };
 }
 
 export const ServedChainIds: MessageFns<ServedChainIds> = {
   encode(message: ServedChainIds, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.chainIds) {
       writer.uint32(10).string(v!);
+    }
+    if (message.priorities !== undefined) {
+      ChainPriorities.encode(message.priorities, writer.uint32(18).fork()).join();
     }
     return writer;
   },
@@ -1292,6 +1342,231 @@ export const ServedChainIds: MessageFns<ServedChainIds> = {
             }
 
             message.chainIds.push(reader.string());
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.priorities = ChainPriorities.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseChainPriorities(): ChainPriorities {
+  return { high: [], low: [] };
+}
+
+export const ChainPriorities: MessageFns<ChainPriorities> = {
+  encode(message: ChainPriorities, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.high.length !== 0) {
+      writer.uint32(10).fork();
+      for (const v of message.high) {
+        writer.uint32(v);
+      }
+      writer.join();
+    }
+    if (message.low.length !== 0) {
+      writer.uint32(18).fork();
+      for (const v of message.low) {
+        writer.uint32(v);
+      }
+      writer.join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): ChainPriorities {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseChainPriorities();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag === 8) {
+              message.high.push(reader.uint32());
+
+              continue;
+            }
+
+            if (tag === 10) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.high.push(reader.uint32());
+              }
+
+              continue;
+            }
+
+            break;
+          }
+          case 2: {
+            if (tag === 16) {
+              message.low.push(reader.uint32());
+
+              continue;
+            }
+
+            if (tag === 18) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.low.push(reader.uint32());
+              }
+
+              continue;
+            }
+
+            break;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBasePulse(): Pulse {
+  return {
+    sentMs: 0,
+    echoMs: undefined,
+    diskMs: 0,
+    cpuMs: 0,
+    linkMs: undefined,
+    latestMs: 0,
+    isWorried: false,
+    withholds: false,
+  };
+}
+
+export const Pulse: MessageFns<Pulse> = {
+  encode(message: Pulse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.sentMs !== 0) {
+      writer.uint32(8).uint32(message.sentMs);
+    }
+    if (message.echoMs !== undefined) {
+      writer.uint32(16).uint32(message.echoMs);
+    }
+    if (message.diskMs !== 0) {
+      writer.uint32(24).uint32(message.diskMs);
+    }
+    if (message.cpuMs !== 0) {
+      writer.uint32(32).uint32(message.cpuMs);
+    }
+    if (message.linkMs !== undefined) {
+      writer.uint32(40).uint32(message.linkMs);
+    }
+    if (message.latestMs !== 0) {
+      writer.uint32(48).uint32(message.latestMs);
+    }
+    if (message.isWorried !== false) {
+      writer.uint32(56).bool(message.isWorried);
+    }
+    if (message.withholds !== false) {
+      writer.uint32(64).bool(message.withholds);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Pulse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBasePulse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.sentMs = reader.uint32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.echoMs = reader.uint32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.diskMs = reader.uint32();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.cpuMs = reader.uint32();
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.linkMs = reader.uint32();
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.latestMs = reader.uint32();
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.isWorried = reader.bool();
+            continue;
+          }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.withholds = reader.bool();
             continue;
           }
         }

@@ -1,6 +1,6 @@
 /** Checks whether enough cosigners are there, and whether they agree on their chains. */
 
-import { missingEntries } from '@quorumsign/console/internal';
+import { ailmentWords, missingEntries } from '@quorumsign/console/internal';
 import type { RunningCheck } from '../check.js';
 import type { Found } from '../found.js';
 import { eachChain, type RunningFacts } from './facts.js';
@@ -9,6 +9,11 @@ import { LOST_NODES, LOST_VOTES } from './votes.js';
 /** Longer than an election, and shorter than a silence needs to show. */
 const OUTAGE_MS_MIN = 15_000;
 const FIX_ENTRY = 'Fix what quorumsign config check names there, and run quorumsign config reload';
+const CURES: Readonly<Record<string, string>> = {
+  disk: 'Check the volume of its home',
+  cpu: 'See what else runs on its machine, and whether its CPU time is limited',
+  link: 'Check its network for delay and loss, or move it nearer to the others',
+};
 
 export const CANNOT_SIGN: RunningCheck = {
   code: 'cannot-sign',
@@ -21,6 +26,14 @@ export const CANNOT_SIGN: RunningCheck = {
 };
 
 export const COSIGNER_CHECKS: readonly RunningCheck[] = [
+  {
+    code: 'cosigner-sick',
+    severity: 'warning',
+    needs: 'running',
+    hides: ['not-ready'],
+    next: 'Look at its machine, and stop no other cosigner meanwhile',
+    run: sickMembers,
+  },
   {
     code: 'not-ready',
     severity: 'warning',
@@ -116,6 +129,7 @@ export const COSIGNER_CHECKS: readonly RunningCheck[] = [
       own.peers.flatMap(({ name: subject, connected, fenced, lastError }) => {
         if (fenced) return [];
         if (!connected) return { subject, cause: `${subject} is away`, detail: lastError?.replace(/^reset: /, '') };
+        if (own.sick?.some(({ name, lasting }) => lasting && name === subject)) return [];
         const status = others.find(({ name }) => name === subject)?.status;
         return status?.ready === false
           ? { subject, cause: `${subject} is not ready`, detail: status.unready ?? undefined }
@@ -138,6 +152,19 @@ function cannotSign({ own, canSign, memory }: RunningFacts): Found[] {
     stopped.length > 0 ? `Start ${stopped.join(' and ')}, or fix the network between the cosigners` : CANNOT_SIGN.next;
   const why = here < threshold ? `${here} of ${threshold} needed cosigners are here` : unready;
   return [{ ...hiding, cause: `CANNOT SIGN: ${why}`, next: `${first}. ${recover}` }];
+}
+
+function sickMembers({ own }: RunningFacts): Found[] {
+  return (own.sick ?? [])
+    .filter(({ lasting }) => lasting)
+    .map((sick) => ({
+      subject: sick.name,
+      reason: sick.cause,
+      cause: `${sick.name} is sick: ${ailmentWords(sick)}`,
+      detail: sick.needed ? 'Too few others can sign, so votes wait for it' : 'The others sign without it',
+      next: `${CURES[sick.cause] ?? 'Read its log'}. Stop no other cosigner meanwhile`,
+      ...(sick.name === own.cosigner && sick.cause !== 'link' ? {} : { hides: [] }),
+    }));
 }
 
 function entriesDiffer({ own, others }: RunningFacts): Found[] {

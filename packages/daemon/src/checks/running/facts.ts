@@ -4,6 +4,7 @@ import { bestSight, type ConsoleWarning, hasLiveEndpoint, type OnChain, type Sta
 import { bestValidator, FLOOR_ROUND, groupBy, isServed } from '@quorumsign/console/internal';
 import type { CosignerStatus } from '@quorumsign/cosigner';
 import type { Other } from '../../cluster/others.js';
+import { hasUnheardPeer } from '../../health/unheard.js';
 import type { Found } from '../found.js';
 import { type ChainMemory, Memory } from './memory.js';
 
@@ -46,7 +47,7 @@ export interface RunningFacts {
   readonly nowMs: number;
   /** Any cosigner is ready. */
   readonly canSign: boolean;
-  /** Every connected cosigner has given its status. */
+  /** Every cosigner that is known to run has given its status. */
   readonly hearsAll: boolean;
 }
 
@@ -58,7 +59,7 @@ export function runningFacts(
   const connected = own.peers.flatMap((peer) => (peer.connected ? peer.name : []));
   const others = given.others.filter(({ name }) => connected.includes(name) || own.epoch === 0);
   const reports = [own, ...others.flatMap(({ name, status }) => (status ? { ...status, cosigner: name } : []))];
-  const hearsAll = reports.length > connected.length;
+  const hearsAll = !hasUnheardPeer(reports);
   const told = reports.flatMap(({ cosigner, chains }) => chains.map((chain) => ({ cosigner, ...chain })));
   const byId = groupBy(told, ({ chainId }) => chainId);
   const cores = new Map(inside.chains?.map((chain) => [chain.chainId, chain]));

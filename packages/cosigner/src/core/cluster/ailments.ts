@@ -1,0 +1,122 @@
+/**
+ * The part of the view that says which members are sick (ADR 36).
+ *
+ * A member is sick if its delay is too long for the chains, and t others are known to be much quicker.
+ * So a cluster that is slow everywhere has no sick member, and neither has a view that lacks members.
+ */
+
+import type { Ailment, CoreOptions, SickMember } from '../types.js';
+import type { Delays } from './vitals.js';
+
+/** The others must be this many times quicker for a verdict to begin, and for it to go on. */
+const QUICKER_TO_BEGIN = 4;
+const QUICKER_TO_STAY = 2;
+/** A verdict goes on down to this part of the limit. */
+const STILL_SLOW = 0.75;
+/** A verdict outlasts its last sign by this time. */
+const RECOVERY_MS = 10_000;
+/** Twice as long as a meter remembers one bad moment. */
+const LASTING_MS = 10_000;
+/** A write that takes longer than any node waits needs no comparison. */
+const HUNG_MS = 5000;
+
+export interface AilmentsDeps {
+  readonly options: Pick<CoreOptions, 'members' | 'threshold'>;
+  nowMs(): number;
+  /** Undefined: they are not known, or the member does not take part. */
+  delays(member: string): Delays | undefined;
+}
+
+export interface Circumstances {
+  /** The delay that costs votes. */
+  readonly slowMs: number;
+  /** The cluster signs so much that any leader would lack CPU time. */
+  readonly isLoaded: boolean;
+  /** The leader, if requests have waited too long for any signature. */
+  readonly silent?: { readonly name: string; readonly delayMs: number } | undefined;
+}
+
+export class Ailments {
+  readonly #deps: AilmentsDeps;
+  readonly #verdicts = new Map<
+    string,
+    { readonly ailment: Ailment; readonly sinceMs: number; readonly seenMs: number }
+  >();
+
+  constructor(deps: AilmentsDeps) {
+    this.#deps = deps;
+  }
+
+  of(member: string): Ailment | undefined {
+    return this.#verdicts.get(member)?.ailment;
+  }
+
+  all(): Omit<SickMember, 'needed'>[] {
+    return [...this.#verdicts].map(([name, { ailment, sinceMs, seenMs }]) => ({
+      name,
+      ...ailment,
+      lasting: seenMs - sinceMs >= LASTING_MS,
+    }));
+  }
+
+  /** The members that would sign much quicker than a sick one; none if it is well. */
+  standIns(member: string): string[] {
+    const ailment = this.of(member);
+    return ailment === undefined
+      ? []
+      : this.#within(Math.min(ailment.delayMs, HUNG_MS) / QUICKER_TO_STAY, member, longestMs);
+  }
+
+  /** What a vote would wait for if this member led; undefined: not known. */
+  delayMs(member: string): number | undefined {
+    const delays = this.#deps.delays(member);
+    return delays?.linkMs === undefined ? undefined : longestMs(delays);
+  }
+
+  /** It may come back on another machine. If it is still sick, its first pulses say so. */
+  forget(member: string): void {
+    this.#verdicts.delete(member);
+  }
+
+  judge({ slowMs, isLoaded, silent }: Circumstances): void {
+    const nowMs = this.#deps.nowMs();
+    for (const { name } of this.#deps.options.members) {
+      const delays = this.#deps.delays(name);
+      const measured = delays && symptomOf(delays);
+      const symptoms: Ailment[] = measured === undefined || (isLoaded && measured.cause === 'cpu') ? [] : [measured];
+      if (silent?.name === name) symptoms.push({ cause: 'silent', delayMs: Math.round(silent.delayMs) });
+      const ailment = symptoms.find((symptom) => this.#isSick(name, symptom, slowMs));
+      if (ailment !== undefined)
+        this.#verdicts.set(name, { ailment, sinceMs: this.#verdicts.get(name)?.sinceMs ?? nowMs, seenMs: nowMs });
+      else if (nowMs - (this.#verdicts.get(name)?.seenMs ?? nowMs) >= RECOVERY_MS) this.forget(name);
+    }
+  }
+
+  #isSick(member: string, { cause, delayMs }: Ailment, slowMs: number): boolean {
+    if (cause === 'disk' && delayMs >= HUNG_MS) return true;
+    const wasSick = this.#verdicts.has(member);
+    if (delayMs < (wasSick ? STILL_SLOW : 1) * slowMs) return false;
+    // If all fall sick together, one meter shows it first. The latest waits of the others are long by then.
+    const quicker = wasSick
+      ? this.#within(delayMs / QUICKER_TO_STAY, member, longestMs)
+      : this.#within(delayMs / QUICKER_TO_BEGIN, member, (each) => Math.max(longestMs(each), each.latestMs));
+    return quicker.length >= this.#deps.options.threshold;
+  }
+
+  #within(limitMs: number, except: string, read: (delays: Delays) => number): string[] {
+    return this.#deps.options.members.flatMap(({ name }) => {
+      const delays = name === except ? undefined : this.#deps.delays(name);
+      return delays?.linkMs !== undefined && read(delays) <= limitMs ? name : [];
+    });
+  }
+}
+
+function longestMs({ diskMs, cpuMs, linkMs = 0 }: Delays): number {
+  return Math.max(diskMs, cpuMs, linkMs);
+}
+
+/** A process that lacks CPU time also sees its writes and its round trips end late. */
+function symptomOf(delays: Delays): Ailment {
+  const delayMs = longestMs(delays);
+  return { cause: 3 * delays.cpuMs >= delayMs ? 'cpu' : delays.diskMs === delayMs ? 'disk' : 'link', delayMs };
+}

@@ -1,0 +1,105 @@
+/**
+ * Brings the measured progress into the view, about ten times a second (ADR 36). It also notices a
+ * leader under which requests wait while nothing at all is signed (ADR 16).
+ */
+
+import { Periodic } from '../periodic.js';
+import type { CoreOptions } from '../types.js';
+import type { Circumstances } from './ailments.js';
+import { BlockTimes } from './block-times.js';
+import type { ClusterView } from './cluster-view.js';
+import { PULSES } from './features.js';
+import type { Vitals } from './vitals.js';
+
+/** Less than a heartbeat, so that none is skipped. */
+const LOOK_MS = 50;
+/** An idle disk gets a write this often. Otherwise only the next vote would show that it hangs. */
+const PROBE_MS = 5000;
+/** A leader is silent after this many times the delay that costs votes: about one block. */
+const SILENT_FACTOR = 6;
+/** The rest of a request's time is for the election and the signature. */
+const SILENT_DEADLINES_MAX = 0.8;
+/** With 50 signatures a second, a lack of CPU time may come from the work itself. */
+const LOAD_WINDOW_MS = 5000;
+const LOADED_SIGNATURES = 250;
+
+export interface CheckupDeps {
+  readonly options: Pick<CoreOptions, 'members' | 'electionMs' | 'deadlineMs'>;
+  readonly view: Pick<ClusterView, 'judge' | 'allHave'>;
+  readonly vitals: Vitals;
+  readonly chains: ReadonlyMap<string, unknown>;
+  nowMs(): number;
+  isConnected(peer: string): boolean;
+  leader(): string | undefined;
+  /** How many signatures the log has brought, and how many requests were answered here. */
+  progress(): { readonly signatures: number; readonly answers: number };
+  /** Whether a request waits that this leader should have signed. */
+  waitsFor(leader: string): boolean;
+  /** Whether this cosigner leads, and keeps a request waiting on purpose. */
+  withholds(): boolean;
+  /** Writes a record that changes nothing. */
+  probeDisk(): void;
+}
+
+export class Checkup {
+  readonly #deps: CheckupDeps;
+  readonly #look: Periodic;
+  readonly #loadWindow: Periodic;
+  readonly #blockTimes = new BlockTimes();
+  /** The number of signatures when the last window began, and when this one did. */
+  #counted: readonly [number, number] | undefined;
+  #waiting: { readonly leader: string; readonly done: number; readonly sinceMs: number } | undefined;
+
+  constructor(deps: CheckupDeps) {
+    this.#deps = deps;
+    this.#look = new Periodic(LOOK_MS, deps.nowMs());
+    this.#loadWindow = new Periodic(LOAD_WINDOW_MS, deps.nowMs());
+  }
+
+  /** A node of any member has asked. */
+  asked({ chainId, height }: { readonly chainId: string; readonly height: bigint }): void {
+    if (this.#deps.chains.has(chainId)) this.#blockTimes.asked(chainId, height, this.#deps.nowMs());
+  }
+
+  tick(nowMs: number): void {
+    if (!this.#look.isDue(nowMs)) return;
+    const { options, view, vitals, isConnected, probeDisk } = this.#deps;
+    if (vitals.diskIdleMs >= PROBE_MS) probeDisk();
+    const pulsing = options.members.flatMap(({ name, identifier }) => (view.allHave(PULSES, [identifier]) ? name : []));
+    const withholds = this.#deps.withholds();
+    vitals.beat(pulsing.filter(isConnected), withholds);
+    // Members judge a racing node differently, and it must not get a more lenient leader by waiting. An
+    // older release does not say why a request waits.
+    const leader = pulsing.find(
+      (name) => name === this.#deps.leader() && !withholds && !vitals.pulseOf(name)?.withholds,
+    );
+    const slowMs = this.#blockTimes.slowMs(nowMs);
+    view.judge({ slowMs, isLoaded: this.#isLoaded(nowMs), silent: this.#silent(leader, slowMs) });
+  }
+
+  #isLoaded(nowMs: number): boolean {
+    const { signatures } = this.#deps.progress();
+    this.#counted ??= [signatures, signatures];
+    if (this.#loadWindow.isDue(nowMs)) this.#counted = [this.#counted[1], signatures];
+    const [last, current] = this.#counted;
+    return Math.max(current - last, signatures - current) >= LOADED_SIGNATURES;
+  }
+
+  #silent(leader: string | undefined, slowMs: number): Circumstances['silent'] {
+    const { options, vitals, progress, waitsFor } = this.#deps;
+    if (leader === undefined || !waitsFor(leader)) {
+      this.#waiting = undefined;
+      return undefined;
+    }
+    const { signatures, answers } = progress();
+    const done = signatures + answers;
+    if (this.#waiting?.leader !== leader || this.#waiting.done !== done)
+      this.#waiting = { leader, done, sinceMs: vitals.awakeMs() };
+    const delayMs = vitals.awakeMs() - this.#waiting.sinceMs;
+    const limitMs = Math.min(
+      SILENT_DEADLINES_MAX * options.deadlineMs,
+      Math.max(SILENT_FACTOR * slowMs, options.electionMs),
+    );
+    return delayMs >= limitMs ? { name: leader, delayMs } : undefined;
+  }
+}

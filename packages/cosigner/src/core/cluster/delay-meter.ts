@@ -1,0 +1,62 @@
+/**
+ * How long something keeps taking: a write, a round trip, or a wait for the CPU.
+ *
+ * An average would turn one hiccup into an illness, and a median would miss a disk that stutters. So
+ * the delay is the longest one that has filled enough of the last seconds, or that came three times in
+ * a row. Waits that overlap count once.
+ */
+
+const WINDOW_MS = 5000;
+/** Waits count when they have filled this much time together. A chain of 1 s blocks has lost one by then. */
+const FILLED_MS = 800;
+/** So one wait that is over is never enough. */
+const ONE_WAIT_MS_MAX = 500;
+/** Less is not kept, which bounds the memory. */
+const ONE_WAIT_MS_MIN = 20;
+const IN_A_ROW = 3;
+
+interface Wait {
+  readonly tookMs: number;
+  readonly endMs: number;
+  readonly filledMs: number;
+}
+
+export class DelayMeter {
+  #waits: readonly Wait[] = [];
+  readonly #lastMs: number[] = Array.from({ length: IN_A_ROW }, () => 0);
+  #lastEndMs = Number.NEGATIVE_INFINITY;
+
+  get latestMs(): number {
+    return this.#lastMs.at(-1) ?? 0;
+  }
+
+  add(tookMs: number, endMs: number): void {
+    if (endMs - tookMs >= this.#lastEndMs) {
+      this.#lastMs.shift();
+      this.#lastMs.push(tookMs);
+      this.#lastEndMs = endMs;
+    }
+    const filledMs = Math.min(ONE_WAIT_MS_MAX, this.#uncountedMs(tookMs, endMs));
+    if (filledMs >= ONE_WAIT_MS_MIN) this.#waits = [...this.#recent(endMs), { tookMs, endMs, filledMs }];
+  }
+
+  /** @param openMs - the age of a wait that is not over */
+  delayMs(nowMs: number, openMs: number = 0): number {
+    const steadyMs = Math.min(...this.#lastMs);
+    const open = { tookMs: openMs, filledMs: this.#uncountedMs(openMs, nowMs) };
+    let leftMs = FILLED_MS;
+    for (const { tookMs, filledMs } of [...this.#recent(nowMs), open].sort((a, b) => b.tookMs - a.tookMs)) {
+      leftMs -= filledMs;
+      if (leftMs <= 0) return Math.max(steadyMs, tookMs);
+    }
+    return steadyMs;
+  }
+
+  #uncountedMs(tookMs: number, endMs: number): number {
+    return Math.min(tookMs, endMs - (this.#waits.at(-1)?.endMs ?? Number.NEGATIVE_INFINITY));
+  }
+
+  #recent(nowMs: number): Wait[] {
+    return this.#waits.filter(({ endMs }) => nowMs - endMs < WINDOW_MS);
+  }
+}

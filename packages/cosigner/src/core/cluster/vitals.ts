@@ -1,0 +1,176 @@
+/**
+ * Measures this cosigner's disk, CPU and links, and exchanges the results with its peers as pulses
+ * (ADR 36). A pulse waits for no disk. It only informs: no write counts as done because time has passed.
+ */
+
+import type { Pulse } from '../../gen/cosigner/cosigner.js';
+import { QUIET_MS_MAX } from '../ticker.js';
+import type { CoreOptions } from '../types.js';
+import type { Outbox } from '../wire/outbox.js';
+import { SLOW_MS_MIN } from './block-times.js';
+import { DelayMeter } from './delay-meter.js';
+
+/** With every second heartbeat. Followers have no frames for each other, so they are slower while all is well. */
+const PULSE_MS = 180;
+const CALM_PULSE_MS = 1000;
+/** An older pulse says nothing about its sender. */
+const STALE_MS = 2500;
+/** A timer may be this late. */
+const ORDINARY_MS = 40;
+
+export type Delays = Pick<Pulse, 'diskMs' | 'cpuMs' | 'linkMs' | 'latestMs'>;
+
+export interface VitalsDeps {
+  readonly options: Pick<CoreOptions, 'name' | 'threshold' | 'tickMs'>;
+  readonly outbox: Pick<Outbox, 'urgentFrame' | 'leavesNow'>;
+  nowMs(): number;
+}
+
+interface Link {
+  readonly roundTrips: DelayMeter;
+  sentMs: number;
+  heard?: { readonly pulse: Pulse; readonly atMs: number };
+  /** The peer's clock less this one, by the slowest pulse that was not echoed yet. */
+  offsetMs?: number | undefined;
+}
+
+export class Vitals {
+  readonly #deps: VitalsDeps;
+  readonly #disk = new DelayMeter();
+  readonly #cpu = new DelayMeter();
+  readonly #links = new Map<string, Link>();
+  readonly #writes: { readonly ticket: bigint; readonly awakeMs: number }[] = [];
+  #own: Delays = { diskMs: 0, cpuMs: 0, linkMs: undefined, latestMs: 0 };
+  #ranMs: number;
+  #stalledMs = 0;
+  #syncedMs: number;
+
+  constructor(deps: VitalsDeps) {
+    this.#deps = deps;
+    this.#ranMs = deps.nowMs();
+    this.#syncedMs = this.#ranMs;
+  }
+
+  /**
+   * A clock that stands still while the process gets no CPU, so that no disk or leader is blamed for
+   * that time. Call it in every step: a gap between two steps is how a stall shows.
+   */
+  awakeMs(): number {
+    const nowMs = this.#deps.nowMs();
+    const gapMs = nowMs - this.#ranMs;
+    this.#ranMs = nowMs;
+    if (gapMs > QUIET_MS_MAX + this.#deps.options.tickMs + ORDINARY_MS) {
+      this.#cpu.add(gapMs, nowMs);
+      this.#stalledMs += gapMs;
+    }
+    return nowMs - this.#stalledMs;
+  }
+
+  /** Inputs have waited this long to be read. */
+  behind(unreadMs: number): void {
+    this.awakeMs();
+    this.#cpu.add(unreadMs, this.#deps.nowMs());
+  }
+
+  wrote(ticket: bigint): void {
+    this.#writes.push({ ticket, awakeMs: this.awakeMs() });
+  }
+
+  persisted(ticket: bigint): void {
+    const tookMs = this.writingMs;
+    this.#syncedMs = this.#deps.nowMs();
+    this.#disk.add(tookMs, this.#syncedMs);
+    while (this.#writes[0] !== undefined && this.#writes[0].ticket <= ticket) this.#writes.shift();
+  }
+
+  /** The age of the oldest write that is not synced; 0: there is none. */
+  get writingMs(): number {
+    const [oldest] = this.#writes;
+    return oldest === undefined ? 0 : this.awakeMs() - oldest.awakeMs;
+  }
+
+  /** For how long the disk has had nothing to do. */
+  get diskIdleMs(): number {
+    return this.#writes.length > 0 ? 0 : this.#deps.nowMs() - this.#syncedMs;
+  }
+
+  heard(peer: string, pulse: Pulse): void {
+    const nowMs = this.#deps.nowMs();
+    const link = this.#link(peer);
+    link.heard = { pulse, atMs: nowMs };
+    // A lost packet holds up the pulses behind it. The last of them would hide most of that delay.
+    link.offsetMs = Math.min(link.offsetMs ?? Number.POSITIVE_INFINITY, pulse.sentMs - nowMs);
+    if (pulse.echoMs !== undefined) link.roundTrips.add(Math.max(0, (nowMs - pulse.echoMs) | 0), nowMs);
+  }
+
+  disconnected(peer: string): void {
+    this.#links.delete(peer);
+  }
+
+  /** @returns undefined for a peer that is away or silent, or whose release sends no pulses */
+  of(member: string): Delays | undefined {
+    return member === this.#deps.options.name ? this.#own : this.pulseOf(member);
+  }
+
+  pulseOf(peer: string): Pulse | undefined {
+    const heard = this.#links.get(peer)?.heard;
+    return heard !== undefined && this.#deps.nowMs() - heard.atMs < STALE_MS ? heard.pulse : undefined;
+  }
+
+  /** Reads the meters, and sends the pulses that are due. */
+  beat(peers: readonly string[], withholds: boolean): void {
+    const { outbox } = this.#deps;
+    const nowMs = this.#deps.nowMs();
+    const links = [...this.#links.values()];
+    this.#own = this.#measure(nowMs);
+    const isWorried =
+      Math.max(this.#own.latestMs, ...links.map(({ roundTrips }) => roundTrips.latestMs)) >= SLOW_MS_MIN;
+    const isCalm = !isWorried && !links.some(({ heard }) => heard?.pulse.isWorried);
+    for (const peer of peers) {
+      const link = this.#link(peer);
+      if (nowMs - link.sentMs < (isCalm && !outbox.leavesNow(peer) ? CALM_PULSE_MS : PULSE_MS)) continue;
+      const echoMs = link.offsetMs === undefined ? undefined : (nowMs + link.offsetMs) >>> 0;
+      // A second echo would count one late frame twice.
+      link.offsetMs = undefined;
+      link.sentMs = nowMs;
+      outbox.urgentFrame(peer).pulse = { sentMs: nowMs >>> 0, echoMs, isWorried, withholds, ...this.#own };
+    }
+  }
+
+  #measure(nowMs: number): Delays {
+    const { writingMs } = this;
+    const linkMs = this.#sharesMs((roundTrips) => roundTrips.delayMs(nowMs));
+    const latestMs = Math.max(
+      writingMs,
+      this.#disk.latestMs,
+      this.#cpu.latestMs,
+      this.#sharesMs((roundTrips) => roundTrips.latestMs) ?? 0,
+    );
+    // The process runs now. Without this, stalls that are hours apart would be three in a row.
+    this.behind(0);
+    return {
+      diskMs: whole(this.#disk.delayMs(nowMs, writingMs)),
+      cpuMs: whole(this.#cpu.delayMs(nowMs)),
+      linkMs: linkMs && whole(linkMs),
+      latestMs: whole(latestMs),
+    };
+  }
+
+  /** How long the shares of the t − 1 quickest peers would take. So one bad link blames neither end. */
+  #sharesMs(read: (roundTrips: DelayMeter) => number): number | undefined {
+    return [...this.#links.values()]
+      .flatMap(({ roundTrips, heard }) => (heard ? read(roundTrips) + heard.pulse.diskMs : []))
+      .sort((a, b) => a - b)[this.#deps.options.threshold - 2];
+  }
+
+  #link(peer: string): Link {
+    const link = this.#links.get(peer) ?? { roundTrips: new DelayMeter(), sentMs: Number.NEGATIVE_INFINITY };
+    this.#links.set(peer, link);
+    return link;
+  }
+}
+
+/** A number that does not fit its field would end the process. */
+function whole(ms: number): number {
+  return Math.min(Math.round(ms), 2 ** 32 - 1);
+}

@@ -1,0 +1,24 @@
+import { expect, it } from 'vitest';
+import { drawPlan, runPlan } from '../src/index.js';
+import type { Illness } from '../src/plan.js';
+
+async function play(...illnesses: Illness[]) {
+  const plan = drawPlan(1, { sick: 1, size: [3, 2], curve: 'fast' });
+  const served = new Set<string>();
+  const { violation } = await runPlan({ ...plan, durationMs: 20_000, sickness: { atMs: 6500, illnesses } }, (event) => {
+    if (event.kind === 'asked' && event.node === 'steady-node') served.add(event.cosigner);
+  });
+  return { rule: violation?.rule, cosigners: served.size };
+}
+
+it.each(['far', 'starved-cpu', 'lossy'] as const)(
+  'a node goes to a cosigner that answers it much faster: %s',
+  async (kind) => {
+    expect(await play({ kind, ms: 300, at: 'node' })).toEqual({ rule: undefined, cosigners: 2 });
+  },
+);
+
+it('the checker fails a schedule that has fewer than t healthy members', async () => {
+  const slow: Illness = { kind: 'slow-disk', ms: 700, at: 'follower' };
+  expect((await play(slow, slow)).rule).toBe('t healthy members sign at their speed');
+});
