@@ -4,10 +4,12 @@
  */
 
 import {
+  foldRecords,
   judgeQuietBlocks,
   type Order,
   type OrderDone,
   type OrderOutcome,
+  pauseStopped,
   type QuietWaitCode,
 } from '@quorumsign/cosigner/core';
 import { floorMark, parseSignBytes } from '@quorumsign/sign-state';
@@ -63,6 +65,24 @@ export function* pause(scene: Scene, host: Host): Script<Answer> {
   return answer;
 }
 
+/** `pause` on t stopped cosigners, or on all if the clocks cannot order the holds. @returns whether each has stored it */
+export function* pauseHomes({ stage, fleet, judge }: Scene): Script<boolean> {
+  const hosts = fleet.hosts.some(({ skewMs }) => skewMs !== 0) ? fleet.hosts : fleet.some(stage.plan.threshold);
+  const heights: bigint[] = [];
+  for (const host of hosts)
+    host.site.disk?.open((disk) => {
+      if (disk instanceof Error) throw disk;
+      const verdict = pauseStopped(foldRecords(disk.records), CHAIN, host.wallMs);
+      if (verdict.kind === 'plan') disk.append(verdict.records, () => heights.push(verdict.mark?.height ?? 0n));
+    });
+  if (!(yield* stage.until(() => heights.length === hosts.length, 5000))) return false;
+  stage.count('done', 'pause-of-stopped');
+  const height = heights.reduce((a, b) => (a > b ? a : b));
+  judge.pause = { members: hosts.map(({ name }) => name), height, atMs: stage.queue.nowMs };
+  judge.claims.clear();
+  return true;
+}
+
 export function* resume(scene: Scene, host: Host, flags: Flags): Script<Answer> {
   const surveyed = yield* survey(scene, host);
   return surveyed.kind === 'done' ? yield* resumeSurveyed(scene, host, flags, surveyed) : surveyed;
@@ -93,6 +113,7 @@ export function* resumeSurveyed(scene: Scene, host: Host, flags: Flags, { hold, 
   stage.say(
     `resume of hold ${hold} on ${host.name}: floor ${claim && height}, replaces ${replaces}, ${excuse ?? isTrue}`,
   );
+  const dropFloor = judge.refutations.floor(height);
   const answer = yield* carryOut(scene, host, {
     kind: 'resume',
     chainId: CHAIN,
@@ -100,8 +121,10 @@ export function* resumeSurveyed(scene: Scene, host: Host, flags: Flags, { hold, 
     claim: claim && { ...claim, replaces },
   });
   if (answer.kind === 'done' && isTrue) for (const each of earlier) judge.claims.delete(each);
-  if (own !== undefined && answer.kind === 'refused' && answer.code !== 'UNCONFIRMED' && answer.code !== 'no-answer')
-    judge.claims.delete(own);
+  if (answer.kind === 'refused' && answer.code !== 'UNCONFIRMED' && answer.code !== 'no-answer') {
+    dropFloor();
+    if (own !== undefined) judge.claims.delete(own);
+  }
   return answer;
 }
 

@@ -3,65 +3,83 @@
  * raise a mark to a verified signature, and can prove a second signer. It can lower nothing.
  */
 
-import {
-  compareHrs,
-  equalBytes,
-  type MarkRecord,
-  type ParsedSignBytes,
-  tryParseSignBytes,
-} from '@quorumsign/sign-state';
-import type { ReplicatedState } from '../replication/replicated-state.js';
+import { tryParseSignBytes } from '@quorumsign/sign-state';
+import type { OwnLives } from '../lives/own-lives.js';
+import { isAbove } from '../permission/floors.js';
+import type { Permits } from '../permission/permits.js';
 import type { Signer } from '../signer/signer.js';
+import type { Precommit } from '../storage/chain-record.js';
 import type { CoreChain, CoreDeps } from '../types.js';
 import { SecondSigner, type SecondSignerDeps } from './second-signer.js';
+import { Sightings, signedMs } from './sightings.js';
 import { Witnesses } from './witnesses.js';
 
-export interface SightDeps extends Pick<SecondSignerDeps, 'options' | 'resetMs' | 'refutesFile' | 'changed'> {
+export interface SightDeps extends Pick<SecondSignerDeps, 'options' | 'state' | 'changed'> {
   readonly deps: CoreDeps;
   readonly signer: Signer;
-  readonly state: ReplicatedState;
-  readonly permits: SecondSignerDeps['permits'] & { signed(mark: MarkRecord): void };
+  readonly permits: Permits;
+  readonly lives: OwnLives;
   readonly chains: ReadonlyMap<string, CoreChain>;
-  /** Whether the fence lets shares leave. */
+  /** Whether the others have admitted this cosigner's store. */
   isAdmitted(): boolean;
 }
 
 export class Sight {
   readonly witnesses: Witnesses;
-  readonly judge: SecondSigner;
+  readonly sightings: Sightings;
+  readonly secondSigner: SecondSigner;
   readonly #deps: SightDeps;
 
   constructor(given: SightDeps) {
-    const { deps, signer, state } = given;
+    const { deps, signer, lives } = given;
     this.#deps = given;
     this.witnesses = new Witnesses(() => deps.monotonicMs());
-    this.judge = new SecondSigner({
+    this.sightings = new Sightings({ deps, witnesses: this.witnesses, lives, marks: signer.marks });
+    this.secondSigner = new SecondSigner({
       ...given,
-      witnesses: this.witnesses,
       precommits: signer.precommits,
-      isResult: (message: ParsedSignBytes) => {
-        const result = state.result(message.chainId, message);
-        return result !== undefined && equalBytes(result.message.bytes, message.bytes);
-      },
-      isCurrent: () => given.isAdmitted() && !signer.closing.isClosed,
-      signedBefore: (mark) => this.#signedBefore(mark),
+      begunMs: (chainId) => this.sightings.begunMs(chainId),
     });
   }
 
   /** An endpoint shows a precommit. The caller has verified it with a key of the validator. */
   precommitSeen(signBytes: Uint8Array, signature: Uint8Array): void {
     const message = tryParseSignBytes(signBytes);
-    if (message?.step === 'precommit' && this.#deps.chains.has(message.chainId))
-      this.judge.seen({ message, signature });
+    if (message?.step !== 'precommit' || !this.#deps.chains.has(message.chainId)) return;
+    const precommit = { message, signature };
+    if (!this.sightings.add(precommit)) return;
+    this.#raiseMark(precommit);
+    this.seen(precommit);
   }
 
-  #signedBefore(signed: MarkRecord): void {
-    const { signer, permits, deps } = this.#deps;
-    const { chainId, height } = signed;
-    const mark = signer.marks.latest(chainId);
-    if ((mark !== undefined && compareHrs(signed, mark) <= 0) || !signer.heights.canBeAt(signed)) return;
+  /** Takes a verified precommit from any source. @param disownedBy - a peer that disowns it */
+  seen(precommit: Precommit, disownedBy?: string): void {
+    const { signer, isAdmitted } = this.#deps;
+    if (!this.sightings.add(precommit) || this.sightings.isNearReset(precommit.message)) return;
+    // Otherwise the others may sign without this store, and its word proves nothing.
+    if (isAdmitted() && !signer.closing.isClosed) this.secondSigner.judge(precommit, disownedBy);
+  }
+
+  /** Judges again what is known of a chain. Call it whenever this cosigner may begin to sign. */
+  review(chainId: string): void {
+    const { permits } = this.#deps;
+    for (const precommit of [permits.record(chainId).suspect, this.sightings.precommit(chainId)])
+      if (precommit !== undefined && permits.keyOf(precommit) !== undefined) this.seen(precommit);
+  }
+
+  /** This cosigner gives no share at that height, even before the members know who has signed it. */
+  #raiseMark(precommit: Precommit): void {
+    const { signer, permits, lives, deps } = this.#deps;
+    const { message } = precommit;
+    const { chainId, height, round, step } = message;
+    // A mark never falls again, so any sign of an old chain keeps it where it is.
+    const mayBeOld = lives.own(chainId) > 0 || height > (this.witnesses.of(chainId)?.reach ?? height);
+    if (mayBeOld || !this.sightings.isEarlier(message)) return;
+    if (!isAbove(message, signer.marks.latest(chainId)) || !signer.heights.canBeAt(message)) return;
+    if (permits.holdsKeyOf(precommit) || this.secondSigner.mayBeOurs(message)) return;
+    const timeMs = Math.max(0, Math.floor(signedMs(message)));
     signer.heights.mayHaveGoneOn(chainId);
-    permits.signed({ ...signed, timeMs: Math.max(0, Math.floor(signed.timeMs)) });
+    permits.signedElsewhere({ chainId, height, round, step, signBytes: message, timeMs });
     deps.emit({ kind: 'event', event: { kind: 'signed-before', chainId, height } });
   }
 }

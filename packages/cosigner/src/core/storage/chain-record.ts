@@ -40,7 +40,7 @@ export interface ChainRecord {
   readonly hold: Hold | undefined;
   /** Of the hold, or of the last one that was ended. A later hold has a higher one. */
   readonly number: number;
-  /** What a second signer has signed. It holds the key that made it, until a floor covers it. */
+  /** What a second signer has signed. It holds the key that made it, until a later resume covers it. */
   readonly foreign: Precommit | undefined;
   /** A second signer was seen with both keys of a rotation. */
   readonly isEveryKey: boolean;
@@ -52,14 +52,20 @@ export interface ChainRecord {
   readonly covers: { readonly mark: MarkRecord | undefined; readonly floors: readonly MarkRecord[] } | undefined;
   /** The heights of mistyped floors that were corrected, the latest last. */
   readonly withdrawn: readonly bigint[];
-  /** The entry has come back, which claims that nobody has signed above this mark. It lasts until the next share. */
-  readonly returned: { readonly mark: MarkRecord | undefined } | undefined;
+  /** This store has given no share above this, even if others' votes raise its mark. It lasts until the next share. */
+  readonly unsharedAbove: { readonly mark: MarkRecord | undefined } | undefined;
+  /** When the last floor was claimed, by this cosigner's clock. It lasts until the next share. */
+  readonly claimedMs?: number | undefined;
+  /** The highest precommit that this cosigner disowns. It lasts until the next share. */
+  readonly suspect?: Precommit | undefined;
   /** A file has released the chain, and this store has given no share for it. */
   readonly isUntried: boolean;
   /** The chain's entry at the last load. `unknown`: this release has not loaded it with this store. */
   readonly entry: (typeof ENTRIES)[number];
   /** The public key, and then the next one. Empty: not known yet. */
   readonly keys: readonly Uint8Array[];
+  /** The first height that the next key signs. */
+  readonly nextKeyHeight?: bigint | undefined;
 }
 
 /** By chain. */
@@ -72,7 +78,9 @@ const NEW_LIFE = {
   fileFloor: undefined,
   covers: undefined,
   withdrawn: [],
-  returned: undefined,
+  unsharedAbove: undefined,
+  claimedMs: undefined,
+  suspect: undefined,
   isUntried: false,
 } as const;
 
@@ -89,16 +97,29 @@ export function recordInLife(record: ChainRecord, life: number): ChainRecord {
  * while an older release signs. To say anything else, write the record after the mark.
  */
 export function afterMark(record: ChainRecord): ChainRecord {
-  if (!record.covers && !record.returned && !record.isUntried) return record;
-  return { ...record, covers: undefined, returned: undefined, isUntried: false };
+  if (!record.covers && !record.unsharedAbove && !record.claimedMs && !record.suspect && !record.isUntried)
+    return record;
+  return {
+    ...record,
+    covers: undefined,
+    unsharedAbove: undefined,
+    claimedMs: undefined,
+    suspect: undefined,
+    isUntried: false,
+  };
 }
 
 export function sentPrecommit({ message, signature }: Precommit): SignedPrecommit {
   return { signBytes: message.bytes, signature };
 }
 
+function readPrecommit({ signBytes, signature }: SignedPrecommit): Precommit {
+  return { message: parseSignBytes(Uint8Array.from(signBytes)), signature: Uint8Array.from(signature) };
+}
+
 export function sentRecord(chainId: string, record: ChainRecord): PauseRecord {
-  const { life, foreign, resumed, fileFloor, covers, withdrawn, returned, isUntried, isEveryKey } = record;
+  const { life, foreign, resumed, fileFloor, covers, withdrawn, unsharedAbove, claimedMs, isUntried, isEveryKey } =
+    record;
   const bytesOf = (mark: MarkRecord | undefined): Uint8Array => (mark ? encodeMarkRecord(mark) : new Uint8Array());
   return {
     version: 1,
@@ -115,7 +136,9 @@ export function sentRecord(chainId: string, record: ChainRecord): PauseRecord {
       covers: covers && bytesOf(covers.mark),
       coveredFloors: covers?.floors.map(bytesOf) ?? [],
       withdrawn: [...withdrawn],
-      returned: returned && bytesOf(returned.mark),
+      returned: unsharedAbove && bytesOf(unsharedAbove.mark),
+      claimedMs: claimedMs === undefined ? undefined : BigInt(claimedMs),
+      nextKeyHeight: record.nextKeyHeight,
       isUntried,
       isEveryKey,
     },
@@ -127,7 +150,8 @@ export function storedRecord(chainId: string, record: ChainRecord, hasMark: bool
   const { hold, entry } = record;
   const isUnderstood = hold === undefined || (!hasMark && (hold === 'new' || entry === 'standby'));
   const version = isUnderstood && hold !== 'operator' ? 1 : FORMATS.pause.version;
-  return { type: RECORD_PAUSE, payload: PauseRecord.encode({ ...sentRecord(chainId, record), version }).finish() };
+  const stored = { ...sentRecord(chainId, record), version, suspect: record.suspect && sentPrecommit(record.suspect) };
+  return { type: RECORD_PAUSE, payload: PauseRecord.encode(stored).finish() };
 }
 
 /** To be written after the marks. */
@@ -143,17 +167,15 @@ export function voidingRecord(chainId: string, record: ChainRecord): CoreRecord 
 }
 
 /** No signature is verified here. @throws MarkRecordError, SignBytesError */
-export function readRecord({ chainId, life, foreign, resumed, permit }: PauseRecord): ChainRecord {
+export function readRecord({ chainId, life, foreign, suspect, resumed, permit }: PauseRecord): ChainRecord {
   const markOf = (bytes: Uint8Array | undefined): MarkRecord | undefined => {
     const mark = bytes === undefined || bytes.length === 0 ? undefined : decodeMarkRecord(Uint8Array.from(bytes));
     return mark?.chainId === chainId ? mark : undefined;
   };
   const paused = {
     life,
-    foreign: foreign && {
-      message: parseSignBytes(Uint8Array.from(foreign.signBytes)),
-      signature: Uint8Array.from(foreign.signature),
-    },
+    foreign: foreign && readPrecommit(foreign),
+    suspect: suspect && readPrecommit(suspect),
     resumed: markOf(resumed),
   };
   // An older release knows only one numbered hold: the stand-by of a new store.
@@ -171,7 +193,9 @@ export function readRecord({ chainId, life, foreign, resumed, permit }: PauseRec
       floors: permit.coveredFloors.slice(0, FLOORS_MAX).flatMap((each) => markOf(each) ?? []),
     },
     withdrawn: permit.withdrawn.slice(-FLOORS_MAX),
-    returned: permit.returned && { mark: markOf(permit.returned) },
+    unsharedAbove: permit.returned && { mark: markOf(permit.returned) },
+    claimedMs: permit.claimedMs === undefined ? undefined : Number(permit.claimedMs),
+    nextKeyHeight: permit.nextKeyHeight,
     isUntried: permit.isUntried,
     isEveryKey: permit.isEveryKey,
   };

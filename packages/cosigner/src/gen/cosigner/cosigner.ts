@@ -205,7 +205,15 @@ export interface PauseNote {
     | boolean
     | undefined;
   /** The floor of a resume that is under way, if a higher typed floor covers it. */
-  coveredClaim?: ReportedMark | undefined;
+  coveredClaim?:
+    | ReportedMark
+    | undefined;
+  /** The highest precommit that the chain has shown, whoever made it. */
+  sighting?:
+    | SignedPrecommit
+    | undefined;
+  /** How long ago the sender's floor was claimed. An age needs no common clock. */
+  claimAgeMs?: bigint | undefined;
 }
 
 export interface SignedPrecommit {
@@ -231,7 +239,11 @@ export interface PauseRecord {
     | Permit
     | undefined;
   /** The chain's mark was a mistyped floor. The right one follows in the same batch. */
-  voidsMark?: boolean | undefined;
+  voidsMark?:
+    | boolean
+    | undefined;
+  /** Only in the store: the highest precommit that this cosigner disowns. */
+  suspect?: SignedPrecommit | undefined;
 }
 
 /** The rest of a chain's record. `chain-record.ts` explains the fields. */
@@ -250,7 +262,10 @@ export interface Permit {
   isEveryKey: boolean;
   /** These are as in a mark's own record too. */
   coveredFloors: Uint8Array[];
+  /** `ChainRecord.unsharedAbove` */
   returned?: Uint8Array | undefined;
+  claimedMs?: bigint | undefined;
+  nextKeyHeight?: bigint | undefined;
 }
 
 export interface KnownStores {
@@ -1640,6 +1655,8 @@ function createBasePauseNote(): PauseNote {
     mark: undefined,
     isRenumbered: undefined,
     coveredClaim: undefined,
+    sighting: undefined,
+    claimAgeMs: undefined,
   };
 }
 
@@ -1674,6 +1691,15 @@ export const PauseNote: MessageFns<PauseNote> = {
     }
     if (message.coveredClaim !== undefined) {
       ReportedMark.encode(message.coveredClaim, writer.uint32(82).fork()).join();
+    }
+    if (message.sighting !== undefined) {
+      SignedPrecommit.encode(message.sighting, writer.uint32(90).fork()).join();
+    }
+    if (message.claimAgeMs !== undefined) {
+      if (BigInt.asUintN(64, message.claimAgeMs) !== message.claimAgeMs) {
+        throw new globalThis.Error("value provided for field message.claimAgeMs of type uint64 too large");
+      }
+      writer.uint32(96).uint64(message.claimAgeMs);
     }
     return writer;
   },
@@ -1771,6 +1797,22 @@ export const PauseNote: MessageFns<PauseNote> = {
             message.coveredClaim = ReportedMark.decode(reader, reader.uint32());
             continue;
           }
+          case 11: {
+            if (tag !== 90) {
+              break;
+            }
+
+            message.sighting = SignedPrecommit.decode(reader, reader.uint32());
+            continue;
+          }
+          case 12: {
+            if (tag !== 96) {
+              break;
+            }
+
+            message.claimAgeMs = reader.uint64() as bigint;
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1850,6 +1892,7 @@ function createBasePauseRecord(): PauseRecord {
     resumed: undefined,
     permit: undefined,
     voidsMark: undefined,
+    suspect: undefined,
   };
 }
 
@@ -1875,6 +1918,9 @@ export const PauseRecord: MessageFns<PauseRecord> = {
     }
     if (message.voidsMark !== undefined) {
       writer.uint32(56).bool(message.voidsMark);
+    }
+    if (message.suspect !== undefined) {
+      SignedPrecommit.encode(message.suspect, writer.uint32(66).fork()).join();
     }
     return writer;
   },
@@ -1948,6 +1994,14 @@ export const PauseRecord: MessageFns<PauseRecord> = {
             message.voidsMark = reader.bool();
             continue;
           }
+          case 8: {
+            if (tag !== 66) {
+              break;
+            }
+
+            message.suspect = SignedPrecommit.decode(reader, reader.uint32());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1974,6 +2028,8 @@ function createBasePermit(): Permit {
     isEveryKey: false,
     coveredFloors: [],
     returned: undefined,
+    claimedMs: undefined,
+    nextKeyHeight: undefined,
   };
 }
 
@@ -2021,6 +2077,18 @@ export const Permit: MessageFns<Permit> = {
     }
     if (message.returned !== undefined) {
       writer.uint32(90).bytes(message.returned);
+    }
+    if (message.claimedMs !== undefined) {
+      if (BigInt.asUintN(64, message.claimedMs) !== message.claimedMs) {
+        throw new globalThis.Error("value provided for field message.claimedMs of type uint64 too large");
+      }
+      writer.uint32(96).uint64(message.claimedMs);
+    }
+    if (message.nextKeyHeight !== undefined) {
+      if (BigInt.asUintN(64, message.nextKeyHeight) !== message.nextKeyHeight) {
+        throw new globalThis.Error("value provided for field message.nextKeyHeight of type uint64 too large");
+      }
+      writer.uint32(104).uint64(message.nextKeyHeight);
     }
     return writer;
   },
@@ -2134,6 +2202,22 @@ export const Permit: MessageFns<Permit> = {
             }
 
             message.returned = reader.bytes();
+            continue;
+          }
+          case 12: {
+            if (tag !== 96) {
+              break;
+            }
+
+            message.claimedMs = reader.uint64() as bigint;
+            continue;
+          }
+          case 13: {
+            if (tag !== 104) {
+              break;
+            }
+
+            message.nextKeyHeight = reader.uint64() as bigint;
             continue;
           }
         }
