@@ -18,6 +18,10 @@ it.each(['far', 'starved-cpu', 'lossy'] as const)(
   },
 );
 
+it('a node does not wait for its deadline at a second cosigner that is cut off', async () => {
+  expect((await runPlan(drawPlan(298, { sick: 1, curve: 'fast' }))).violation).toBeUndefined();
+});
+
 it('the checker fails a schedule that has fewer than t healthy members', async () => {
   const slow: Illness = { kind: 'slow-disk', ms: 700, at: 'follower' };
   expect((await play(slow, slow)).rule).toBe('t healthy members sign at their speed');

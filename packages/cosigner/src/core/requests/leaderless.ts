@@ -20,6 +20,7 @@ export class Leaderless {
   readonly #reachesAll: () => boolean;
   #sinceMs: number | undefined;
   #gaveUpThisLoss = false;
+  #wasAskedThisLoss = false;
   #lastGiveUpMs = Number.NEGATIVE_INFINITY;
   #giveUpsWithoutSignature = 0;
 
@@ -33,12 +34,15 @@ export class Leaderless {
     if (hasLeader) {
       this.#sinceMs = undefined;
       this.#gaveUpThisLoss = false;
+      this.#wasAskedThisLoss = false;
       return false;
     }
     this.#sinceMs ??= nowMs;
     if (this.#gaveUpThisLoss || !this.isLong(nowMs) || !this.#mayGiveUp(nowMs)) return false;
     this.#gaveUpThisLoss = true;
     this.#count(nowMs);
+    // It may have had no node. One that another cosigner passes on must not wait for its whole deadline.
+    if (!this.#wasAskedThisLoss) this.#lastGiveUpMs = Number.NEGATIVE_INFINITY;
     return true;
   }
 
@@ -49,6 +53,7 @@ export class Leaderless {
 
   /** Whether a request that waited since `arrivedMs` is given up before its deadline. */
   givesUpRequest(arrivedMs: number, nowMs: number): boolean {
+    this.#wasAskedThisLoss = true;
     if (!this.isLong(nowMs) || nowMs - arrivedMs < LEADERLESS_REQUEST_MS) return false;
     if (!this.#mayGiveUp(nowMs)) return false;
     this.#count(nowMs);
