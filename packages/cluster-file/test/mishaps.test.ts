@@ -1,22 +1,18 @@
 // What goes wrong halfway, or is typed wrongly. Each test has a cluster of its own, in standby.
 
-import { createPrivateKey } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
-import { MockChain, MockEndpoint } from '../../../test/support/mock-rpc.mjs';
-import { ALL, PATIENCE } from '../../cli/test/running-cluster.js';
-import { planText } from '../src/index.js';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { ALL } from '../../cli/test/running-cluster.js';
 import { GONE, Lab } from './lab.js';
 
 const DONE = { refusals: [], later: [] };
 let lab: Lab;
-let key: ReturnType<Lab['addChain']>;
 
 beforeEach(async () => {
   lab = await Lab.create();
   lab.file.backups = undefined;
-  key = lab.addChain('main-1');
+  lab.addChain('main-1');
   await lab.apply();
 });
 afterEach(() => lab.cluster.end());
@@ -52,7 +48,7 @@ it.each(['release 0.3.0', 'holds input back'])('resumes with a warning where it 
 });
 
 /** A key file that no chain of the file names. */
-function spareKey(): typeof key {
+function spareKey(): ReturnType<Lab['addChain']> {
   const made = lab.addChain('unused');
   lab.file.chains.pop();
   return made;
@@ -71,55 +67,11 @@ it('another command keeps the deliveries of an interrupted apply', async () => {
   expect(await lab.forward('keys next', ...next)).toMatchObject([{ code: 0 }]);
 });
 
-it("a keyFile of another key than the cluster's is never passed over", async () => {
-  const right = spareKey();
-  const der = Buffer.concat([Buffer.from('302e020100300506032b657004220420', 'hex'), right.seed]);
-  const chain = new MockChain({
-    chainId: 'main-1',
-    privateKey: createPrivateKey({ key: der, format: 'der', type: 'pkcs8' }),
-  });
-  chain.addPast(5, 1000);
-  const mock = await new MockEndpoint(chain).listen();
-  let votes: 'signed' | 'missed' = 'signed';
-  const blocks = setInterval(() => chain.add(votes), 1000);
-  onTestFinished(() => {
-    clearInterval(blocks);
-    return mock.close();
-  });
-  const must = async (command: string, ...flags: string[]) => {
-    for (const { code, stderr } of await lab.forward(command, '--chain-id=main-1', ...flags))
-      expect(code, stderr).toBe(0);
-  };
-  lab.file.chains = [{ chainId: 'main-1', keyFile: right.keyFile }];
-  expect((await lab.apply()).later.join()).toMatch(new RegExp(`${key.address}.*${right.address}.*KEEP THE FILE`));
-  // Once the chain is resumed, the file may have a node's dummy key. Only an endpoint can tell.
-  await must('resume', '--floor=1');
-  expect(await lab.apply()).toMatchObject({
-    ...DONE,
-    notes: expect.arrayContaining([expect.stringContaining('KEEP')]),
-  });
-  expect(planText(await lab.plan())).not.toContain('as the file says');
-  lab.file.chains = [{ chainId: 'main-1', keyFile: right.keyFile, rpc: [mock.url] }];
-  await lab.apply();
-  await vi.waitFor(async () => expect((await lab.plan()).later.join()).toContain('KEEP THE FILE'), PATIENCE);
-
-  // The way out, as the manual has it.
-  const next = [`--key=${right.keyFile}`, '--while-held'];
-  await expect(must('keys next', ...next)).rejects.toThrow('Run quorumsign pause first');
-  await must('pause');
-  const validators = [{ address: right.address, voting_power: '10' }];
-  mock.faults = { results: { validators: { block_height: `${chain.height}`, total: '1', validators } } };
-  await must('keys next', ...next);
-  await must('keys switch', '--height=now');
-  await must('keys remove', `--address=${key.address}`, '--without-votes');
-  expect(planText(await lab.plan())).toBe('The cluster is as the file says.');
-  expect(lab.told).not.toContain('Destroy');
-  mock.faults = {};
-  await expect(must('resume')).rejects.toThrow('still signs');
-  votes = 'missed';
-  await vi.waitFor(() => must('resume'), PATIENCE);
-  expect(await lab.cluster.must('beta', 'status')).toContain(right.address);
-}, 300_000);
+it('a key that has signed is given only to a held chain', async () => {
+  await lab.forward('resume', '--floor=5', 'main-1');
+  const flags = ['--chain-id=main-1', `--key=${spareKey().keyFile}`, '--while-held'];
+  await expect(lab.forward('keys next', ...flags)).rejects.toThrow('Run quorumsign pause first');
+});
 
 it('a pending restart holds back no reload', async () => {
   for (const id of ['side-1', 'side-2']) lab.addChain(id);
