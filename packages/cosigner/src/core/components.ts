@@ -220,7 +220,8 @@ export function createComponents(
     progress: () => ({ signatures: state.resultEntries, answers: requests.requests.answered }),
     waitsFor: (leader) => requests.requests.waitsFor(leader),
     withholds: () => requests.requests.withholds(),
-    probeDisk: () => isAdmitted() && signer.closing.change === '' && fence.rewrite(),
+    // Until every peer has judged this store, idle writes could hide that its disk was put back.
+    probeDisk: () => isAdmitted() && ownStore.waitsFor.length === 0 && !signer.closing.isClosed && fence.rewrite(),
   });
   return {
     parse,

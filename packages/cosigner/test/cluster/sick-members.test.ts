@@ -128,3 +128,13 @@ it('a member of an older release gets no pulse and no verdict, and signs beside 
   expect(blocks(leader, 7)).toBe('.......');
   expect(status(leader).sick).toMatchObject([{ name: first }]);
 });
+
+it('a cosigner that starts alone writes nothing, so an old disk cannot catch up with the fence', async () => {
+  const { cluster, first, status } = await voting();
+  for (const name of cluster.names) cluster.kill(name);
+  cluster.start(first);
+  cluster.run(1000);
+  const { batches } = status(first).position;
+  cluster.run(20_000);
+  expect(status(first).position.batches).toBe(batches);
+});
