@@ -2,6 +2,7 @@
 // code without the rule, and the test that must then fail.
 
 import { CLUSTER_FILE_MUTANTS } from './cluster-file.mjs';
+import { HOLD_MUTANTS } from './holds.mjs';
 
 const RELEASE = 'packages/cosigner/src/core/signer/share-release.ts';
 const REPORTS = 'packages/cosigner/src/core/coordinator/mark-reports.ts';
@@ -13,6 +14,7 @@ const RULE = 'packages/sign-state/src/rule.ts';
 
 export const MUTANTS = [
   ...CLUSTER_FILE_MUTANTS,
+  ...HOLD_MUTANTS,
   {
     rule: 'the rule: other bytes at one HRS are denied',
     file: RULE,
