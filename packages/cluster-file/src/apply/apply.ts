@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { shellWord } from '@quorumsign/home';
 import { type ClusterContext, refused } from '../context.js';
 import { ignoreSecrets } from '../file/git-ignore.js';
 import { loadFile, withAddresses } from '../file/load.js';
@@ -86,7 +87,7 @@ async function begin(
   const stray = resolve(dirname(file), '~');
   if (existsSync(stray))
     context.tell(
-      `!! ${stray} may have keys and backups: release 0.3.0 took ~ for a name. Move its content into your home directory`,
+      `!! ${stray} may have keys and backups: release 0.3.0 took ~ for a name. Move its content into your home directory, and remove it with rmdir ${shellWord(stray)}`,
     );
   await session.look();
   const renew = renewCertificates ? session.observed.seen.flatMap(({ certificate }) => certificate ?? []) : [];
