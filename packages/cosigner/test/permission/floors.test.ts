@@ -1,9 +1,9 @@
 import { floorMark } from '@quorumsign/sign-state';
 import { expect, it } from 'vitest';
+import { isAbove } from '../../src/core/is-above.js';
 import {
   believedWithdrawn,
   hasFloor,
-  isAbove,
   layered,
   typedFloors,
   withFloor,

@@ -4,7 +4,6 @@
  */
 
 import type { Excuse } from './excuses.js';
-import type { Vote } from './ledger.js';
 import { BLOCK_MS, type Stage } from './stage.js';
 
 /** Healthy members need a few round trips and syncs. */
@@ -13,6 +12,11 @@ const TALK_MS = BLOCK_MS;
 const AFTER_CLAIM_MS = 3000 + TALK_MS;
 /** For this long after a reset, a vote may be of the old chain. */
 const AFTER_RESET_MS = 60_000;
+
+interface Vote {
+  readonly height: bigint;
+  readonly timeMs: number;
+}
 
 /** All times are true ones, in ms since 1970. */
 export class Refutations {

@@ -3,9 +3,9 @@
 import type { EpochedCore, QuietEndpoint } from '@quorumsign/cosigner/core';
 import { verifyFast } from '../fast-frost.js';
 import type { Random } from '../random.js';
+import type { Judge } from './judge.js';
 import type { Block, Ledger, Vote } from './ledger.js';
-import type { Scene } from './scene.js';
-import { BLOCK_MS, CHAIN } from './stage.js';
+import { BLOCK_MS, CHAIN, type Stage } from './stage.js';
 
 /** How far a watch reads back from a tip. */
 const READ_BLOCKS = 20;
@@ -18,7 +18,7 @@ export class Rpc {
   readonly #random: Random;
   readonly #showsOutside: (vote: Vote) => void;
 
-  constructor(member: string, { stage, ledger, judge }: Pick<Scene, 'stage' | 'ledger' | 'judge'>) {
+  constructor(member: string, { stage, ledger, judge }: { stage: Stage; ledger: Ledger; judge: Judge }) {
     const { endpoints = [], blind = [] } = stage.plan.careless ?? {};
     this.#lags = blind.includes(member) ? [] : endpoints;
     this.#showsOutside = (vote) => judge.refutations.shown(member, vote);

@@ -7,12 +7,13 @@
  */
 
 import { NUMBERED_HOLDS } from '../cluster/features.js';
+import { isAbove } from '../is-above.js';
 import { keysOf } from '../keys/chain-keys.js';
 import { FAR_HEIGHTS_MIN } from '../sight/witnesses.js';
 import type { ChainRecord } from '../storage/chain-record.js';
 import type { Evidence, MemberMark } from './claims.js';
 import { highestSigned, ownEvidence, type PermissionContext } from './context.js';
-import { isAbove, typedFloors, withoutFloors } from './floors.js';
+import { typedFloors, withoutFloors } from './floors.js';
 import { isSameKey, lacksClaim } from './following.js';
 import { askGate } from './gate.js';
 import { holdText, refusalText } from './gate-words.js';

@@ -3,7 +3,8 @@
  * covered then counts once more: the earlier typed floors, and beneath them the mark of the votes.
  */
 
-import { compareHrs, type Hrs, type MarkRecord } from '@quorumsign/sign-state';
+import { compareHrs, type MarkRecord } from '@quorumsign/sign-state';
+import { isAbove } from '../is-above.js';
 import { FLOORS_MAX } from '../storage/chain-record.js';
 import type { MemberMark } from './claims.js';
 import { highestOf } from './highest-of.js';
@@ -51,8 +52,4 @@ export function withoutFloors(member: MemberMark, isWrong: (height: bigint) => b
 export function believedWithdrawn(lists: readonly (readonly bigint[])[], liars: number): bigint[] {
   const isBelieved = (height: bigint): boolean => lists.filter((each) => each.includes(height)).length > liars;
   return [...new Set(lists.flat())].filter(isBelieved).slice(-FLOORS_MAX);
-}
-
-export function isAbove(a: Hrs | undefined, b: Hrs | undefined): boolean {
-  return a !== undefined && (b === undefined || compareHrs(a, b) > 0);
 }

@@ -6,11 +6,12 @@
  */
 
 import { compareHrs, equalBytes, type MarkRecord } from '@quorumsign/sign-state';
+import { isAbove } from '../is-above.js';
 import { keysOf } from '../keys/chain-keys.js';
 import { QUIET_BLOCKS } from '../sight/quiet.js';
 import type { MemberMark } from './claims.js';
 import { isUntried, ownEvidence, type PermissionContext } from './context.js';
-import { believedWithdrawn, hasFloor, isAbove, sureMark } from './floors.js';
+import { believedWithdrawn, hasFloor, sureMark } from './floors.js';
 import { askGate } from './gate.js';
 import { highestOf } from './highest-of.js';
 import { type Note, vouches } from './notes.js';

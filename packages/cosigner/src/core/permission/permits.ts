@@ -12,6 +12,7 @@ import {
   type MarkRecord,
   type ParsedSignBytes,
 } from '@quorumsign/sign-state';
+import { isAbove } from '../is-above.js';
 import { keyAt, keysOf } from '../keys/chain-keys.js';
 import type { Signer } from '../signer/signer.js';
 import type { Batches } from '../storage/batches.js';
@@ -28,7 +29,7 @@ import {
 } from '../storage/chain-record.js';
 import type { CoreChain, CoreDeps, Pause } from '../types.js';
 import type { Grant, MemberMark } from './claims.js';
-import { isAbove, sureMark, withFloor, withoutFloors, withVote } from './floors.js';
+import { sureMark, withFloor, withoutFloors, withVote } from './floors.js';
 import { holdText, secondSignerText } from './gate-words.js';
 
 export interface PermitsDeps {

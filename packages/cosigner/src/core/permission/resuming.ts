@@ -1,10 +1,10 @@
 /** What a granted resume makes of a chain's record, for the cosigner that was asked and for those that follow. */
 
 import type { MarkRecord } from '@quorumsign/sign-state';
+import { isAbove } from '../is-above.js';
 import { type ChainRecord, FLOORS_MAX } from '../storage/chain-record.js';
 import type { Grant } from './claims.js';
 import type { PermissionContext } from './context.js';
-import { isAbove } from './floors.js';
 import { released } from './gate.js';
 import { highestOf } from './highest-of.js';
 

@@ -7,12 +7,11 @@
  * another signer.
  */
 
-import { compareHrs, equalBytes, isFloor, type ParsedSignBytes } from '@quorumsign/sign-state';
-import { isAbove } from '../permission/floors.js';
-import type { Permits } from '../permission/permits.js';
+import { compareHrs, equalBytes, isFloor, type MarkRecord, type ParsedSignBytes } from '@quorumsign/sign-state';
+import { isAbove } from '../is-above.js';
 import type { ReplicatedState } from '../replication/replicated-state.js';
 import type { MarkedPrecommits } from '../signer/marked-precommits.js';
-import type { Precommit } from '../storage/chain-record.js';
+import type { ChainRecord, Precommit } from '../storage/chain-record.js';
 import type { CoreDeps, CoreOptions } from '../types.js';
 import { SignerClocks } from './signer-clocks.js';
 
@@ -24,7 +23,13 @@ const SUSPECT_MS = 10_000;
 export interface SecondSignerDeps {
   readonly options: Pick<CoreOptions, 'name' | 'threshold'>;
   readonly deps: Pick<CoreDeps, 'wallMs' | 'monotonicMs'>;
-  readonly permits: Pick<Permits, 'record' | 'mark' | 'holdsKeyOf' | 'secondSigner' | 'write'>;
+  readonly permits: {
+    record(chainId: string): ChainRecord;
+    mark(chainId: string): { readonly mark: MarkRecord | undefined; readonly covers?: ChainRecord['covers'] };
+    holdsKeyOf(precommit: Precommit): boolean;
+    secondSigner(proof: Precommit): void;
+    write(chainId: string, record: ChainRecord): void;
+  };
   readonly precommits: MarkedPrecommits;
   readonly state: Pick<ReplicatedState, 'result' | 'highestResult'>;
   /** Since when this core has the chain, ms since 1970. */

@@ -3,10 +3,9 @@
  * raise a mark to a verified signature, and can prove a second signer. It can lower nothing.
  */
 
-import { tryParseSignBytes } from '@quorumsign/sign-state';
+import { type MarkRecord, tryParseSignBytes } from '@quorumsign/sign-state';
+import { isAbove } from '../is-above.js';
 import type { OwnLives } from '../lives/own-lives.js';
-import { isAbove } from '../permission/floors.js';
-import type { Permits } from '../permission/permits.js';
 import type { Signer } from '../signer/signer.js';
 import type { Precommit } from '../storage/chain-record.js';
 import type { CoreChain, CoreDeps } from '../types.js';
@@ -17,7 +16,10 @@ import { Witnesses } from './witnesses.js';
 export interface SightDeps extends Pick<SecondSignerDeps, 'options' | 'state' | 'changed'> {
   readonly deps: CoreDeps;
   readonly signer: Signer;
-  readonly permits: Permits;
+  readonly permits: SecondSignerDeps['permits'] & {
+    keyOf(precommit: Precommit): Uint8Array | undefined;
+    signedElsewhere(proven: MarkRecord): void;
+  };
   readonly lives: OwnLives;
   readonly chains: ReadonlyMap<string, CoreChain>;
   /** Whether the others have admitted this cosigner's store. */

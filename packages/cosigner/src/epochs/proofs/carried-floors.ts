@@ -5,8 +5,9 @@
  */
 
 import type { MarkRecord } from '@quorumsign/sign-state';
+import { isAbove } from '../../core/is-above.js';
 import type { MemberMark } from '../../core/permission/claims.js';
-import { isAbove, layered, sureMark, typedFloors } from '../../core/permission/floors.js';
+import { layered, sureMark, typedFloors } from '../../core/permission/floors.js';
 import { highestOf } from '../../core/permission/highest-of.js';
 import { type ChainRecord, NO_RECORD, recordInLife } from '../../core/storage/chain-record.js';
 import { type Carrying, markOfOther, tooHigh } from './carried-marks.js';
