@@ -31,7 +31,7 @@ it('a chain paused on stopped cosigners is held when they start', async () => {
   await expectSigned(1n);
   await cluster.stop();
   const { out, err } = await pause('alpha');
-  expect(err).toMatch(/paused on alpha.*height 1 round 0 prevote.*1 more home.*highest/);
+  expect(err).toMatch(/paused on alpha.*height 1 round 0 prevote.*until 2 homes.*highest/);
   expect(out).toContain('{"height":"1","round":0,"step":2}');
   const { mark, ...rest } = JSON.parse((await pause('beta', '--output=json')).out);
   expect(rest).toEqual({ chainId: CHAIN, stopped: true, cosigner: 'beta', epoch: 1, threshold: 2 });

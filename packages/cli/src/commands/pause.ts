@@ -73,7 +73,7 @@ async function pauseStoppedHome(chainId: string, options: GlobalOptions, context
   const problem = [
     `UNCONFIRMED: ${chainId} is paused on ${cosigner}, which is stopped and cannot ask the others`,
     mark === undefined ? 'It has no high-water mark' : `Its high-water mark is ${formatHrs(mark)}`,
-    `Start no other signer until this command has paused ${more} more home${more === 1 ? '' : 's'} of ${alike}, ${threshold} in all`,
+    `Count the homes yourself: start no other signer until ${threshold} homes of ${alike} have said this, this one included`,
     'The highest of their marks counts: give that state to the other signer, unless its own is higher',
   ].join('. ');
   throw new CliError({ code: 'REFUSED', problem });

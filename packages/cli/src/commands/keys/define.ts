@@ -132,7 +132,7 @@ function addRotation(keys: Command, { verb, option, globals }: CommandMaker, con
   verb(keys, 'next', "a chain's next consensus key; all running cosigners make it together, unless you give --key")
     .addOption(chain())
     .option('--key <file>', 'split this key file instead')
-    .option('--never-signed', 'needed with --key: it has never signed on this chain')
+    .option('--never-signed', 'with --key, this or --while-held: it has never signed on this chain')
     .option('--out <dir>', 'for --key: where the shares are written; default shares')
     .addOption(listOption('--home-key <name=key>', 'for --key: as for keys split'))
     .addOption(option('--passphrase-file <file>', 'instead: one passphrase for all'))
