@@ -107,8 +107,8 @@ describe('keys split', () => {
       '3 Add to',
       '4 On every',
       '5 On every',
-      '6 When the',
-      '7 Back up',
+      '6 Back up',
+      '7 When new',
       '8 Delete this',
     ]);
   });
