@@ -152,6 +152,7 @@ export class CosignerCore {
     }
     if (before?.next !== undefined && chain.next === undefined) state.verifyAgain(chain.chainId);
     permission.loads.entry(chain, floor);
+    if (before === undefined) permission.notes.added(chain.chainId);
     permission.sight.review(chain.chainId);
     const isFree = permission.permits.of(chain.chainId) === undefined;
     if (isFree && floor === undefined && before === undefined && chain.neverSigned === true)

@@ -252,6 +252,14 @@ describe('a vote that only another member has seen', () => {
     expect(cluster.release('a', 20n).kind).toBe('done');
   });
 
+  it('holds the chain at once when the entries of the others come back', () => {
+    const cluster = signing();
+    cluster.unlist(['a', 'b'], { isInvalid: true });
+    cluster.show(cluster.foreign(20n), ['c']);
+    cluster.list(['a', 'b']);
+    expect(cluster.pauses()).toEqual(all(HELD));
+  });
+
   it('holds the chain when that member comes back after the resume', () => {
     const cluster = standingBy();
     const vote = cluster.foreign(20n);

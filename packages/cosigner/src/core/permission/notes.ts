@@ -21,6 +21,9 @@ export const COMMAND_MS = 5000;
 /** With a safety margin, the operator may have to give the same command on further machines. */
 const NEXT_MACHINE_MS = 600_000;
 
+/** A precommit and its signature have about 250 bytes. */
+const PRECOMMIT_BYTES_MAX = 1024;
+
 export function offerMs(liars: number): number {
   return liars === 0 ? COMMAND_MS : NEXT_MACHINE_MS;
 }
@@ -50,8 +53,14 @@ export interface Asking {
   readonly decided?: { readonly resume?: Resume };
 }
 
+interface Reported extends SignedPrecommit {
+  readonly isDisowned: boolean;
+}
+
 interface Heard {
   readonly note: Note;
+  /** Not verified yet: this cosigner may lack the chain's key. */
+  readonly reported: readonly Reported[];
   /** Its last question, and when that first came. */
   readonly question: number;
   readonly askedMs: number;
@@ -114,19 +123,24 @@ export class Notes {
       const { question = 0 } = sent;
       const before = ofPeer.get(chainId) ?? { question: 0, askedMs: Number.NEGATIVE_INFINITY };
       const isNew = question > PLAIN_QUESTION && question !== before.question;
-      ofPeer.set(chainId, isNew ? { note, question, askedMs: deps.monotonicMs() } : { ...before, note });
+      const asked = isNew ? { question, askedMs: deps.monotonicMs() } : before;
+      ofPeer.set(chainId, { ...asked, note, reported: reportedIn(sent) });
       this.#heard.set(peer, ofPeer);
-      this.#see(peer, chainId, sent);
+      this.#see(peer, chainId);
       if (chains.has(chainId)) follow(chainId);
       if (question > 0 || (note.holdsBack && permits.of(chainId) === undefined)) this.#send(peer, chainId, 0);
     }
   }
 
-  #see(peer: string, chainId: string, { suspects, sighting }: PauseNote): void {
-    const { sight } = this.#context;
-    for (const each of [...suspects.slice(0, SUSPECTS_MAX), ...(sighting ? [sighting] : [])]) {
+  /** A chain is served again. What the peers have seen meanwhile counts before its first vote. */
+  added(chainId: string): void {
+    for (const peer of this.#heard.keys()) this.#see(peer, chainId);
+  }
+
+  #see(peer: string, chainId: string): void {
+    for (const each of this.#heard.get(peer)?.get(chainId)?.reported ?? []) {
       const precommit = this.#verified(chainId, each);
-      if (precommit !== undefined) sight.seen(precommit, each === sighting ? undefined : peer);
+      if (precommit !== undefined) this.#context.sight.seen(precommit, each.isDisowned ? peer : undefined);
     }
   }
 
@@ -216,6 +230,17 @@ export class Notes {
       ? { message, signature: Uint8Array.from(signature) }
       : undefined;
   }
+}
+
+/** Bounded copies, so that no frame stays in memory. */
+function reportedIn({ suspects, sighting }: PauseNote): Reported[] {
+  return [...suspects.slice(0, SUSPECTS_MAX), ...(sighting ? [sighting] : [])]
+    .filter(({ signBytes, signature }) => signBytes.length + signature.length <= PRECOMMIT_BYTES_MAX)
+    .map((each) => ({
+      signBytes: Uint8Array.from(each.signBytes),
+      signature: Uint8Array.from(each.signature),
+      isDisowned: each !== sighting,
+    }));
 }
 
 /** An older release tells of every change by itself, so its last note is its answer. */
