@@ -20,7 +20,7 @@ it.each([
   ['a running cosigner sets a floor', /signer\.(raise|lower)\(|\[voidingRecord\(/, ['permits']],
   ['a mark moves', /marks\.(move|lower)\(/, ['floor', 'share-release', 'signer']],
   // A proven signature, or the mark of a member, is no claim.
-  ['a mark rises without a grant', /permits\.signed\(/, ['components', 'core', 'following', 'sight']],
+  ['a mark rises without a grant', /permits\.signed(Elsewhere)?\(/, ['components', 'core', 'following', 'sight']],
   [
     'a mark is written',
     /\bmarkRecord\b/,
