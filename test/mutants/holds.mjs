@@ -16,6 +16,7 @@ export const HOLD_MUTANTS = [
   rule('a clock that is ahead is corrected', 'sight/second-signer', 'this.#clocks.shown(message);', ''),
   rule('members share what they see', 'permission/notes', 'sighting && sentPrecommit(sighting)', 'undefined'),
   rule('reports count when an entry returns', 'core', 'permission.notes.added(chain.chainId);', ';'),
+  rule('an offer has the time of its command', 'permission/notes', 'resume?.claimedMs', 'undefined'),
   rule('a refuted resume ends nothing', 'permission/resuming', 'number > held.number', 'true'),
   rule('a repeated resume excuses no vote', 'permission/permits', 'claimedMs = isNew ?', 'claimedMs = true ?'),
   rule('a late member knows the time of the resume', 'permission/resuming', ', resume.claimedMs)', ')'),

@@ -157,6 +157,16 @@ describe('a vote below a floor that is ahead of the chain', () => {
     expect(cluster.pauses()).toEqual(all(HELD, 2));
   });
 
+  it('holds it if that vote came while the resume was only an offer', () => {
+    const cluster = signing(FOUR, 3);
+    for (const name of ['a', 'b']) cluster.pause(name);
+    expect(cluster.release('a', 50n).code).toBe('UNCONFIRMED');
+    cluster.show(cluster.foreign(48n, -100));
+    cluster.witness(50n);
+    cluster.run(1500);
+    expect(cluster.pauses()).toEqual(all(HELD, 4));
+  });
+
   it('holds it although the command was repeated meanwhile', () => {
     const cluster = waiting();
     cluster.run(4000);

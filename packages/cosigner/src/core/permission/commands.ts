@@ -164,7 +164,7 @@ export class Commands {
       .some((each) => each.height !== replaces && isAbove(each, floor));
     const followsRefuted = [own, ...answers].some(isRefutedBelowFloor);
     const resume = { grant: verdict, keys, followsRefuted, coveredClaim: isCovered ? floor : undefined };
-    return { ...resume, number: hold + Number(needsNumber(resume)) };
+    return { ...resume, number: hold + Number(needsNumber(resume)), claimedMs: this.#context.deps.wallMs() };
   }
 
   /** A pause that cannot succeed would only take this member out, until enough others are upgraded. */

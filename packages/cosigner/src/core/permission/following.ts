@@ -79,7 +79,8 @@ function followResume(context: PermissionContext, chainId: string, notes: readon
   if (own.hold === 'new') takeVotes(context, chainId, notes);
   // A member that follows late must judge votes by the time of the command too.
   const times = agreed.flatMap((each) => (isAbove(floor, each.resumed) ? [] : (each.claimedMs ?? [])));
-  storeResume(context, chainId, { grant: verdict, number, keys, claimedMs: times.sort((a, b) => a - b)[liars] });
+  const claimedMs = times.sort((a, b) => a - b)[sure ? liars : 0];
+  storeResume(context, chainId, { grant: verdict, number, keys, claimedMs });
 }
 
 export function lacksClaim(member: MemberMark & Pick<Note, 'withdrawn'>, floor: MarkRecord | undefined): boolean {

@@ -155,7 +155,7 @@ export class Notes {
     const resumed = record.hold === undefined && chains.has(chainId) ? record.resumed : undefined;
     const resume = asking?.decided?.resume;
     const sighting = sight.sightings.precommit(chainId);
-    const claimedMs = offer ? undefined : record.claimedMs;
+    const claimedMs = offer ? resume?.claimedMs : record.claimedMs;
     const note: PauseNote = {
       pause: sentRecord(chainId, { ...record, resumed, covers }),
       suspects: sight.secondSigner.suspects(chainId).map(sentPrecommit),
