@@ -303,6 +303,9 @@ describe('a cluster that runs', () => {
     const [alpha, beta] = await Promise.all([lab.apply({ only: ['alpha'] }), second]);
     expect(stops().map(({ machine }) => machine)).toEqual(['alpha']);
     expect([alpha, beta]).toMatchObject([DONE, { later: [expect.stringContaining('cannot sign without it')] }]);
+    // This run sees alpha only through beta, which keeps what it heard during the restart for a moment.
+    const heardByBeta = async () => JSON.parse((await lab.cluster.command('beta', 'status', '-o', 'json')).out).others;
+    await expect.poll(heardByBeta, { timeout: 30_000 }).toMatchObject(Array(2).fill({ status: { ready: true } }));
     expect(await lab.apply({ only: ['beta'] })).toMatchObject(DONE);
     // A run with every lease needs no turn.
     expect(await lab.apply()).toMatchObject(DONE);
