@@ -276,6 +276,20 @@ describe('a mistyped floor', () => {
     expect(cluster.states()).toEqual(all('500'));
   });
 
+  it('is corrected by the others beside a member that signs with a number far ahead', () => {
+    const cluster = signing(FOUR, 3);
+    cluster.kill('d');
+    const ahead = { ...NO_RECORD, entry: 'listed', number: START_MS + 3_600_000 } as const;
+    cluster.member('d').disk.push(storedRecord(CHAIN, ahead, true));
+    cluster.start('d');
+    cluster.run(1000);
+    for (const name of ['d', 'a']) cluster.release(name, 900n);
+    expect(cluster.states()).toEqual(all('900', 4));
+    const kinds = ['a', 'b'].map((name) => cluster.release(name, 90n, { replaces: 900n }));
+    expect(kinds).toMatchObject([{ code: 'UNCONFIRMED' }, { kind: 'done', missing: ['d'] }]);
+    expect(cluster.states()).toEqual([...all('90'), '900']);
+  });
+
   it('can be corrected twice over with a safety margin', () => {
     const cluster = signing(FOUR, 3);
     for (const name of ['a', 'b']) cluster.release(name, 900n);

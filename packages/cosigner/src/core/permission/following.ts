@@ -49,7 +49,7 @@ function followResume(context: PermissionContext, chainId: string, notes: readon
   const chain = chains.get(chainId);
   const keys = pause?.cause === 'wrong-key' && chain !== undefined ? keysOf(chain) : undefined;
   const vouchers = notes.filter((note) => {
-    if (!vouches(note) || note.number < own.number) return false;
+    if (!vouches(note) || note.number < own.number || isLoneCorrection(note, notes, liars)) return false;
     if (keys !== undefined) return note.number > own.number && isSameKey(note.keys[0], keys[0]);
     return pause?.cause !== 'second-signer' || endsSecondSigner(note, own);
   });
@@ -58,12 +58,15 @@ function followResume(context: PermissionContext, chainId: string, notes: readon
   if (note === undefined) return;
   const { number } = sure ?? own;
   const agreed = sure === undefined ? [note] : vouchers.filter((each) => each.number >= number);
-  const floors = agreed.map(({ resumed, fileFloor }) => resumed ?? (own.hold === 'new' ? fileFloor : undefined));
+  // A corrected floor can be given again. A peer may have missed that, so only a later resume corrects one here.
+  const theirs = believedWithdrawn(number > own.number ? agreed.map((each) => each.withdrawn) : [], liars);
+  const floors = agreed
+    // A member whose number is ahead of all others follows none of their corrections.
+    .filter((each) => each.number <= number || !theirs.some((height) => height === each.resumed?.height))
+    .map(({ resumed, fileFloor }) => resumed ?? (own.hold === 'new' ? fileFloor : undefined));
   const floor = floors.filter((each) => each !== undefined).sort((a, b) => compareHrs(b, a))[sure ? liars : 0];
   if (pause === undefined && number === own.number && !isAbove(floor, own.resumed)) return;
   if (pause !== undefined && isOvertaken(context, chainId, notes, number)) return;
-  // A corrected floor can be given again. A peer may have missed that, so only a later resume corrects one here.
-  const theirs = believedWithdrawn(number > own.number ? agreed.map((each) => each.withdrawn) : [], liars);
   const { own: mine, canBeAt } = ownEvidence(context, chainId);
   // An earlier correction may have put the right step in the place of a floor at the same height.
   const withdrawn = theirs.filter((height) => !own.withdrawn.includes(height) || height === mine?.mark?.height);
@@ -81,6 +84,16 @@ function followResume(context: PermissionContext, chainId: string, notes: readon
   const times = agreed.flatMap((each) => (isAbove(floor, each.resumed) ? [] : (each.claimedMs ?? [])));
   const claimedMs = times.sort((a, b) => a - b)[sure ? liars : 0];
   storeResume(context, chainId, { grant: verdict, number, keys, claimedMs });
+}
+
+/** Any peer with a higher number would second its number, which would then be taken without the correction. */
+export function isLoneCorrection(
+  { isOffer, isRenumbered, withdrawn }: Note,
+  notes: readonly Note[],
+  liars: number,
+): boolean {
+  const height = isOffer && isRenumbered ? withdrawn.at(-1) : undefined;
+  return height !== undefined && notes.filter((each) => each.withdrawn.includes(height)).length <= liars;
 }
 
 export function lacksClaim(member: MemberMark & Pick<Note, 'withdrawn'>, floor: MarkRecord | undefined): boolean {

@@ -3,7 +3,7 @@
 import { CLOCK_SLACK_MS } from '../sight/signer-clocks.js';
 import type { PermissionContext } from './context.js';
 import { typedFloors } from './floors.js';
-import { believed } from './following.js';
+import { believed, isLoneCorrection } from './following.js';
 import { type Note, type Notes, offerMs } from './notes.js';
 import { needsNumber, type Resume } from './resuming.js';
 
@@ -31,7 +31,9 @@ export class HoldNumbers {
     const { permits, liars } = this.#context;
     const own = permits.record(chainId);
     const holds = answers.filter(namesHold);
-    return Math.max(own.number, believed(answers, liars)?.number ?? 0, this.#highest(holds));
+    // The same correction, given on a second machine, must name the same hold.
+    const reached = answers.map((note) => ({ number: note.number - Number(isLoneCorrection(note, answers, liars)) }));
+    return Math.max(own.number, believed(reached, liars)?.number ?? 0, this.#highest(holds));
   }
 
   pause(chainId: string, answers: readonly Note[]): number {
@@ -63,11 +65,12 @@ export class HoldNumbers {
    */
   counts(chainId: string, note: Note, resume: Resume): boolean {
     const { permits, liars } = this.#context;
-    if (note.number >= resume.number) return true;
+    const uncorrected = typedFloors(note).filter(({ height }) => resume.grant.withdrawn.includes(height));
+    // A high number may come from a fast clock, and then says nothing about this correction.
+    if (note.number >= resume.number) return uncorrected.every(({ height }) => note.withdrawn.includes(height));
     const hold = resume.number - Number(needsNumber(resume));
     const isOnlyHere = liars > 0 && note.number < hold && hold <= permits.record(chainId).number;
-    const isCorrected = typedFloors(note).every(({ height }) => !resume.grant.withdrawn.includes(height));
-    return isOnlyHere && !note.isOffer && isCorrected && resume.keys === undefined;
+    return isOnlyHere && !note.isOffer && uncorrected.length === 0 && resume.keys === undefined;
   }
 
   /** This machine adopts no further number. The hold stays. */
