@@ -17,6 +17,8 @@ export interface CommandContext {
   readonly stdout: TextSink;
   /** For logs, warnings and errors. */
   readonly stderr: TextSink;
+  /** For a cosigner's log, in place of `stderr`. `write` never waits, and returns false if it drops the line. */
+  readonly log?: { write(text: string): boolean } | undefined;
   now(): Date;
   randomBytes(length: number): Uint8Array;
   /** Reads a secret without showing it; undefined if there is no terminal. */

@@ -12,6 +12,7 @@ import type { CommandContext } from './context.js';
 import { usageError } from './errors.js';
 import { EXIT_FAILED, EXIT_UNREACHABLE, type ExitCode } from './exit-code.js';
 import { assertUnexposed } from './exposure.js';
+import { logOutput, withoutBlocking } from './log-output.js';
 import { outputOf } from './output.js';
 import { promptSecret } from './prompt-secret.js';
 
@@ -26,6 +27,7 @@ export interface SystemContext extends CommandContext {
 /** Called once, by `bin.ts`. */
 export function systemContext(): SystemContext {
   const [stdout, stderr] = [outputOf(process.stdout), outputOf(process.stderr)];
+  const log = logOutput(() => withoutBlocking(process.stderr));
   let isCosigner = false;
   return {
     exit: async (code) => {
@@ -33,13 +35,14 @@ export function systemContext(): SystemContext {
       const failure = await stdout.drained();
       if (failure !== undefined && code === 0)
         stderr.write(`quorumsign: cannot write the output: ${failure.message}\n`);
-      await stderr.drained();
+      await Promise.all([stderr.drained(), log.drained()]);
       process.exit(failure === undefined ? code : code || EXIT_FAILED);
     },
     environment: process.env,
     userDirectory: userDirectory(),
     stdout,
     stderr,
+    log,
     now: () => new Date(),
     randomBytes: (length) => randomBytes(length),
     promptSecret: process.stdin.isTTY ? (question) => promptSecret(question, process.stdin, process.stderr) : undefined,

@@ -4,6 +4,8 @@ import type { Cosigner, CosignerConfig, CosignerDeps } from '@quorumsign/cosigne
 import type { HomeContext } from '@quorumsign/home';
 
 export interface DaemonContext extends HomeContext {
+  /** For a cosigner's log, in place of `stderr`. `write` never waits, and returns false if it drops the line. */
+  readonly log?: { write(text: string): boolean } | undefined;
   /** Calls `callback` at every interval, until the returned function is called. */
   every(intervalMs: number, callback: () => void): () => void;
   /** Resolves at the first SIGTERM or SIGINT. */

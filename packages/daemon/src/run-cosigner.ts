@@ -62,7 +62,7 @@ async function prepare(
   const level = options.logLevel ?? listed.log.level;
   const logger = createLogger(
     { level, format: options.logFormat ?? listed.log.format, base: { cluster, cosigner: name } },
-    context.stderr,
+    context.log ?? context.stderr,
   );
   if (options.paused) {
     if (from !== undefined) await copyFirstShares(from, home);

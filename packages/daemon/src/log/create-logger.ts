@@ -4,7 +4,6 @@
  */
 
 import { type Logger, pino } from 'pino';
-import type { DaemonContext } from '../context.js';
 import { formatLogLine } from './format-log-line.js';
 
 export interface LoggerOptions {
@@ -14,10 +13,18 @@ export interface LoggerOptions {
   readonly base: Readonly<Record<string, unknown>>;
 }
 
-export function createLogger(options: LoggerOptions, sink: DaemonContext['stderr']): Logger {
-  const write =
-    options.format === 'text' ? (line: string) => sink.write(formatLogLine(line)) : (line: string) => sink.write(line);
-  return pino(
+/** @param sink - returns false if it has dropped the line */
+export function createLogger(options: LoggerOptions, sink: { write(text: string): unknown }): Logger {
+  let dropped = 0;
+  const write = (line: string): void => {
+    if (sink.write(options.format === 'text' ? formatLogLine(line) : line) === false) dropped++;
+    else if (dropped > 0) {
+      const lines = dropped;
+      dropped = 0;
+      logger.warn({ lines }, 'lines of the log are missing, because its disk or its reader did not take them');
+    }
+  };
+  const logger: Logger = pino(
     {
       level: options.level,
       base: options.base,
@@ -26,4 +33,5 @@ export function createLogger(options: LoggerOptions, sink: DaemonContext['stderr
     },
     { write },
   );
+  return logger;
 }
