@@ -277,3 +277,14 @@ it('an outage says when a cosigner was stopped, if that was the last thing befor
     'alpha (stopped at 2026-01-01T11:59:00Z: SIGTERM), beta started only after',
   );
 });
+
+it.each([
+  [310, '11:59:59', 'cluster', 'waited 620 ms for its votes at gamma'],
+  [310, '11:59:54', 'node', 'The node or its network'],
+  [40, '11:59:59', 'node', 'The node or its network'],
+])('votes of %d ms are judged by the block time: the height before at %s', (ms, time, fault, text) => {
+  const prevote = asked('signed', { step: 'prevote', ms });
+  const entries = [{ ...prevote, height: '11', at: `2026-01-01T${time}.000Z` }, prevote, asked('signed', { ms })];
+  const conclusion = concludeHeight(12n, [{ cosigner: 'gamma', entries }], missed);
+  expect(conclusion).toEqual({ fault, text: expect.stringContaining(text) });
+});

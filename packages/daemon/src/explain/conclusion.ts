@@ -5,6 +5,7 @@ import { tryParseSignBytes } from '@quorumsign/sign-state';
 import type { BlockReport } from '../chain/block-question.js';
 import type { HeightReport } from '../history/questions.js';
 import { LATE_MS } from './story.js';
+import { tooSlowFor } from './too-slow.js';
 import { holdBefore, type Known, lostHistories, outageBefore } from './unasked.js';
 
 type Request = HistoryEntry & RequestEvent;
@@ -25,11 +26,13 @@ export function concludeHeight(
   const asked = requestsAt(height, reports);
   const isWhole = reports.every(({ problem }) => problem === undefined);
   const isUnasked = asked.length === 0 && block.inclusion === 'missed';
-  const { fault, text } =
+  const found =
     (isUnasked ? beforeRequests(height, reports, { block, now }) : undefined) ??
     outageOf(asked, reports, block) ??
     (isUnasked ? holdOrLostNode(height, reports, block) : undefined) ??
     conclude(asked, block, isWhole);
+  const slow = found.fault === 'node' && block.inclusion === 'missed' ? tooSlowFor(height, reports, block) : undefined;
+  const { fault, text }: Conclusion = slow === undefined ? found : { fault: 'cluster', text: slow };
   const others = block.withOthers ? '. Many other validators missed this block too' : '';
   return {
     fault: block.withOthers && fault === 'node' ? null : fault,
