@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
+import { ChannelCredentials, Client } from '@grpc/grpc-js';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { NodeServer } from '../src/index.js';
 import { CHAIN_ID } from './fakes.js';
@@ -146,5 +147,27 @@ describe('the connections of a server for nodes', () => {
     await until(() => dead.destroyed || dead.readableEnded);
     expect(server.status().connections).toBe(1);
     expect(await call(client, PUB_KEY, REQUEST)).toHaveProperty('body');
+  });
+});
+
+describe('a node that is sent away', () => {
+  it('turns to its next address', async () => {
+    const servers = [await lab.start({ mode: 'none' }), await lab.start({ mode: 'none' })];
+    const client = new Client(`ipv4:${servers.map(targetOf).join(',')}`, ChannelCredentials.createInsecure());
+    await call(client, PUB_KEY, REQUEST);
+    const first = servers.find((server) => server.status().requests > 0);
+    first?.sendAway?.('it is sick');
+    await until(() => first?.status().connections === 0);
+    expect(await call(client, PUB_KEY, REQUEST)).toHaveProperty('body');
+    client.close();
+    expect(servers.map((server) => server.status().requests)).toEqual([1, 1]);
+  });
+
+  it('is served again if it has no other', async () => {
+    const server = await lab.start({ mode: 'none' });
+    await call(lab.client(server), PUB_KEY, REQUEST);
+    server.sendAway?.('it is sick');
+    expect(await call(lab.client(server), PUB_KEY, REQUEST)).toHaveProperty('code');
+    expect(await call(lab.client(server), PUB_KEY, REQUEST)).toHaveProperty('body');
   });
 });

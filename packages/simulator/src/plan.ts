@@ -144,6 +144,7 @@ export interface Illness {
     | 'stuttering-disk'
     | 'starved-cpu'
     | 'far'
+    | 'far-from-node'
     | 'sends-nothing'
     | 'hears-nothing'
     | 'lossy'

@@ -11,7 +11,7 @@ async function play(...illnesses: Illness[]) {
   return { rule: violation?.rule, cosigners: served.size };
 }
 
-it.each(['far', 'starved-cpu', 'lossy'] as const)(
+it.each(['far', 'far-from-node', 'starved-cpu', 'lossy'] as const)(
   'a node goes to a cosigner that answers it much faster: %s',
   async (kind) => {
     expect(await play({ kind, ms: 300, at: 'node' })).toEqual({ rule: undefined, cosigners: 2 });
@@ -19,7 +19,11 @@ it.each(['far', 'starved-cpu', 'lossy'] as const)(
 );
 
 it('a node does not wait for its deadline at a second cosigner that is cut off', async () => {
-  expect((await runPlan(drawPlan(298, { sick: 1, curve: 'fast' }))).violation).toBeUndefined();
+  const illnesses = (['hears-nothing', 'sends-nothing'] as const).map(
+    (kind): Illness => ({ kind, ms: 0, at: 'leader' }),
+  );
+  const plan = { ...drawPlan(298, { sick: 1, curve: 'fast' }), sickness: { atMs: 7553.7, illnesses } };
+  expect((await runPlan(plan)).violation).toBeUndefined();
 });
 
 it('the checker fails a schedule that has fewer than t healthy members', async () => {

@@ -234,12 +234,13 @@ export class CosignerCore {
    * @param durable - called when everything that it has changed is on disk
    */
   see<T>(input: (sight: SightInputs) => T, durable?: () => void): T {
-    const { permission } = this.#components;
+    const { permission, passing } = this.#components;
     const result = input({
       precommitSeen: (signBytes, signature) => permission.sight.precommitSeen(signBytes, signature),
       witnessed: (chainId, testimony) => {
         permission.sight.witnesses.hear(chainId, testimony);
         permission.follow(chainId);
+        passing.missed(chainId, testimony.missed ?? [], this.#deps.monotonicMs());
       },
       resume: (floor, stored = () => {}) => permission.resume(floor, stored),
     });
@@ -510,12 +511,20 @@ export class CosignerCore {
 
   #accept(asked: IncomingRequest): void {
     const { parse, requests, policy, checkup, passing } = this.#components;
-    const request = readRequest(asked, {
-      parse,
-      sha256: (bytes) => this.#deps.sha256(bytes),
-      nowMs: this.#deps.monotonicMs(),
-      holdMsMax: this.#options.deadlineMs,
-    });
+    let answered: ReturnType<typeof passing.asked> | undefined;
+    const answer: IncomingRequest['answer'] = (outcome) => {
+      answered?.(outcome.kind === 'signed', this.#deps.monotonicMs());
+      asked.answer(outcome);
+    };
+    const request = readRequest(
+      { ...asked, answer },
+      {
+        parse,
+        sha256: (bytes) => this.#deps.sha256(bytes),
+        nowMs: this.#deps.monotonicMs(),
+        holdMsMax: this.#options.deadlineMs,
+      },
+    );
     if (request instanceof Error) {
       asked.answer({ kind: 'denied', message: request.message });
       return;
@@ -523,7 +532,7 @@ export class CosignerCore {
     policy.asked(request.message.chainId, asked.origin);
     checkup.asked(request.message);
     if (asked.origin === undefined && asked.node !== undefined && this.#chains.has(request.message.chainId))
-      passing.asked(request.message.chainId, asked.node, request.arrivedMs);
+      answered = passing.asked(request.message, asked.node, request.arrivedMs);
     requests.add(request);
   }
 

@@ -124,11 +124,13 @@ export class NodeEndpoints {
     }
   }
 
-  /** Disconnects one node that this cosigner dials, so that it turns to the signer that waits next. */
-  pass(chainId: string, address: string, reason: string): void {
-    for (const { chain, entry, node } of this.#running.values())
-      if (chain.chainId === chainId && entry.kind === 'dial' && entry.address === address && node.kind === 'dial')
-        node.dialer.giveUp(reason, 'info');
+  /** Makes one node turn to another cosigner, or all nodes that dial one address. */
+  pass(chainId: string, name: string, reason: string): void {
+    for (const { chain, entry, node } of this.#running.values()) {
+      if (chain.chainId !== chainId || this.#nameOf(entry) !== name) continue;
+      if (node.kind === 'dial') node.dialer.giveUp(reason, 'info');
+      else node.server.sendAway?.(reason);
+    }
   }
 
   /** For each chain that has nodes. */
@@ -189,15 +191,15 @@ export class NodeEndpoints {
     });
   }
 
+  /** All cosigners may listen at the same address, such as 0.0.0.0. So that name includes the cosigner. */
+  #nameOf(node: NodeEndpoint): string {
+    return node.kind === 'listen' ? `${node.listen} of ${this.#deps.cosigner}` : node.address;
+  }
+
   async #meet(chain: Chain, node: NodeEndpoint): Promise<Running['node']> {
     const { chainId, signExtensions, rawBytes } = chain;
-    const { logger, addressBook, identityKeySeed, cosigner } = this.#deps;
-    // All cosigners may listen at the same address, such as 0.0.0.0. So the name includes the
-    // cosigner.
-    const backend = this.#deps.backendOf(
-      chainId,
-      node.kind === 'listen' ? `${node.listen} of ${cosigner}` : node.address,
-    );
+    const { logger, addressBook, identityKeySeed } = this.#deps;
+    const backend = this.#deps.backendOf(chainId, this.#nameOf(node));
     if (node.kind === 'listen') {
       const { listen, tls } = node;
       const server = createNodeServer(

@@ -1,6 +1,13 @@
 /** Passes what the endpoints show on to the cosigner, which judges it. */
 
-import type { ChainView, ChainWatch, ChainWatchEvents, SeenPrecommit, WatchedChain } from '@quorumsign/chain-watch';
+import type {
+  Block,
+  ChainView,
+  ChainWatch,
+  ChainWatchEvents,
+  SeenPrecommit,
+  WatchedChain,
+} from '@quorumsign/chain-watch';
 import type { CosignerSight, CosignerStatus, Testimony } from '@quorumsign/cosigner';
 
 /** An endpoint that hangs delays this cosigner's nodes for so long. One that refuses the connection does not. */
@@ -13,7 +20,13 @@ export function testimonyOf(view: ChainView | undefined): Testimony {
   const readings = (view?.endpoints ?? []).flatMap(({ state, height, ageMs, unread }) =>
     state === 'live' && height !== undefined && unread === undefined ? { height, ageMs } : [],
   );
-  return { readings, blockMs: view?.blockMs };
+  const blocks = view?.blocks ?? [];
+  const missed = blocks.slice(-1).some(isMissedAlone) && blocks.filter(isMissedAlone).map(({ height }) => height);
+  return { readings, blockMs: view?.blockMs, ...(missed && { missed }) };
+}
+
+function isMissedAlone({ inclusion, isWithOthers }: Block): boolean {
+  return inclusion === 'missed' && !isWithOthers;
 }
 
 /** What the endpoints show of chains that the cosigner does not have yet, and would ignore. */

@@ -62,6 +62,7 @@ class GrpcNodeServer implements NodeServer {
   readonly #calls = new Set<(refusal: CallRefusal) => void>();
   readonly #files: TlsFiles | undefined;
   #listener: NodeListener | undefined;
+  #injector: ReturnType<Server['createConnectionInjector']> | undefined;
   #loaded: LoadedTls | undefined;
   #requests = 0;
   #stopping = false;
@@ -96,14 +97,15 @@ class GrpcNodeServer implements NodeServer {
     const { logger } = this.#deps;
     const address = parseGrpcListen(listen);
     this.#loaded = await this.#files?.load();
-    // When gRPC gets a socket, the TLS handshake is done. To gRPC the socket looks like a plain
-    // one.
-    const injector = this.#grpc.createConnectionInjector(ServerCredentials.createInsecure());
     const listener = new NodeListener(address, tls, this.#loaded, {
       ...this.#deps,
       keepaliveMs: this.#options.keepaliveMs ?? KEEPALIVE_MS,
       read: tls.mode === 'mutual' ? await loadCertificateReader() : undefined,
-      admit: (socket) => injector.injectConnection(socket),
+      admit: (socket) => {
+        // The TLS handshake is done, so to gRPC the socket looks like a plain one.
+        this.#injector ??= this.#grpc.createConnectionInjector(ServerCredentials.createInsecure());
+        this.#injector.injectConnection(socket);
+      },
     });
     await listener.start();
     this.#listener = listener;
@@ -140,6 +142,16 @@ class GrpcNodeServer implements NodeServer {
 
   giveUp(reason: string): void {
     for (const end of [...this.#calls]) end(unavailable(reason));
+  }
+
+  sendAway(reason: string): void {
+    this.#deps.logger.info(
+      { listen: this.#options.listen, reason },
+      'disconnected, so that the node uses another signer',
+    );
+    this.#listener?.turnAwayOnce();
+    this.#injector?.destroy();
+    this.#injector = undefined;
   }
 
   status(): NodeServerStatus {

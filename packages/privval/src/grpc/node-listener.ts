@@ -47,6 +47,8 @@ export const HANDSHAKE_TIMEOUT_MS = 5000;
  * connection sends something within three times `keepaliveMs`.
  */
 const SILENCE_KEEPALIVES = 3;
+/** A node that was sent away dials again at its next vote, at the latest. */
+const TURN_AWAY_MS = 10_000;
 const HTTP2_PREFACE = Buffer.from('PRI * HTTP/2.0');
 /** TLS tells the node which CAs we trust. Go shows no certificate if its own is from another CA. */
 const NO_CERTIFICATE =
@@ -72,6 +74,7 @@ export class NodeListener {
   readonly #places: ConnectionPlaces;
   readonly #admitted = new Set<Socket>();
   #loaded: LoadedTls | undefined;
+  #turnAway = { left: 0, untilMs: 0 };
 
   /** @param loaded - undefined for mode `none`, and only then */
   constructor(listen: ListenAddress, tls: NodeServerTls, loaded: LoadedTls | undefined, deps: NodeListenerDeps) {
@@ -125,6 +128,14 @@ export class NodeListener {
   /** Accepts no more connections. Open ones stay until {@link close}. */
   stopListening(): void {
     this.#server.close();
+  }
+
+  /**
+   * A node tries its addresses in order, and would come straight back. So each connected one is refused
+   * once. One that has no other address gets in at its second try.
+   */
+  turnAwayOnce(): void {
+    this.#turnAway = { left: this.#admitted.size, untilMs: this.#deps.clock.nowMs() + TURN_AWAY_MS };
   }
 
   /** Ends every connection. */
@@ -217,6 +228,11 @@ export class NodeListener {
   }
 
   #admit(socket: Socket): void {
+    if (this.#turnAway.left > 0 && this.#deps.clock.nowMs() < this.#turnAway.untilMs) {
+      this.#turnAway.left--;
+      socket.destroy();
+      return;
+    }
     if (this.#tls.mode === 'mutual') this.#places.prove(peerKey(socket));
     this.#admitted.add(socket);
     socket.once('close', () => this.#admitted.delete(socket));

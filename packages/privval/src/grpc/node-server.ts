@@ -91,5 +91,7 @@ export interface NodeServer {
    * open.
    */
   giveUp(reason: string): void;
+  /** Makes the connected nodes dial their next address. Running calls are still answered. */
+  sendAway?(reason: string): void;
   status(): NodeServerStatus;
 }

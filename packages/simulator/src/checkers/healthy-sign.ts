@@ -1,17 +1,16 @@
 /**
- * While t members are healthy, votes are signed at their speed. A block is missed unless its node has
- * the precommit within half of the block time. Each sick member may cost a few blocks and elections,
+ * While t members are healthy, votes are signed at their speed. Each sick member may cost a few blocks and elections,
  * and no more however long its fault lasts.
  */
 
-import type { Plan, SicknessPlan } from '../plan.js';
+import type { Illness, Plan, SicknessPlan } from '../plan.js';
 import { readSignBytes } from '../read-sign-bytes.js';
-import { STEADY_NODE } from '../sick/steady-node.js';
+import { isInTime, STEADY_NODE } from '../sick/steady-node.js';
 import { type Checker, Violation, type WorldEvent } from '../world-events.js';
 
 const MISSED_MAX = 2;
-/** Loss is random, so it takes longer to tell from a hiccup. */
-const MISSED_BY_LOSS_MAX = 6;
+/** Loss is random, so it takes longer to tell from a hiccup. A bad link to the node shows only in the blocks. */
+const MISSED_MAX_BY: Partial<Record<Illness['kind'], number>> = { lossy: 6, 'far-from-node': 6 };
 const ELECTIONS_MAX = 2;
 
 export class HealthySign implements Checker {
@@ -32,7 +31,7 @@ export class HealthySign implements Checker {
     if (event.kind === 'core' && event.core.kind === 'role' && event.core.role === 'leader') this.#elections++;
     if (event.kind !== 'answered' || event.node !== STEADY_NODE || event.outcome.kind !== 'signed') return;
     const height = Number(readSignBytes(event.message)?.height);
-    if (nowMs <= (height - 0.5) * this.#plan.blockMs) this.#votes.set(height, (this.#votes.get(height) ?? 0) + 1);
+    if (isInTime(height, nowMs, this.#plan)) this.#votes.set(height, (this.#votes.get(height) ?? 0) + 1);
   }
 
   #judge(): void {
@@ -42,10 +41,7 @@ export class HealthySign implements Checker {
     for (let height = Math.ceil(atMs / blockMs) + 1; height * blockMs <= durationMs; height++)
       blocks += this.#votes.get(height) === 2 ? '.' : 'X';
     const beside = `beside ${illnesses.map(({ kind, at }) => `${kind} (${at})`).join(' and ')}`;
-    const missedMax = illnesses.reduce(
-      (sum, { kind }) => sum + (kind === 'lossy' ? MISSED_BY_LOSS_MAX : MISSED_MAX),
-      0,
-    );
+    const missedMax = illnesses.reduce((sum, { kind }) => sum + (MISSED_MAX_BY[kind] ?? MISSED_MAX), 0);
     if (blocks.replaceAll('.', '').length > missedMax)
       throw new Violation('t healthy members sign at their speed', `${blocks} ${beside}`);
     // One more lets the leadership follow the node.

@@ -10,6 +10,7 @@ const RANGES: readonly (readonly [Illness['kind'], number, number])[] = [
   ['stuttering-disk', 600, 2500],
   ['starved-cpu', 250, 900],
   ['far', 300, 800],
+  ['far-from-node', 300, 800],
   ['sends-nothing', 0, 0],
   ['hears-nothing', 0, 0],
   ['lossy', 200, 300],

@@ -22,7 +22,7 @@ export class Sickness {
 
   constructor(plan: Plan, { atMs, illnesses }: SicknessPlan, world: Surroundings) {
     this.#world = world;
-    this.node = new SteadyNode(plan, world, (name) => this.#travelMs(name));
+    this.node = new SteadyNode(plan, world, (name) => this.#toNodeMs(name));
     world.network.extraMs = (from, to) => this.#travelMs(from) + this.#travelMs(to);
     for (const illness of illnesses) world.queue.at(atMs, () => this.#strike(this.#victim(illness), illness));
   }
@@ -92,6 +92,11 @@ export class Sickness {
     const waiting = this.#hung.get(name) ?? [];
     if (isHung) this.#hung.set(name, waiting);
     else if (this.#hung.delete(name)) for (const write of waiting) write();
+  }
+
+  #toNodeMs(name: string): number {
+    const illness = this.#sick.get(name);
+    return illness?.kind === 'far-from-node' ? illness.ms / 2 : this.#travelMs(name);
   }
 
   /** What a machine's own link adds to one message. */

@@ -11,6 +11,11 @@ export const STEADY_NODE = 'steady-node';
 /** A node's retries and its handshake with the next cosigner (ADR 12). */
 const TURN_MS = 200;
 
+/** A block is missed unless its node has the precommit within half of the block time. */
+export function isInTime(height: number, nowMs: number, { blockMs }: Plan): boolean {
+  return nowMs <= (height - 0.5) * blockMs;
+}
+
 export class SteadyNode {
   readonly #plan: Plan;
   readonly #world: NodeSurroundings;
@@ -19,6 +24,7 @@ export class SteadyNode {
   /** Withdraws the open request, and repeats it at the next cosigner. */
   #askAgain: (() => void) | undefined;
   #isStopped = false;
+  readonly #inTime = new Set<bigint>();
 
   constructor(plan: Plan, world: NodeSurroundings, travelMs: (cosigner: string) => number) {
     this.#plan = plan;
@@ -26,6 +32,7 @@ export class SteadyNode {
     this.#travelMs = travelMs;
     this.#cosigners = [...world.random.some(plan.members, plan.members.length)];
     world.queue.at(plan.blockMs, () => this.#vote());
+    world.queue.at(3 * plan.blockMs, () => this.#showBlock(3n, []));
   }
 
   get home(): string {
@@ -47,10 +54,24 @@ export class SteadyNode {
     const [chainId = ''] = this.#plan.chains;
     const vote = { chainId, height: this.#world.height(chainId), round: 0, block: 7, timeMs: Math.floor(wallMs()) };
     this.#ask(signBytesOf({ ...vote, step: 'prevote' }), () =>
-      this.#ask(signBytesOf({ ...vote, step: 'precommit' }), () =>
-        queue.at(Number(vote.height) * this.#plan.blockMs, () => this.#vote()),
-      ),
+      this.#ask(signBytesOf({ ...vote, step: 'precommit' }), () => {
+        if (isInTime(Number(vote.height), queue.nowMs, this.#plan)) this.#inTime.add(vote.height);
+        queue.at(Number(vote.height) * this.#plan.blockMs, () => this.#vote());
+      }),
     );
+  }
+
+  /** As an RPC endpoint does, when the next block has come. */
+  #showBlock(height: bigint, missedBefore: readonly bigint[]): void {
+    if (this.#isStopped) return;
+    const { blockMs, chains, members } = this.#plan;
+    const missed = this.#inTime.delete(height) ? missedBefore : [...missedBefore, height];
+    for (const name of missed === missedBefore ? [] : members)
+      this.#world.process(name)?.operate(
+        (core) => void core.witnessed(chains[0] ?? '', { readings: [], blockMs, missed }),
+        () => {},
+      );
+    this.#world.queue.after(blockMs, () => this.#showBlock(height + 1n, missed));
   }
 
   #ask(message: Uint8Array, settled: () => void): void {

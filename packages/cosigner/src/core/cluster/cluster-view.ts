@@ -201,6 +201,11 @@ export class ClusterView {
     return this.#holds(member, chainId) ? { ok: false, reason: 'HELD' } : { ok: true };
   }
 
+  /** Whether a healthy peer could serve a node of this chain. */
+  hasStandIn(chainId: string): boolean {
+    return this.#names.some((name) => name !== this.#self && !this.ailment(name) && this.canSign(name, chainId).ok);
+  }
+
   /** Whether a chain would be signed if this member led: it can sign, and so can t − 1 others. */
   isSignable(leader: string, chainId: string, among: readonly string[] = this.#names): boolean {
     if (!among.includes(leader) || !this.canSign(leader, chainId, leader).ok) return false;

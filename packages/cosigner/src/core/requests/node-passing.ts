@@ -1,10 +1,13 @@
 /**
- * Decides when a sick cosigner disconnects a node, so that a healthy one takes it (ADR 12).
+ * Decides when a cosigner disconnects a node, so that a better one takes it (ADR 12). Either this
+ * cosigner is sick, or its votes do not reach the blocks. Only the blocks can show a bad link to a node,
+ * because a node answers no question.
  *
- * Perhaps no other cosigner reaches that node. It then comes back, and was without a signer for
- * nothing. So each further try waits much longer.
+ * Perhaps no other cosigner reaches that node, or the node itself is slow. It then comes back, and was
+ * without a signer for nothing. So each further try waits much longer.
  */
 
+import { SLOW_MS_MIN } from '../cluster/block-times.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
 import type { Effect } from '../types.js';
 
@@ -12,49 +15,84 @@ const AGAIN_MS: readonly number[] = [2000, 15_000, 120_000];
 const AGAIN_MS_MAX = 600_000;
 /** A node that has not asked for this long has another cosigner. */
 const TAKEN_MS = 30_000;
+/** So many of the last heights that were signed promptly must be missed. */
+const LOST_MIN = 3;
+const HEIGHTS_KEPT = 10;
+/** A node that catches up asks for several missed heights within a shorter time. */
+const LOST_FOR_MS_MIN = 1500;
+
+const REASONS = {
+  sick: 'other cosigners answer much faster',
+  lost: 'its votes were signed at once, but are not in the blocks. The link to it may be bad',
+} as const;
+
+type Cause = keyof typeof REASONS;
+type View = Pick<ClusterView, 'isSidelined' | 'hasStandIn'>;
 
 interface Node {
   readonly chainId: string;
   readonly name: string;
   askedMs: number;
-  passedMs: number;
-  tries: number;
+  /** The heights since the last answer that was late, or no signature. */
+  prompt: { readonly height: bigint; readonly atMs: number }[];
+  /** Counted apart, so that a lying endpoint cannot use up the tries of a sick cosigner. */
+  readonly tries: Map<Cause, { readonly count: number; readonly atMs: number }>;
 }
 
 export class NodePassing {
   readonly #self: string;
-  readonly #view: Pick<ClusterView, 'isSidelined'>;
+  readonly #view: View;
   readonly #emit: (effect: Effect) => void;
   /** The configuration names them, which bounds their number. */
   readonly #nodes = new Map<string, Node>();
 
-  constructor(self: string, view: Pick<ClusterView, 'isSidelined'>, emit: (effect: Effect) => void) {
+  constructor(self: string, view: View, emit: (effect: Effect) => void) {
     this.#self = self;
     this.#view = view;
     this.#emit = emit;
   }
 
-  /** A node of this cosigner has asked. */
-  asked(chainId: string, name: string, nowMs: number): void {
+  /** A node of this cosigner has asked. @returns the function to call when it is answered */
+  asked(
+    { chainId, height }: { readonly chainId: string; readonly height: bigint },
+    name: string,
+    askedMs: number,
+  ): (isSigned: boolean, nowMs: number) => void {
     const key = `${chainId} ${name}`;
-    const node = this.#nodes.get(key);
-    if (node !== undefined && nowMs - node.askedMs < TAKEN_MS) node.askedMs = nowMs;
-    else this.#nodes.set(key, { chainId, name, askedMs: nowMs, passedMs: Number.NEGATIVE_INFINITY, tries: 0 });
+    const known = this.#nodes.get(key);
+    const node: Node =
+      known && askedMs - known.askedMs < TAKEN_MS ? known : { chainId, name, askedMs, prompt: [], tries: new Map() };
+    node.askedMs = askedMs;
+    this.#nodes.set(key, node);
+    return (isSigned, atMs) => {
+      if (!isSigned || atMs - askedMs >= SLOW_MS_MIN) node.prompt = [];
+      else if (node.prompt.at(-1)?.height !== height) node.prompt.push({ height, atMs });
+      if (node.prompt.length > HEIGHTS_KEPT) node.prompt.shift();
+    };
+  }
+
+  /** Endpoints show that these blocks lack the validator's vote. */
+  missed(chainId: string, heights: readonly bigint[], nowMs: number): void {
+    if (heights.length < LOST_MIN || !this.#view.hasStandIn(chainId)) return;
+    for (const node of this.#nodes.values()) {
+      if (node.chainId !== chainId) continue;
+      const lostMs = node.prompt.flatMap(({ height, atMs }) => (heights.includes(height) ? atMs : []));
+      if (lostMs.length >= LOST_MIN && Math.max(...lostMs) - Math.min(...lostMs) >= LOST_FOR_MS_MIN)
+        this.#pass(node, 'lost', nowMs);
+    }
   }
 
   tick(nowMs: number): void {
     if (!this.#view.isSidelined(this.#self)) return;
-    for (const node of this.#nodes.values()) {
-      const { chainId, name, askedMs, passedMs, tries } = node;
-      const isDue = askedMs > passedMs && nowMs - passedMs >= (AGAIN_MS[tries - 1] ?? AGAIN_MS_MAX);
-      if (!isDue || !this.#view.isSidelined(this.#self, chainId)) continue;
-      node.passedMs = nowMs;
-      node.tries++;
-      this.#emit({
-        kind: 'disconnect-nodes',
-        reason: 'other cosigners answer much faster',
-        only: { chainId, node: name },
-      });
-    }
+    for (const node of this.#nodes.values())
+      if (this.#view.isSidelined(this.#self, node.chainId)) this.#pass(node, 'sick', nowMs);
+  }
+
+  #pass(node: Node, cause: Cause, nowMs: number): void {
+    const { count = 0, atMs = Number.NEGATIVE_INFINITY } = node.tries.get(cause) ?? {};
+    if (node.askedMs <= atMs || nowMs - atMs < (AGAIN_MS[count - 1] ?? AGAIN_MS_MAX)) return;
+    node.tries.set(cause, { count: count + 1, atMs: nowMs });
+    node.prompt = [];
+    this.#emit({ kind: 'disconnect-nodes', reason: REASONS[cause], only: { chainId: node.chainId, node: node.name } });
   }
 }

@@ -9,6 +9,8 @@ export interface Testimony {
   readonly readings: readonly { readonly height: bigint; readonly ageMs: number }[];
   /** The usual time of a block; undefined: not known. */
   readonly blockMs: number | undefined;
+  /** The recent blocks that only this validator has missed, if the newest block is one of them. */
+  readonly missed?: readonly bigint[];
 }
 
 export interface WitnessedHeights {
