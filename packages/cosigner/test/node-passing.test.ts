@@ -12,7 +12,11 @@ function passedAt({
 }) {
   const passed: number[] = [];
   const missed: bigint[] = [];
-  const view = { isSidelined: () => missed.length >= sickFrom, hasStandIn: () => hasStandIn };
+  const view = {
+    isSidelined: () => missed.length >= sickFrom,
+    hasStandIn: () => hasStandIn,
+    isOutOfReach: () => false,
+  };
   const passing = new NodePassing('a', view, () => passed.push(missed.length));
   for (let height = 1; height <= blocks; height++) {
     const nowMs = height * blockMs;

@@ -130,6 +130,7 @@ export interface Checker {
   observe(event: WorldEvent, nowMs: number): void;
   /** The schedule is over. */
   finish?(nowMs: number): void;
+  readonly tally?: Report['tally'];
 }
 
 export interface Report {
@@ -139,7 +140,7 @@ export interface Report {
   readonly signed: number;
   readonly denied: number;
   readonly shares: number;
-  /** How often each act, slip, refusal and excuse of a careless operator occurred. */
+  /** How often each act, slip, refusal and excuse of a careless operator occurred, or what a sickness cost. */
   readonly tally?: Readonly<Record<string, number>>;
 }
 

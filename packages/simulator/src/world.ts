@@ -190,7 +190,14 @@ class World {
       if (this.#plan.disk === 'store') await promisesSettled();
     }
     this.#check((checker, nowMs) => checker.finish?.(nowMs));
-    return { violation: this.#violation, events, simulatedMs: this.#queue.nowMs, ...this.#counts };
+    const tally = this.#checkers.find((checker) => checker.tally)?.tally;
+    return {
+      violation: this.#violation,
+      events,
+      simulatedMs: this.#queue.nowMs,
+      ...this.#counts,
+      ...(tally && { tally }),
+    };
   }
 
   readonly #tell = (event: WorldEvent): void => {

@@ -30,3 +30,8 @@ it('the checker fails a schedule that has fewer than t healthy members', async (
   const slow: Illness = { kind: 'slow-disk', ms: 700, at: 'follower' };
   expect((await play(slow, slow)).rule).toBe('t healthy members sign at their speed');
 });
+
+it.each([61, 312])('a node leaves a cosigner whose links stall, before any verdict: seed %d', async (seed) => {
+  const { tally } = await runPlan(drawPlan(seed, { sick: 1, curve: 'fast' }));
+  expect(Object.keys(tally ?? {})).toEqual([expect.stringMatching(/^lossy cost [012]$/)]);
+});

@@ -219,6 +219,7 @@ export function createComponents(
     leader: () => log.leader,
     progress: () => ({ signatures: state.resultEntries, answers: requests.requests.answered }),
     waitsFor: (leader) => requests.requests.waitsFor(leader),
+    nodeWaitsMs: () => requests.passing.waitsMs(nowMs()),
     withholds: () => requests.requests.withholds(),
     // Until every peer has judged this store, idle writes could hide that its disk was put back.
     probeDisk: () => isAdmitted() && ownStore.waitsFor.length === 0 && !signer.closing.isClosed && fence.rewrite(),

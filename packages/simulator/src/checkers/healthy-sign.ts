@@ -14,6 +14,7 @@ const MISSED_MAX_BY: Partial<Record<Illness['kind'], number>> = { lossy: 6, 'far
 const ELECTIONS_MAX = 2;
 
 export class HealthySign implements Checker {
+  readonly tally: Record<string, number> = {};
   readonly #plan: Plan;
   readonly #sickness: SicknessPlan;
   /** By height: the votes that were signed in time. */
@@ -42,8 +43,10 @@ export class HealthySign implements Checker {
       blocks += this.#votes.get(height) === 2 ? '.' : 'X';
     const beside = `beside ${illnesses.map(({ kind, at }) => `${kind} (${at})`).join(' and ')}`;
     const missedMax = illnesses.reduce((sum, { kind }) => sum + (MISSED_MAX_BY[kind] ?? MISSED_MAX), 0);
-    if (blocks.replaceAll('.', '').length > missedMax)
-      throw new Violation('t healthy members sign at their speed', `${blocks} ${beside}`);
+    const missed = blocks.replaceAll('.', '').length;
+    this.tally[`${illnesses.length === 1 ? illnesses[0]?.kind : `${illnesses.length} sick members`} cost ${missed}`] =
+      1;
+    if (missed > missedMax) throw new Violation('t healthy members sign at their speed', `${blocks} ${beside}`);
     // One more lets the leadership follow the node.
     if (this.#elections > ELECTIONS_MAX * illnesses.length + 1)
       throw new Violation('a sick member causes few elections', `${this.#elections} ${beside}`);

@@ -19,6 +19,8 @@ const RECOVERY_MS = 10_000;
 const LASTING_MS = 10_000;
 /** A write that takes longer than any node waits needs no comparison. */
 const HUNG_MS = 5000;
+/** An echo is overdue after this many times the delay that costs votes: about half a block. */
+const OVERDUE_FACTOR = 3;
 
 export interface AilmentsDeps {
   readonly options: Pick<CoreOptions, 'members' | 'threshold'>;
@@ -30,6 +32,8 @@ export interface AilmentsDeps {
 export interface Circumstances {
   /** The delay that costs votes. */
   readonly slowMs: number;
+  /** For how long this cosigner has waited for quick echoes of t − 1 peers. */
+  readonly unheardMs?: number;
   /** The cluster signs so much that any leader would lack CPU time. */
   readonly isLoaded: boolean;
   /** The leader, if requests have waited too long for any signature. */
@@ -42,6 +46,7 @@ export class Ailments {
     string,
     { readonly ailment: Ailment; readonly sinceMs: number; readonly seenMs: number }
   >();
+  #overdueMs: number | undefined;
 
   constructor(deps: AilmentsDeps) {
     this.#deps = deps;
@@ -67,6 +72,11 @@ export class Ailments {
       : this.#within(Math.min(ailment.delayMs, HUNG_MS) / QUICKER_TO_STAY, member, longestMs);
   }
 
+  /** The members that were quick at their last pulse; none unless this cosigner's echoes are overdue. */
+  beyondReach(self: string): string[] {
+    return this.#overdueMs === undefined ? [] : this.#within(this.#overdueMs / QUICKER_TO_BEGIN, self, worstMs);
+  }
+
   /** What a vote would wait for if this member led; undefined: not known. */
   delayMs(member: string): number | undefined {
     const delays = this.#deps.delays(member);
@@ -78,7 +88,9 @@ export class Ailments {
     this.#verdicts.delete(member);
   }
 
-  judge({ slowMs, isLoaded, silent }: Circumstances): void {
+  judge({ slowMs, isLoaded, silent, unheardMs = 0 }: Circumstances): void {
+    const limitMs = OVERDUE_FACTOR * slowMs;
+    this.#overdueMs = unheardMs >= limitMs && !isLoaded ? limitMs : undefined;
     const nowMs = this.#deps.nowMs();
     for (const { name } of this.#deps.options.members) {
       const delays = this.#deps.delays(name);
@@ -99,7 +111,7 @@ export class Ailments {
     // If all fall sick together, one meter shows it first. The latest waits of the others are long by then.
     const quicker = wasSick
       ? this.#within(delayMs / QUICKER_TO_STAY, member, longestMs)
-      : this.#within(delayMs / QUICKER_TO_BEGIN, member, (each) => Math.max(longestMs(each), each.latestMs));
+      : this.#within(delayMs / QUICKER_TO_BEGIN, member, worstMs);
     return quicker.length >= this.#deps.options.threshold;
   }
 
@@ -113,6 +125,10 @@ export class Ailments {
 
 function longestMs({ diskMs, cpuMs, linkMs = 0 }: Delays): number {
   return Math.max(diskMs, cpuMs, linkMs);
+}
+
+function worstMs(delays: Delays): number {
+  return Math.max(longestMs(delays), delays.latestMs);
 }
 
 /** A process that lacks CPU time also sees its writes and its round trips end late. */

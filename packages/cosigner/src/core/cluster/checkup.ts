@@ -37,6 +37,7 @@ export interface CheckupDeps {
   waitsFor(leader: string): boolean;
   /** Whether this cosigner leads, and keeps a request waiting on purpose. */
   withholds(): boolean;
+  nodeWaitsMs(): number;
   /** Writes a record that changes nothing. */
   probeDisk(): void;
 }
@@ -67,14 +68,19 @@ export class Checkup {
     if (vitals.diskIdleMs >= PROBE_MS) probeDisk();
     const pulsing = options.members.flatMap(({ name, identifier }) => (view.allHave(PULSES, [identifier]) ? name : []));
     const withholds = this.#deps.withholds();
-    vitals.beat(pulsing.filter(isConnected), withholds);
+    vitals.beat(pulsing.filter(isConnected), withholds, this.#deps.nodeWaitsMs());
     // Members judge a racing node differently, and it must not get a more lenient leader by waiting. An
     // older release does not say why a request waits.
     const leader = pulsing.find(
       (name) => name === this.#deps.leader() && !withholds && !vitals.pulseOf(name)?.withholds,
     );
     const slowMs = this.#blockTimes.slowMs(nowMs);
-    view.judge({ slowMs, isLoaded: this.#isLoaded(nowMs), silent: this.#silent(leader, slowMs) });
+    view.judge({
+      slowMs,
+      unheardMs: vitals.unheardMs,
+      isLoaded: this.#isLoaded(nowMs),
+      silent: this.#silent(leader, slowMs),
+    });
   }
 
   #isLoaded(nowMs: number): boolean {

@@ -178,6 +178,12 @@ export class ClusterView {
     return able.length >= this.#deps.options.threshold;
   }
 
+  /** Whether this cosigner's links stall at this moment, and t others could sign. It is no verdict yet. */
+  isOutOfReach(chainId: string): boolean {
+    const able = this.#ailments.beyondReach(this.#self).filter((name) => this.canSign(name, chainId).ok);
+    return able.length >= this.#deps.options.threshold;
+  }
+
   sick(): SickMember[] {
     return this.#ailments.all().map((each) => {
       const { name } = each;

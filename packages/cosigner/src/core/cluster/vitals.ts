@@ -32,6 +32,8 @@ interface Link {
   heard?: { readonly pulse: Pulse; readonly atMs: number };
   /** The peer's clock less this one, by the slowest pulse that was not echoed yet. */
   offsetMs?: number | undefined;
+  /** Since when worried pulses have had no quick echo, by the clock that leaves out stalls. */
+  awaitedMs?: number | undefined;
 }
 
 export class Vitals {
@@ -100,7 +102,17 @@ export class Vitals {
     link.heard = { pulse, atMs: nowMs };
     // A lost packet holds up the pulses behind it. The last of them would hide most of that delay.
     link.offsetMs = Math.min(link.offsetMs ?? Number.POSITIVE_INFINITY, pulse.sentMs - nowMs);
-    if (pulse.echoMs !== undefined) link.roundTrips.add(Math.max(0, (nowMs - pulse.echoMs) | 0), nowMs);
+    if (pulse.echoMs === undefined) return;
+    const tookMs = Math.max(0, (nowMs - pulse.echoMs) | 0);
+    link.roundTrips.add(tookMs, nowMs);
+    if (tookMs < SLOW_MS_MIN) link.awaitedMs = undefined;
+  }
+
+  /** For how long fewer than t − 1 peers have echoed quickly. The meters learn of a lost packet only afterwards. */
+  get unheardMs(): number {
+    const awakeMs = this.awakeMs();
+    const waitsMs = [...this.#links.values()].map(({ awaitedMs = awakeMs }) => awakeMs - awaitedMs);
+    return waitsMs.sort((a, b) => a - b)[this.#deps.options.threshold - 2] ?? 0;
   }
 
   disconnected(peer: string): void {
@@ -117,22 +129,24 @@ export class Vitals {
     return heard !== undefined && this.#deps.nowMs() - heard.atMs < STALE_MS ? heard.pulse : undefined;
   }
 
-  /** Reads the meters, and sends the pulses that are due. */
-  beat(peers: readonly string[], withholds: boolean): void {
+  /** Reads the meters, and sends the pulses that are due. @param nodeWaitsMs - the longest wait of a node here */
+  beat(peers: readonly string[], withholds: boolean, nodeWaitsMs: number = 0): void {
     const { outbox } = this.#deps;
     const nowMs = this.#deps.nowMs();
     const links = [...this.#links.values()];
     this.#own = this.#measure(nowMs);
     const isWorried =
-      Math.max(this.#own.latestMs, ...links.map(({ roundTrips }) => roundTrips.latestMs)) >= SLOW_MS_MIN;
+      Math.max(nodeWaitsMs, this.#own.latestMs, ...links.map(({ roundTrips }) => roundTrips.latestMs)) >= SLOW_MS_MIN;
     const isCalm = !isWorried && !links.some(({ heard }) => heard?.pulse.isWorried);
     for (const peer of peers) {
       const link = this.#link(peer);
+      if (!isWorried) link.awaitedMs = undefined;
       if (nowMs - link.sentMs < (isCalm && !outbox.leavesNow(peer) ? CALM_PULSE_MS : PULSE_MS)) continue;
       const echoMs = link.offsetMs === undefined ? undefined : (nowMs + link.offsetMs) >>> 0;
       // A second echo would count one late frame twice.
       link.offsetMs = undefined;
       link.sentMs = nowMs;
+      if (isWorried) link.awaitedMs ??= this.awakeMs();
       outbox.urgentFrame(peer).pulse = { sentMs: nowMs >>> 0, echoMs, isWorried, withholds, ...this.#own };
     }
   }

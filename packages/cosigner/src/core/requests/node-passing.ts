@@ -15,6 +15,8 @@ const AGAIN_MS: readonly number[] = [2000, 15_000, 120_000];
 const AGAIN_MS_MAX = 600_000;
 /** A node that has not asked for this long has another cosigner. */
 const TAKEN_MS = 30_000;
+/** A node's own timeout. */
+const WAIT_MS_MAX = 5000;
 /** So many of the last heights that were signed promptly must be missed. */
 const LOST_MIN = 3;
 const HEIGHTS_KEPT = 10;
@@ -27,7 +29,7 @@ const REASONS = {
 } as const;
 
 type Cause = keyof typeof REASONS;
-type View = Pick<ClusterView, 'isSidelined' | 'hasStandIn'>;
+type View = Pick<ClusterView, 'isSidelined' | 'isOutOfReach' | 'hasStandIn'>;
 
 interface Node {
   readonly chainId: string;
@@ -45,6 +47,7 @@ export class NodePassing {
   readonly #emit: (effect: Effect) => void;
   /** The configuration names them, which bounds their number. */
   readonly #nodes = new Map<string, Node>();
+  readonly #waiting = new Set<Node>();
 
   constructor(self: string, view: View, emit: (effect: Effect) => void) {
     this.#self = self;
@@ -64,7 +67,9 @@ export class NodePassing {
       known && askedMs - known.askedMs < TAKEN_MS ? known : { chainId, name, askedMs, prompt: [], tries: new Map() };
     node.askedMs = askedMs;
     this.#nodes.set(key, node);
+    this.#waiting.add(node);
     return (isSigned, atMs) => {
+      this.#waiting.delete(node);
       if (!isSigned || atMs - askedMs >= SLOW_MS_MIN) node.prompt = [];
       else if (node.prompt.at(-1)?.height !== height) node.prompt.push({ height, atMs });
       if (node.prompt.length > HEIGHTS_KEPT) node.prompt.shift();
@@ -82,7 +87,17 @@ export class NodePassing {
     }
   }
 
+  /** The longest time that a node has been waiting here. */
+  waitsMs(nowMs: number): number {
+    return Math.max(0, ...[...this.#waiting].map(({ askedMs }) => nowMs - askedMs));
+  }
+
   tick(nowMs: number): void {
+    for (const node of this.#waiting) {
+      // A request whose node has left gets no answer.
+      if (nowMs - node.askedMs >= WAIT_MS_MAX) this.#waiting.delete(node);
+      else if (this.#view.isOutOfReach(node.chainId)) this.#pass(node, 'sick', nowMs);
+    }
     if (!this.#view.isSidelined(this.#self)) return;
     for (const node of this.#nodes.values())
       if (this.#view.isSidelined(this.#self, node.chainId)) this.#pass(node, 'sick', nowMs);
