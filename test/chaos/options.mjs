@@ -60,7 +60,7 @@ function assertKnown(option, given, list) {
   if (unknown !== undefined) throw new Error(`--${option}: expected one of ${known.join(', ')}; found ${unknown}`);
 }
 
-function wholeNumber(option, text, lowest) {
+export function wholeNumber(option, text, lowest) {
   if (text === undefined) return undefined;
   if (/^\d+$/.test(text) && Number(text) >= lowest) return Number(text);
   throw new Error(`--${option}: expected a whole number from ${lowest} on, found ${text}`);

@@ -8,6 +8,12 @@ const PATCHES = {
     'shares: answer.shares,',
     'shares: answer.shares.map((share) => share.map((byte, at) => (at === 0 ? byte ^ 1 : byte))),',
   ],
+  /** While the control file says `isMute`, Raft and the pulses go on, but nothing about a signature leaves. */
+  'no-answers': [
+    '/cosigner/dist/core/wire/outbox.js',
+    'Frame.encode(frame,',
+    'Frame.encode(globalThis.isMute() ? { ...frame, shareRequests: [], shareReplies: [], shareCopies: undefined, forwardReplies: [] } : frame,',
+  ],
   /** In a change of epoch, the dealt shares do not fit the dealer's commitments. */
   'wrong-deals': [
     '/cosigner/dist/epochs/ceremony/deals.js',

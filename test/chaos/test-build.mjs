@@ -10,7 +10,7 @@ const LOOK_MS = 20;
 /** Within the first record. Half a write would tear only the zeros that fill its block. */
 const TORN_BYTES = 40;
 /**
- * @type {{ writeMs?: number, writeError?: string, lateMs?: number, tears?: boolean, clockMs?: number, patches?: string[] }}
+ * @type {{ writeMs?: number, writeError?: string, lateMs?: number, tears?: boolean, clockMs?: number, patches?: string[], isMute?: boolean }}
  *   `writeMs`: every write takes longer; `lateMs`: it is reported done before it is written;
  *   `tears`: the process dies in the middle of the next one
  */
@@ -60,5 +60,6 @@ globalThis.Date = /** @type {DateConstructor} */ (
   }
 );
 
+Object.assign(globalThis, { isMute: () => control.isMute === true });
 if (control.patches !== undefined) register('./patches.mjs', import.meta.url, { data: control.patches });
 await import('../../packages/cli/dist/bin.js');

@@ -95,6 +95,12 @@ export const SUITES = [
     long: [300, 'npm run chaos -- --bug --only all-killed --rounds 30'],
   },
   {
+    name: 'chaos-sick',
+    shows: '[one machine is sick for a minute](chaos/sick/README.md), on a real chain',
+    long: [5400, 'npm run chaos:sick -- --jobs 2'],
+  },
+  { name: 'chaos-sick-of-5', shows: 'two of five are sick', long: [1800, 'npm run chaos:sick -- --cluster 3-of-5'] },
+  {
     name: 'fuzz',
     shows: '[bad input at every port, in RPC answers and in backups](fuzz/README.md)',
     short: [300, 'npm run fuzz -- --minutes 0.4 --seed 1 --only tcp --only grpc-none --only rpc --only backup'],

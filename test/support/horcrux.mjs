@@ -47,9 +47,9 @@ export async function runnableHomes(horcrux, directory, nodesOf) {
  * Makes the keys by which Horcrux cosigners talk to each other. If a coordinate begins with a zero
  * byte, Horcrux 3.3.2 writes that byte at its end, and cannot sign. That is one set in about 40.
  */
-function makeEciesKeys(horcrux, out, home) {
+export function makeEciesKeys(horcrux, out, home, shards = 3) {
   for (let tries = 0; tries < TRIES_MAX; tries++) {
-    run(undefined, horcrux, 'create-ecies-shards', '--shards', '3', '--out', out, '--home', home);
+    run(undefined, horcrux, 'create-ecies-shards', '--shards', String(shards), '--out', out, '--home', home);
     const { eciesPubs } = JSON.parse(readFileSync(join(home, 'ecies_keys.json'), 'utf8'));
     const points = eciesPubs.map((text) => Buffer.from(text, 'base64'));
     if (points.every((point) => point[32] !== 0 && point[64] !== 0)) return;

@@ -4,11 +4,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Command } from 'commander';
 import { Chain } from './chain.js';
 import { ChainWitness } from './chain-witness.js';
+import type { Cost } from './cost.js';
 import { Elsewhere } from './elsewhere.js';
-import { percentile, runScenario } from './engine.js';
-import type { Whom } from './scenario.js';
+import { hasMissedTooMany, type Outcome, percentile, runScenario, verdictOf } from './engine.js';
+import { LASTING_SCENARIOS } from './lasting-scenarios.js';
+import type { Scenario, Whom } from './scenario.js';
 
-const WHOM: readonly Whom[] = ['leader', 'follower', 'all'];
+const WHOM: readonly Whom[] = ['leader', 'follower', 'serving', 'all'];
 const LAST_LOOK_MS = 2000;
 
 const collect = (value: string, before: string[]) => [...before, value];
@@ -32,11 +34,25 @@ const program = new Command('quorumsign-chaos')
     'for the shell, with {name} for the cosigner: ssh {name} sudo systemctl kill -s KILL quorumsign',
   )
   .option('--heal <command>', 'undoes it; not needed where something restarts the cosigner')
-  .option('--whom <whom>', 'leader, follower (one at random), or all (at once)', 'leader')
+  .option(
+    '--whom <whom>',
+    'leader, follower (one at random), serving (one that serves a node), or all (at once)',
+    'leader',
+  )
   .option('--for <seconds>', 'time until --heal', '0')
   .option('--rounds <n>', 'how often', '10')
   .option('--wait <seconds>', 'for a command to end, and for all cosigners to be ready again', '300')
-  .option('--go-on', 'also after a missed block', false);
+  .option('--go-on', 'also after a missed block', false)
+  .option(
+    '--scenario <name>',
+    'a lasting fault, which may cost 2 blocks at its onset: one round of 60 s, with {fault} in the commands',
+  )
+  .option('--control <address>', 'another validator; a block that it misses too is counted apart')
+  .option('--list', 'prints the scenarios')
+  .on('option:list', () => {
+    for (const { name, event } of LASTING_SCENARIOS) process.stdout.write(`${name.padEnd(25)} ${event}\n`);
+    process.exit(0);
+  });
 
 program.parse();
 const options = program.opts<{
@@ -50,7 +66,11 @@ const options = program.opts<{
   rounds: string;
   wait: string;
   goOn: boolean;
+  scenario?: string;
+  control?: string;
 }>();
+const isGiven = (name: string): boolean => program.getOptionValueSource(name) === 'cli';
+const lasting = LASTING_SCENARIOS.find(({ name }) => name === options.scenario);
 const problem = problemOf();
 if (problem === undefined) {
   const code = await main().catch(failed);
@@ -65,8 +85,16 @@ function problemOf(): string | undefined {
   const wrong = options.cosigner.find((each) => !/^[A-Za-z0-9._-]+=https?:\/\/./.test(each));
   if (wrong !== undefined) return `--cosigner: expected NAME=http://HOST:PORT, found ${wrong}`;
   if (!/^https?:\/\/./.test(options.rpc)) return `--rpc: expected http://HOST:PORT, found ${options.rpc}`;
-  if (!/^[0-9a-fA-F]{40}$/.test(options.validator))
-    return `--validator: expected 40 hexadecimal digits, found ${options.validator}`;
+  for (const name of ['validator', 'control'] as const)
+    if (options[name] !== undefined && !/^[0-9a-fA-F]{40}$/.test(options[name]))
+      return `--${name}: expected 40 hexadecimal digits, found ${options[name]}`;
+  if (options.control?.toUpperCase() === options.validator.toUpperCase())
+    return '--control must be another validator than --validator';
+  if (options.scenario !== undefined) {
+    if (lasting === undefined) return `--scenario: expected a name from --list, found ${options.scenario}`;
+    if (isGiven('whom')) return '--scenario says whom it strikes: leave --whom out';
+    if (options.heal === undefined) return '--scenario needs --heal, because its fault does not end by itself';
+  }
   if (!WHOM.some((whom) => whom === options.whom)) return `--whom: expected ${WHOM.join(', ')}, found ${options.whom}`;
   for (const name of ['for', 'rounds', 'wait'] as const)
     if (!/^[0-9]{1,6}$/.test(options[name])) return `--${name}: expected a whole number, found ${options[name]}`;
@@ -87,12 +115,12 @@ async function main(): Promise<number> {
     waitMsMax: Number(options.wait) * 1000,
     tell: (line) => process.stdout.write(`${new Date().toISOString()} ${line}\n`),
   });
-  const chain = new Chain(options.rpc, options.validator);
+  const chain = new Chain(options.rpc, options.validator, options.control);
   await target.check(options.validator);
   await chain.latest();
   const witness = new ChainWitness({ chain, nowMs: () => performance.now(), sleep });
-  const gapsMs: number[] = [];
-  const ran = await Promise.race([runRounds(target, witness, gapsMs), interrupted()]).then(() => 0, failed);
+  const run: Run = { scenario: scenarioOf(), gapsMs: [], costs: [] };
+  const ran = await Promise.race([runRounds(target, witness, run), interrupted()]).then(() => 0, failed);
   const healed = await target.close().then(
     () => 0,
     (error: unknown) =>
@@ -102,28 +130,43 @@ async function main(): Promise<number> {
     process.stderr.write(`There is no --heal, so THE FAULT MAY STILL BE ON: see to ${target.struck.join(', ')} now\n`);
   // A round that has ended early has blocks too. The node may be gone, so this does not wait long.
   if (ran !== 0) await Promise.race([witness.begin().catch(failed), sleep(LAST_LOOK_MS)]);
-  return Math.max(ran, healed, report(target, witness, gapsMs));
+  return Math.max(ran, healed, report(target, witness, run));
 }
 
-async function runRounds(target: Elsewhere, witness: ChainWitness, gapsMs: number[]): Promise<void> {
+/** The rounds so far. An interrupted run has them too. */
+interface Run {
+  readonly scenario: Scenario;
+  readonly gapsMs: number[];
+  readonly costs: Cost[];
+}
+
+function scenarioOf(): Scenario {
+  const forMs = Number(options.for) * 1000;
+  if (lasting !== undefined) return isGiven('for') ? { ...lasting, forMs } : lasting;
   const whom = WHOM.find((each) => each === options.whom) ?? 'leader';
-  await runScenario(
-    { name: 'command', event: options.strike, fault: 'command', whom, forMs: Number(options.for) * 1000 },
-    {
-      target,
-      witness,
-      rounds: Number(options.rounds),
-      random: Math.random,
-      sleep,
-      mayStrike: ({ missed }) => options.goOn || missed.length === 0,
-      told: (round, gapMs, { missed }) => {
-        gapsMs.push(gapMs);
-        process.stdout.write(
-          `round ${round}: longest time between two votes ${gapMs} ms, ${missed.length} missed so far\n`,
-        );
-      },
+  return { name: 'command', event: options.strike, fault: 'command', whom, forMs };
+}
+
+async function runRounds(target: Elsewhere, witness: ChainWitness, run: Run): Promise<void> {
+  await runScenario(run.scenario, {
+    target,
+    witness,
+    rounds: lasting === undefined || isGiven('rounds') ? Number(options.rounds) : 1,
+    random: Math.random,
+    sleep,
+    mayStrike: (problems) => options.goOn || !hasMissedTooMany({ ...run, ...problems }),
+    told: (round, gapMs, { missed }, cost) => {
+      run.gapsMs.push(gapMs);
+      process.stdout.write(
+        `round ${round}: longest time between two votes ${gapMs} ms, ${missed.length} missed so far\n`,
+      );
+      if (cost === undefined) return;
+      run.costs.push(cost);
+      process.stdout.write(
+        `  of ${cost.blocks} blocks, ${cost.atOnset.length} missed at the onset, ${cost.later.length} after it, ${cost.onHealing.length} on healing\n`,
+      );
     },
-  );
+  });
 }
 
 /** The handlers stay, so that a second signal does not end the process before it has healed. */
@@ -142,18 +185,30 @@ function failed(error: unknown, advice = ''): number {
 }
 
 /** @returns the exit code */
-function report({ noticed }: Elsewhere, witness: ChainWitness, gapsMs: readonly number[]): number {
-  const { missed, doubled } = witness.problems();
-  const findings = [...missed.map((height) => `missed: ${height}`), ...doubled];
+function report({ noticed }: Elsewhere, witness: ChainWitness, run: Run): number {
+  const outcome: Outcome = { ...run, ...witness.problems(), blocks: witness.blocks() };
+  const { gapsMs, missed, doubled } = outcome;
+  const verdict = verdictOf(outcome);
+  const findings = verdict === 'passed' ? [] : [...missed.map((height) => `missed: ${height}`), ...doubled];
+  if (verdict === 'skipped')
+    findings.push(
+      'SKIPPED: the control has missed too many blocks. Is --control an active validator? Is its machine overloaded?',
+    );
+  if (verdict === 'passed' && gapsMs.length === 0) findings.push('no round was completed');
   if (gapsMs.length > 0 && noticed === 0)
     findings.push(
-      'no cosigner was ever away, and there was no election: does --strike hit anything? Is --for long enough?',
+      'no cosigner was ever away or sick, and there was no election: does --strike hit anything? Is --for long enough?',
     );
   const lines = [
     ...findings.map((each) => `!! ${each}`),
     `${gapsMs.length} rounds; the cluster showed ${noticed} strikes`,
     `${witness.heights} heights: ${missed.length} missed, ${doubled.length} doubled, ${witness.laterRounds} not decided at the first try`,
   ];
+  const ofControl = witness.blocks().filter((each) => each.hasControlMissed);
+  if (options.control !== undefined)
+    lines.push(
+      `the control missed ${ofControl.length}, and the validator ${ofControl.filter((each) => !each.isSigned).length} of those too`,
+    );
   if (gapsMs.length > 0)
     lines.push(`longest time between two votes: p50 ${percentile(gapsMs, 0.5)} ms, max ${percentile(gapsMs, 1)} ms`);
   process.stdout.write(`${lines.join('\n')}\n`);

@@ -1,8 +1,10 @@
 /**
  * Judges a signer by the blocks of its chain: a block without the validator's vote is a missed one.
+ * If the control validator has missed it too, the machine or the chain is at fault, and not the signer.
  */
 
 import type { Chain, CommitOf } from './chain.js';
+import type { SeenBlock } from './cost.js';
 import type { Problems, Witness } from './engine.js';
 
 const LOOK_MS = 200;
@@ -18,6 +20,7 @@ export interface ChainWitnessDeps {
 export class ChainWitness implements Witness {
   readonly #deps: ChainWitnessDeps;
   readonly #missed: string[] = [];
+  readonly #blocks: SeenBlock[] = [];
   readonly #doubled: string[] = [];
   /** The last height that was looked at. */
   #seen: number | undefined;
@@ -35,12 +38,12 @@ export class ChainWitness implements Witness {
   laterRounds = 0;
 
   async begin(): Promise<void> {
-    await this.#readUntil((await this.#latest()) - 1);
+    await this.#readUntil((await this.height()) - 1);
   }
 
   async longestGapMs(): Promise<number> {
     const endMs = this.#deps.nowMs() + BLOCK_MS_MAX;
-    let height = (await this.#latest()) + 1;
+    let height = (await this.height()) + 1;
     let longestMs = 0;
     // A pause ends with the next vote.
     for (this.#isSigned = false; !this.#isSigned; height++) {
@@ -51,6 +54,14 @@ export class ChainWitness implements Witness {
       longestMs = Math.max(longestMs, await this.#readUntil(height));
     }
     return longestMs;
+  }
+
+  height(): Promise<number> {
+    return this.#patiently(() => this.#deps.chain.latest());
+  }
+
+  blocks(): readonly SeenBlock[] {
+    return this.#blocks;
   }
 
   problems(): Problems {
@@ -69,8 +80,10 @@ export class ChainWitness implements Witness {
       if (commit.round > 0) this.laterRounds++;
       if (commit.evidence > 0) this.#doubled.push(`block ${height} has evidence of a double sign`);
       this.#isSigned = commit.signedMs !== undefined;
+      const { hasControlMissed = false } = commit;
+      this.#blocks.push({ height, isSigned: this.#isSigned, hasControlMissed });
       if (commit.signedMs === undefined) {
-        this.#missed.push(`height ${height}`);
+        if (!hasControlMissed) this.#missed.push(`height ${height}`);
         continue;
       }
       if (this.#lastSignedMs !== undefined) longestMs = Math.max(longestMs, commit.signedMs - this.#lastSignedMs);
@@ -81,10 +94,6 @@ export class ChainWitness implements Witness {
 
   async #untilHeight(height: number): Promise<void> {
     await this.#patiently(async () => ((await this.#deps.chain.latest()) >= height ? true : undefined));
-  }
-
-  #latest(): Promise<number> {
-    return this.#patiently(() => this.#deps.chain.latest());
   }
 
   #commitOf(height: number): Promise<CommitOf> {

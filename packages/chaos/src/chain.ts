@@ -33,14 +33,22 @@ export interface CommitOf {
   readonly round: number;
   /** Pieces of evidence in this block that name the validator. */
   readonly evidence: number;
+  /** Whether the block lacks the vote of the control validator; absent if there is none. */
+  readonly hasControlMissed?: boolean;
 }
 
 export class Chain {
   readonly #url: string;
   readonly #address: string;
+  readonly #control: string | undefined;
 
-  /** @param url - of a node's RPC. @param address - of the validator, hexadecimal */
-  constructor(url: string, address: string) {
+  /**
+   * @param url - of a node's RPC
+   * @param address - of the validator, hexadecimal
+   * @param control - address of a validator that signs without the cluster
+   */
+  constructor(url: string, address: string, control?: string) {
+    this.#control = control?.toUpperCase();
     this.#url = url.replace(/\/+$/, '');
     this.#address = address.toUpperCase();
   }
@@ -59,11 +67,15 @@ export class Chain {
   async commitOf(height: number): Promise<CommitOf> {
     const { commit } = commitSchema.parse(await this.#get(`commit?height=${height}`)).signed_header;
     const { block } = blockSchema.parse(await this.#get(`block?height=${height}`));
-    const vote = commit.signatures.find((each) => each.validator_address?.toUpperCase() === this.#address);
-    const isSigned = vote?.block_id_flag === FOR_THE_BLOCK && vote.timestamp !== undefined;
+    const timeOf = (address: string) =>
+      commit.signatures.find(
+        (each) => each.validator_address?.toUpperCase() === address && each.block_id_flag === FOR_THE_BLOCK,
+      )?.timestamp;
+    const time = timeOf(this.#address);
     return {
       height,
-      signedMs: isSigned ? Date.parse(vote.timestamp ?? '') : undefined,
+      signedMs: time === undefined ? undefined : Date.parse(time),
+      ...(this.#control === undefined ? {} : { hasControlMissed: timeOf(this.#control) === undefined }),
       round: commit.round,
       evidence: block.evidence.evidence.filter((each) => JSON.stringify(each).includes(this.#address)).length,
     };

@@ -18,14 +18,15 @@ const statusSchema = z.object({
   term: z.coerce.number(),
   threshold: z.number(),
   peers: z.array(z.object({ name: z.string(), connected: z.boolean() })),
-  chains: z.array(z.object({ address: z.string() })),
+  chains: z.array(z.object({ address: z.string(), nodes: z.array(z.object({ connected: z.boolean() })).default([]) })),
+  sick: z.array(z.object({ name: z.string() })).default([]),
 });
 type Status = z.infer<typeof statusSchema>;
 
 export interface ElsewhereOptions {
   /** By name: `http://host:port` */
   readonly cosigners: ReadonlyMap<string, string>;
-  /** Shell commands, with `{name}` for the cosigner. */
+  /** Shell commands, with `{name}` for the cosigner and `{fault}` for the fault. */
   readonly strike: string;
   readonly heal: string | undefined;
   /** Longest time for a command, and until all cosigners take part again, ms. */
@@ -37,7 +38,7 @@ export interface ElsewhereOptions {
 export class Elsewhere implements Target {
   readonly names: readonly string[];
   threshold = 0;
-  /** Strikes after which a cosigner was away, or there was an election. */
+  /** Strikes after which a cosigner was away or sick, or there was an election. */
   noticed = 0;
   /** Who was struck since the cluster was last whole. */
   struck: readonly string[] = [];
@@ -45,7 +46,11 @@ export class Elsewhere implements Target {
   #term = 0;
   /** The term before the last strike, until that strike is noticed. */
   #struckInTerm: number | undefined;
-  readonly #unhealed = new Set<string>();
+  /** By cosigner: its fault. */
+  readonly #unhealed = new Map<string, string>();
+  #validator = '';
+  /** The roles when the cluster was last whole. */
+  #roles: { readonly leader: string; readonly serving: readonly string[] } = { leader: '', serving: [] };
   #commands: Promise<unknown> = Promise.resolve();
   #isClosed = false;
 
@@ -59,6 +64,7 @@ export class Elsewhere implements Target {
    * @throws Error unless the addresses are those of all its cosigners, and all take part
    */
   async check(validator: string): Promise<void> {
+    this.#validator = validator.toUpperCase();
     const { statuses, problem } = await this.#look();
     if (problem !== undefined) throw new Error(`expected a whole cluster, but ${problem}`);
     for (const [name, { cosigner, peers, chains }] of statuses) {
@@ -67,7 +73,7 @@ export class Elsewhere implements Target {
       const missing = peers.find((peer) => !statuses.has(peer.name));
       if (missing !== undefined) throw new Error(`--cosigner: expected one for ${missing.name} too, found none`);
       const addresses = chains.map(({ address }) => address.toUpperCase());
-      if (!addresses.includes(validator.toUpperCase()))
+      if (!addresses.includes(this.#validator))
         throw new Error(`--validator: expected ${addresses.join(' or ')}, for which ${name} signs, found ${validator}`);
     }
   }
@@ -79,11 +85,18 @@ export class Elsewhere implements Target {
     for (;;) {
       const { statuses, problem } = await this.#look();
       const leader = this.names.find((name) => statuses.get(name)?.role === 'leader');
-      if (problem === undefined && leader !== undefined) return leader;
+      if (problem === undefined && leader !== undefined) {
+        this.#roles = { leader, serving: this.names.filter((name) => serves(statuses.get(name), this.#validator)) };
+        return leader;
+      }
       if (performance.now() > endMs)
         throw new Error(`expected a whole cluster within ${waitMsMax / 1000} s, but ${problem ?? 'nobody leads'}`);
       await sleep(LOOK_MS);
     }
+  }
+
+  serving(): Promise<readonly string[]> {
+    return Promise.resolve(this.#roles.serving);
   }
 
   async untilWhole(): Promise<void> {
@@ -91,12 +104,18 @@ export class Elsewhere implements Target {
     this.struck = [];
   }
 
-  async strike(_fault: string, names: readonly string[]): Promise<void> {
+  async strike(fault: string, names: readonly string[]): Promise<void> {
     if (this.#isClosed) return;
     this.#struckInTerm = this.#term;
-    this.struck = names;
+    this.struck = [...this.struck, ...names];
     this.#options.tell(`striking ${names.join(', ')}`);
-    for (const name of names) this.#unhealed.add(name);
+    const { leader, serving } = this.#roles;
+    for (const name of names) {
+      this.#options.tell(
+        `${name} ${name === leader ? 'leads' : 'follows'}, and serves ${serving.includes(name) ? 'a' : 'no'} node`,
+      );
+      this.#unhealed.set(name, fault);
+    }
     await this.#runAll(names, (name) => this.#runShell(this.#options.strike, name));
   }
 
@@ -116,7 +135,7 @@ export class Elsewhere implements Target {
   #healAll(): Promise<void> {
     const { heal } = this.#options;
     if (heal === undefined) return Promise.resolve();
-    return this.#runAll([...this.#unhealed], async (name) => {
+    return this.#runAll([...this.#unhealed.keys()], async (name) => {
       await this.#runShell(heal, name);
       this.#unhealed.delete(name);
       this.#options.tell(`healed ${name}`);
@@ -132,7 +151,8 @@ export class Elsewhere implements Target {
   }
 
   #runShell(command: string, name: string): Promise<void> {
-    return runShell(command.replaceAll('{name}', name), this.#options.waitMsMax);
+    const line = command.replaceAll('{name}', name).replaceAll('{fault}', this.#unhealed.get(name) ?? '');
+    return runShell(line, this.#options.waitMsMax);
   }
 
   /** @returns the statuses of those that answer, and why the cluster is not whole */
@@ -152,12 +172,18 @@ export class Elsewhere implements Target {
       }),
     );
     const problem = problems.find((each) => each !== undefined);
-    if (this.#struckInTerm !== undefined && (problem !== undefined || this.#term > this.#struckInTerm)) {
+    const isSick = [...statuses.values()].some(({ sick }) => sick.some(({ name }) => this.struck.includes(name)));
+    if (this.#struckInTerm !== undefined && (problem !== undefined || isSick || this.#term > this.#struckInTerm)) {
       this.#struckInTerm = undefined;
       this.noticed++;
     }
     return { statuses, problem };
   }
+}
+
+function serves(status: Status | undefined, validator: string): boolean {
+  const chains = status?.chains.filter(({ address }) => address.toUpperCase() === validator) ?? [];
+  return chains.some(({ nodes }) => nodes.some(({ connected }) => connected));
 }
 
 async function statusAt(url: string): Promise<Status | undefined> {

@@ -118,6 +118,11 @@ export class Net {
     configure(this.#config(at), signerSettings(address, tls));
   }
 
+  /** Changes keys in a node's config.toml, from its next start on. */
+  configure(at, settings) {
+    configure(this.#config(at), settings);
+  }
+
   /** Sets `timeout_commit` of all nodes, from their next start on. */
   setCommit(commit) {
     for (const at of this.nodes) configure(this.#config(at), { 'consensus.timeout_commit': commit });

@@ -70,7 +70,7 @@ function failedRounds(rounds, proposers, address) {
   return { failedByOurs: ours, failedByOthers: others };
 }
 
-function conflicts(net) {
+export function conflicts(net) {
   return net.nodes.flatMap((at) =>
     net
       .log(at)

@@ -1,0 +1,57 @@
+// One row, inside its namespaces: a new chain, a new cluster, and one round of a scenario. So no cooldown
+// or verdict of an earlier row helps or harms it. It takes its order as JSON, and writes `result.json`.
+
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ChainWitness, runScenario, verdictOf } from 'quorumsign-chaos';
+import { conflicts } from '../../support/chain/outcome.mjs';
+import { sleep } from '../../support/patience.mjs';
+import { useTestBuild } from '../machines.mjs';
+import { createChain } from './chain.mjs';
+import { Hosts, NODES } from './hosts.mjs';
+import { needsPatch } from './rows.mjs';
+import { SIGNERS } from './signers.mjs';
+import { SickTarget } from './target.mjs';
+
+// The runner was interrupted, or is gone.
+process.stdin.resume().once('end', () => process.exit(1));
+
+const { row, signer, names, threshold, programs, directory } = JSON.parse(process.argv[2]);
+const hosts = new Hosts(names, programs.tools);
+await hosts.start();
+const node = `tcp://${hosts.address(NODES)}:1234`;
+const { net, chain, start } = await createChain(programs.node, node);
+const cluster = new SIGNERS[signer]({ hosts, program: programs.signer, threshold });
+await cluster.split(net, node);
+const target = new SickTarget({ cluster, net, chain });
+const witness = new ChainWitness({ chain, nowMs: () => performance.now(), sleep });
+const result = await play().catch(async (error) => {
+  console.log(error);
+  // The blocks up to the error are still worth seeing.
+  if (target.victims.length > 0) await Promise.race([witness.begin(), sleep(5000)]);
+  return { verdict: 'failed', problem: error.message };
+});
+const { victims, looks } = target;
+writeFileSync(join(directory, 'result.json'), JSON.stringify({ ...result, victims, looks, blocks: witness.blocks() }));
+process.exit(0);
+
+async function play() {
+  for (const name of names) {
+    if (needsPatch(row)) useTestBuild(cluster, name, { patches: ['no-answers'] });
+    cluster.start(name);
+  }
+  // A node ends if no signer dials it in its first seconds.
+  await target.untilStarted();
+  start();
+  await target.arrange(row.isLeadApart);
+  const outcome = await runScenario(row, {
+    target,
+    witness,
+    rounds: 1,
+    random: Math.random,
+    sleep: (ms) => target.watch(ms),
+  });
+  const doubled = [...outcome.doubled, ...conflicts(net)];
+  const verdict = verdictOf({ ...outcome, doubled });
+  return { verdict: verdict === 'passed' && row.mayMiss ? 'exempt' : verdict, cost: outcome.costs[0], doubled };
+}
