@@ -118,7 +118,7 @@ async function main(): Promise<number> {
   const chain = new Chain(options.rpc, options.validator, options.control);
   await target.check(options.validator);
   await chain.latest();
-  const witness = new ChainWitness({ chain, nowMs: () => performance.now(), sleep });
+  const witness = new ChainWitness({ chain, countsNil: lasting !== undefined, nowMs: () => performance.now(), sleep });
   const run: Run = { scenario: scenarioOf(), gapsMs: [], costs: [] };
   const ran = await Promise.race([runRounds(target, witness, run), interrupted()]).then(() => 0, failed);
   const healed = await target.close().then(

@@ -13,6 +13,11 @@ const BLOCK_MS_MAX = 120_000;
 
 export interface ChainWitnessDeps {
   readonly chain: Pick<Chain, 'latest' | 'commitOf'>;
+  /**
+   * Whether a vote for nil counts as signed, as it does for jailing; default false. A node votes nil when
+   * the precommits of the others overtake their prevotes, also with a key file.
+   */
+  readonly countsNil?: boolean;
   nowMs(): number;
   sleep(ms: number): Promise<void>;
 }
@@ -79,15 +84,16 @@ export class ChainWitness implements Witness {
       this.heights++;
       if (commit.round > 0) this.laterRounds++;
       if (commit.evidence > 0) this.#doubled.push(`block ${height} has evidence of a double sign`);
-      this.#isSigned = commit.signedMs !== undefined;
+      const signedMs = commit.signedMs ?? (this.#deps.countsNil === true ? commit.nilMs : undefined);
+      this.#isSigned = signedMs !== undefined;
       const { hasControlMissed = false } = commit;
-      this.#blocks.push({ height, isSigned: this.#isSigned, hasControlMissed });
-      if (commit.signedMs === undefined) {
+      this.#blocks.push({ height, isSigned: this.#isSigned, isNil: commit.nilMs !== undefined, hasControlMissed });
+      if (signedMs === undefined) {
         if (!hasControlMissed) this.#missed.push(`height ${height}`);
         continue;
       }
-      if (this.#lastSignedMs !== undefined) longestMs = Math.max(longestMs, commit.signedMs - this.#lastSignedMs);
-      this.#lastSignedMs = commit.signedMs;
+      if (this.#lastSignedMs !== undefined) longestMs = Math.max(longestMs, signedMs - this.#lastSignedMs);
+      this.#lastSignedMs = signedMs;
     }
     return longestMs;
   }

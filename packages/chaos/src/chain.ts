@@ -3,6 +3,7 @@
 import { z } from 'zod';
 
 const FOR_THE_BLOCK = 2;
+const FOR_NIL = 3;
 const REQUEST_MS_MAX = 5000;
 
 const int = z.union([z.string(), z.number()]).transform(Number);
@@ -29,11 +30,13 @@ export interface CommitOf {
    * in the block.
    */
   readonly signedMs: number | undefined;
+  /** The same time for a vote for no block; absent if the block has no such vote of the validator. */
+  readonly nilMs?: number;
   /** Rounds that failed before this block. */
   readonly round: number;
   /** Pieces of evidence in this block that name the validator. */
   readonly evidence: number;
-  /** Whether the block lacks the vote of the control validator; absent if there is none. */
+  /** Whether the block lacks any vote of the control validator; absent if there is none. */
   readonly hasControlMissed?: boolean;
 }
 
@@ -67,15 +70,19 @@ export class Chain {
   async commitOf(height: number): Promise<CommitOf> {
     const { commit } = commitSchema.parse(await this.#get(`commit?height=${height}`)).signed_header;
     const { block } = blockSchema.parse(await this.#get(`block?height=${height}`));
-    const timeOf = (address: string) =>
+    const timeOf = (address: string, ...flags: number[]) =>
       commit.signatures.find(
-        (each) => each.validator_address?.toUpperCase() === address && each.block_id_flag === FOR_THE_BLOCK,
+        (each) => each.validator_address?.toUpperCase() === address && flags.includes(each.block_id_flag ?? 0),
       )?.timestamp;
-    const time = timeOf(this.#address);
+    const time = timeOf(this.#address, FOR_THE_BLOCK);
+    const nilTime = timeOf(this.#address, FOR_NIL);
     return {
       height,
       signedMs: time === undefined ? undefined : Date.parse(time),
-      ...(this.#control === undefined ? {} : { hasControlMissed: timeOf(this.#control) === undefined }),
+      ...(nilTime === undefined ? {} : { nilMs: Date.parse(nilTime) }),
+      ...(this.#control === undefined
+        ? {}
+        : { hasControlMissed: timeOf(this.#control, FOR_THE_BLOCK, FOR_NIL) === undefined }),
       round: commit.round,
       evidence: block.evidence.evidence.filter((each) => JSON.stringify(each).includes(this.#address)).length,
     };

@@ -7,6 +7,8 @@ const ONSET_BLOCKS = 4;
 export interface SeenBlock {
   readonly height: number;
   readonly isSigned: boolean;
+  /** Whether it has the validator's vote for no block. */
+  readonly isNil: boolean;
   /** False if there is no control validator. */
   readonly hasControlMissed: boolean;
 }

@@ -30,7 +30,7 @@ export async function createChain(program, signerAddress) {
       log_level: at === OURS ? 'info' : 'error',
       'tx_index.indexer': 'null',
       'p2p.persistent_peers': peers.filter((_peer, index) => LARGE[index] !== at).join(','),
-      // A node looks for news twice in a round trip, so it passes a prevote on before the block is decided.
+      // A node looks for news twice in a round trip, so it mostly passes a prevote on before the block is decided.
       'p2p.flush_throttle_timeout': '50ms',
       'consensus.peer_gossip_sleep_duration': '50ms',
     });

@@ -15,4 +15,7 @@ for disk in "$TMPDIR"/*.disk; do
   flock "$disk.lock" fsfreeze --unfreeze "$disk" 2>/dev/null
 done
 cp "$TMPDIR"/quorumsign-*/*.log "$directory"
+for disk in "$TMPDIR"/*.disk; do
+  [ ! -d "$disk/home/audit" ] || cp -r "$disk/home/audit" "$directory/$(basename "$disk" .disk).audit"
+done
 exit $status

@@ -24,7 +24,7 @@ const { net, chain, start } = await createChain(programs.node, node);
 const cluster = new SIGNERS[signer]({ hosts, program: programs.signer, threshold });
 await cluster.split(net, node);
 const target = new SickTarget({ cluster, net, chain });
-const witness = new ChainWitness({ chain, nowMs: () => performance.now(), sleep });
+const witness = new ChainWitness({ chain, countsNil: true, nowMs: () => performance.now(), sleep });
 const result = await play().catch(async (error) => {
   console.log(error);
   // The blocks up to the error are still worth seeing.

@@ -13,6 +13,7 @@ function cellsOf({ victims = [], looks = [], blocks = [], cost = undefined, doub
     blocks: cost?.blocks ?? blocks.length,
     'missed at onset / after / on healing':
       cost === undefined ? '–' : [cost.atOnset, cost.later, cost.onHealing].map(({ length }) => length).join(' / '),
+    'votes for nil': blocks.filter(({ isNil }) => isNil).length,
     "control's misses (ours too)": `${ofControl.length} (${ofControl.filter(({ isSigned }) => !isSigned).length})`,
     'changes of leader': terms > changes ? `${changes}, in ${terms} terms` : changes,
     'status named': [...new Set(looks.flatMap(({ sick }) => sick))].join(', ') || 'nothing',
@@ -20,8 +21,9 @@ function cellsOf({ victims = [], looks = [], blocks = [], cost = undefined, doub
   };
 }
 
-function markOf({ isSigned, hasControlMissed }) {
+function markOf({ isSigned, isNil, hasControlMissed }) {
   if (hasControlMissed) return isSigned ? 'c' : 'b';
+  if (isNil) return 'n';
   return isSigned ? '.' : 'X';
 }
 

@@ -105,8 +105,8 @@ export class SickTarget {
     const latest = await this.#net.height();
     if (latest - VOTES <= Math.max(0, this.#changedAt)) return false;
     for (let height = latest - VOTES; height < latest; height++) {
-      const { signedMs, hasControlMissed } = await this.#chain.commitOf(height);
-      if (signedMs === undefined || hasControlMissed) return false;
+      const { signedMs, nilMs, hasControlMissed } = await this.#chain.commitOf(height);
+      if ((signedMs ?? nilMs) === undefined || hasControlMissed) return false;
     }
     return true;
   }
