@@ -3,6 +3,7 @@
 import { z } from 'zod';
 
 const FOR_THE_BLOCK = 2;
+const FOR_NIL = 3;
 const REQUEST_MS_MAX = 5000;
 
 const int = z.union([z.string(), z.number()]).transform(Number);
@@ -29,18 +30,28 @@ export interface CommitOf {
    * in the block.
    */
   readonly signedMs: number | undefined;
+  /** The same time for a vote for no block; absent if the block has no such vote of the validator. */
+  readonly nilMs?: number;
   /** Rounds that failed before this block. */
   readonly round: number;
   /** Pieces of evidence in this block that name the validator. */
   readonly evidence: number;
+  /** Whether the block lacks any vote of the control validator; absent if there is none. */
+  readonly hasControlMissed?: boolean;
 }
 
 export class Chain {
   readonly #url: string;
   readonly #address: string;
+  readonly #control: string | undefined;
 
-  /** @param url - of a node's RPC. @param address - of the validator, hexadecimal */
-  constructor(url: string, address: string) {
+  /**
+   * @param url - of a node's RPC
+   * @param address - of the validator, hexadecimal
+   * @param control - address of a validator that signs without the cluster
+   */
+  constructor(url: string, address: string, control?: string) {
+    this.#control = control?.toUpperCase();
     this.#url = url.replace(/\/+$/, '');
     this.#address = address.toUpperCase();
   }
@@ -59,11 +70,19 @@ export class Chain {
   async commitOf(height: number): Promise<CommitOf> {
     const { commit } = commitSchema.parse(await this.#get(`commit?height=${height}`)).signed_header;
     const { block } = blockSchema.parse(await this.#get(`block?height=${height}`));
-    const vote = commit.signatures.find((each) => each.validator_address?.toUpperCase() === this.#address);
-    const isSigned = vote?.block_id_flag === FOR_THE_BLOCK && vote.timestamp !== undefined;
+    const timeOf = (address: string, ...flags: number[]) =>
+      commit.signatures.find(
+        (each) => each.validator_address?.toUpperCase() === address && flags.includes(each.block_id_flag ?? 0),
+      )?.timestamp;
+    const time = timeOf(this.#address, FOR_THE_BLOCK);
+    const nilTime = timeOf(this.#address, FOR_NIL);
     return {
       height,
-      signedMs: isSigned ? Date.parse(vote.timestamp ?? '') : undefined,
+      signedMs: time === undefined ? undefined : Date.parse(time),
+      ...(nilTime === undefined ? {} : { nilMs: Date.parse(nilTime) }),
+      ...(this.#control === undefined
+        ? {}
+        : { hasControlMissed: timeOf(this.#control, FOR_THE_BLOCK, FOR_NIL) === undefined }),
       round: commit.round,
       evidence: block.evidence.evidence.filter((each) => JSON.stringify(each).includes(this.#address)).length,
     };
