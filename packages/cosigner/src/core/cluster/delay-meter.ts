@@ -7,10 +7,10 @@
  */
 
 const WINDOW_MS = 5000;
-/** Waits count when they have filled this much time together. A chain of 1 s blocks has lost one by then. */
-const FILLED_MS = 800;
+/** Waits count when they have filled this much time together. A chain of 1 s blocks is about to lose one then. */
+const FILLED_MS = 600;
 /** So one wait that is over is never enough. */
-const ONE_WAIT_MS_MAX = 500;
+const ONE_WAIT_MS_MAX = 400;
 /** Less is not kept, which bounds the memory. */
 const ONE_WAIT_MS_MIN = 20;
 const IN_A_ROW = 3;

@@ -41,6 +41,8 @@ export class Vitals {
   readonly #disk = new DelayMeter();
   readonly #cpu = new DelayMeter();
   readonly #links = new Map<string, Link>();
+  /** They outlast a connection, because a lossy link often breaks, and would then look perfect. */
+  readonly #roundTrips = new Map<string, DelayMeter>();
   readonly #writes: { readonly ticket: bigint; readonly awakeMs: number }[] = [];
   #own: Delays = { diskMs: 0, cpuMs: 0, linkMs: undefined, latestMs: 0 };
   #ranMs: number;
@@ -178,7 +180,9 @@ export class Vitals {
   }
 
   #link(peer: string): Link {
-    const link = this.#links.get(peer) ?? { roundTrips: new DelayMeter(), sentMs: Number.NEGATIVE_INFINITY };
+    const roundTrips = this.#roundTrips.get(peer) ?? new DelayMeter();
+    this.#roundTrips.set(peer, roundTrips);
+    const link = this.#links.get(peer) ?? { roundTrips, sentMs: Number.NEGATIVE_INFINITY };
     this.#links.set(peer, link);
     return link;
   }
