@@ -63,11 +63,9 @@ const CLUSTER_FILE = [
   [
     'cluster-file/src/plan/quorum',
     'plan',
-    ['a stop needs the others ready', '!status?.ready', '!status'],
-    ['a stop needs the others connected', 'missing !== undefined', 'false'],
+    ['a split needs all ready', '!status?.ready', '!status'],
+    ['a split needs all connected', 'missing !== undefined', 'false'],
     ['a peer that has just gone does not count', 'peer.name === name && peer.connected', 'true'],
-    ['a cosigner without the key does not count', 'address === null || pause', 'pause'],
-    ['a cosigner that holds the chain does not count', 'address === null || pause', 'address === null'],
     ['a start counts chains with keyOf', '(keyOf || keys', '(keys'],
   ],
   [
@@ -121,7 +119,7 @@ const CLUSTER_FILE = [
     ['the plan needs an approval', 'await request.approve(next);', ''],
     ['each new step needs an approval', 'steps.some((step) => !approved', 'steps.every((step) => !approved'],
     ['an approval is followed by a new look', ' || mustAsk) continue', ') continue'],
-    ['a step waits for what it needs', 'first.waitsFor !== undefined', "first.kind === 'wait'"],
+    ['a step waits for what it needs', 'waitsFor !== undefined', "first.kind === 'wait'"],
   ],
   [
     'cluster-file/src/apply/deliveries',
@@ -224,6 +222,24 @@ const BACKUPS = [
   ],
 ];
 
+const STOPS = [
+  [
+    'console/src/witness',
+    'may-stop',
+    ['has the key', 'if (!chain?.address)', 'if (!chain)'],
+    ['does not hold the chain', 'if (chain.pause)', 'if (false)'],
+    ['has the same reset number', '(chain.resetNumber ?? 0) !== resetNumber', 'false'],
+    ['has not just gone', '!statuses.some(isGone)', 'true'],
+    ['is healthy for the others', 'healthy.includes(member) === false', 'healthy.length === -1'],
+  ],
+  [
+    'console/src/may-stop',
+    'may-stop',
+    ['is in the newest epoch', 'status.epoch !== epoch', 'false'],
+    ['is ready', 'return status.ready ?', 'return true ?'],
+  ],
+];
+
 function mutantsOf(groups, title, testPackage) {
   return groups.flatMap(([file, test, ...rules]) =>
     rules.map(([rule, from, to]) => ({
@@ -238,5 +254,6 @@ function mutantsOf(groups, title, testPackage) {
 
 export const CLUSTER_FILE_MUTANTS = [
   ...mutantsOf(CLUSTER_FILE, 'cluster file:', 'cluster-file'),
+  ...mutantsOf(STOPS, 'a stand-in', 'cluster-file'),
   ...mutantsOf(BACKUPS, 'a backup counts only if', 'daemon'),
 ];

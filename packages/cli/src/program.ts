@@ -18,6 +18,7 @@ import { configCheck } from './commands/config-check.js';
 import { doctor } from './commands/doctor.js';
 import { auditVerify, explain, history } from './commands/history.js';
 import { addKeys } from './commands/keys/define.js';
+import { askMayStop, type MayStopFlags } from './commands/may-stop.js';
 import { addMembers } from './commands/members/define.js';
 import { pause } from './commands/pause.js';
 import { addRecover } from './commands/recover/define.js';
@@ -128,6 +129,12 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
     .option('--chain <id>', 'only this chain, in full')
     .action(async (flags: { watch?: boolean; chain?: string }, command: Command) =>
       status({ watch: flags.watch === true, chain: flags.chain }, globals(command), context),
+    );
+  verb(program, 'may-stop', 'whether the others sign on without a cosigner; exit 0 only for yes')
+    .argument('[name]', 'the cosigner; default: this one')
+    .option('--json', 'the same as -o json')
+    .action(async (name: string | undefined, flags: MayStopFlags, command: Command) =>
+      end(await askMayStop({ ...flags, name }, globals(command), context)),
     );
   const leader = verb(program, 'leader', 'who leads');
   verb(leader, 'show', 'who leads').action(async (_flags: object, command: Command) =>

@@ -15,7 +15,9 @@ class FakeCluster implements KubernetesApi {
   readonly evicted: string[] = [];
   /** Cosigners that never get ready, and in which version. */
   broken: { name: string; revision: string }[] = [];
-  /** Cosigners in another Kubernetes cluster that are down. */
+  threshold = 2;
+  /** Cosigners in another Kubernetes cluster, and those that are down. */
+  far: string[] = [];
   away: string[] = [];
   refusedEvictions = 0;
   /** Its node is lost, so its pod leaves for ever. */
@@ -61,10 +63,16 @@ class FakeCluster implements KubernetesApi {
   async status({ cosigner, isReady }: Pod): Promise<CosignerStatus | undefined> {
     if (cosigner === this.silent) return undefined;
     return {
+      cosigner,
+      ready: isReady,
+      threshold: this.threshold,
+      chains: [],
       role: cosigner === this.leader ? 'leader' : 'follower',
       unready: isReady ? null : 'waits for others',
       epoch: cosigner === this.newcomer ? 0 : 1,
-      peers: this.away.map((name) => ({ name, connected: false })),
+      peers: [...NAMES, ...this.far]
+        .filter((name) => name !== cosigner)
+        .map((name) => ({ name, connected: !this.away.includes(name) })),
     };
   }
 
@@ -130,11 +138,11 @@ describe('after an upgrade', () => {
     expect(cluster.told).toEqual(['every cosigner here runs the new version; replaced: 0']);
   });
 
-  it('no pod is replaced while another one does not say how it is', async () => {
+  it('a pod that does not say how it is is the only one to be replaced', async () => {
     const cluster = new FakeCluster();
     cluster.silent = 'gamma';
     await expect(cluster.rollout()).rejects.toThrow(/missing: gamma \(no answer/);
-    expect(cluster.evicted).toEqual([]);
+    expect(cluster.evicted).toEqual(['gamma']);
   });
 
   it('a question that Kubernetes does not answer is asked again', async () => {
@@ -153,8 +161,36 @@ describe('after an upgrade', () => {
 
   it('no pod is replaced while a cosigner of another Kubernetes cluster is down', async () => {
     const cluster = new FakeCluster();
-    cluster.away = ['delta'];
-    await expect(cluster.rollout()).rejects.toThrow('delta, which alpha is not connected with');
+    Object.assign(cluster, { threshold: 3, far: ['delta'], away: ['delta'] });
+    await expect(cluster.rollout()).rejects.toThrow('delta does not answer');
+    expect(cluster.evicted).toEqual([]);
+    cluster.away = [];
+    await cluster.rollout();
+    expect(cluster.evicted).toHaveLength(3);
+  });
+
+  it('a version that does not start costs one pod, also where two could be spared', async () => {
+    const cluster = Object.assign(new FakeCluster(), { threshold: 3, far: ['delta', 'epsilon'] });
+    cluster.broken = NAMES.map((name) => ({ name, revision: 'new' }));
+    await expect(cluster.rollout()).rejects.toThrow('missing: beta');
+    expect(cluster.evicted).toEqual(['beta']);
+  });
+
+  it('a cluster that needs every member is upgraded, and the log says so', async () => {
+    const cluster = Object.assign(new FakeCluster(), { threshold: 3 });
+    await cluster.rollout();
+    expect(cluster.told[0]).toBe('beta: no wait would help, because a 3-of-3 cluster needs every member');
+  });
+
+  it('a yes does not outlast the wait for the disruption budget', async () => {
+    const cluster = new FakeCluster();
+    cluster.evict = async () => {
+      if (cluster.away.length > 0) cluster.evicted.push('too late');
+      cluster.away = ['delta'];
+      return false;
+    };
+    Object.assign(cluster, { threshold: 3, far: ['delta'] });
+    await expect(cluster.rollout()).rejects.toThrow('delta does not answer');
     expect(cluster.evicted).toEqual([]);
   });
 

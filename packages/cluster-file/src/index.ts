@@ -1,6 +1,7 @@
 export { applyFile, type PlanRequest, planFile } from './apply/apply.js';
 export { forward } from './commands/forward.js';
 export type { Answer } from './commands/request.js';
+export { readStatuses } from './commands/statuses.js';
 export type { ClusterContext } from './context.js';
 export { initFile } from './file/init.js';
 export { clusterJsonSchema } from './file/schema.js';

@@ -86,6 +86,13 @@ describe('key shares', () => {
     expect(kinds(planned({}, SIDE, ['alpha', 'beta']))).toEqual([]);
   });
 
+  it.each<[Partial<Status>, string]>([
+    [{ ready: false }, 'beta to be ready'],
+    [{ peers: [] }, 'beta to connect with alpha'],
+  ])('beside a cosigner with %j a split waits for %s', (more, waitsFor) => {
+    expect(planned({ beta: status('beta', more) }, SIDE).steps[0]).toMatchObject({ kind: 'deal', waitsFor });
+  });
+
   it('no key is split for an epoch that a member has left', () => {
     const { steps } = planned({ gamma: { epoch: { ...EPOCH, number: 2, name: 'ab' } } }, SIDE);
     expect(steps[0]).toMatchObject({ kind: 'deal', epoch: { number: 2 }, waitsFor: 'alpha to reach epoch 2' });
@@ -103,15 +110,15 @@ describe('key shares', () => {
 
 describe('a restart', () => {
   const alpha = { needs: 'restart' } as const;
-  const unsigned = '2 cosigners beside alpha to sign main-1';
 
   it.each<[Partial<Status>, string | undefined]>([
     [{}, undefined],
-    [{ ready: false }, 'beta to be ready'],
-    [{ peers: [{ name: 'gamma', connected: false }] }, 'beta to connect with gamma'],
-    [{ chains: [{ chainId: 'main-1', address: null }] }, unsigned],
-    [{ chains: [{ chainId: 'main-1', address: KEY.address, pause: { cause: 'standby' } }] }, unsigned],
-  ])('beside a cosigner with %j waits for %s', (more, waitsFor) => {
+    [{ ready: false }, 'beta is not ready'],
+    [{ peers: [{ name: 'gamma', connected: false }] }, 'gamma is not connected with beta'],
+    [{ chains: [{ chainId: 'main-1', address: null }] }, 'beta lacks'],
+    [{ chains: [{ chainId: 'main-1', address: KEY.address, pause: { cause: 'standby' } }] }, 'beta holds it'],
+  ])('beside a cosigner with %j waits for %s', (more, cause) => {
+    const waitsFor = cause && expect.stringContaining(cause);
     expect(planned({ alpha, beta: status('beta', more) }).steps[0]).toMatchObject({ kind: 'restart', waitsFor });
   });
 

@@ -33,10 +33,12 @@ export const EMPTY = { ...STOPPED, hasStore: false, hasShares: false, epoch: und
 export type Status = NonNullable<Seen['status']>;
 
 export function status(cosigner: string, more: Partial<Status> = {}): { status: Status } {
-  const peers = NAMES.map((name) => ({ name, connected: true }));
-  const chains = [{ chainId: 'main-1', address: KEY.address }];
-  const own = { cluster: 'lab', cosigner, version: '1.0.0', ready: true, role: 'follower', epoch: 1, peers, chains };
-  return { status: { ...own, others: NAMES.map((name) => ({ name, status: own })), ...more } };
+  const own = (name: string) => ({
+    ...{ cluster: 'lab', cosigner: name, version: '1.0.0', ready: true, role: 'follower', epoch: 1 },
+    peers: NAMES.filter((each) => each !== name).map((each) => ({ name: each, connected: true })),
+    chains: [{ chainId: 'main-1', address: KEY.address }],
+  });
+  return { status: { ...own(cosigner), others: NAMES.map((name) => ({ name, status: own(name) })), ...more } };
 }
 
 export function listing(name: string, ...chains: Settings['chains']): { settings: Settings } {

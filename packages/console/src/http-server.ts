@@ -19,7 +19,7 @@ export interface HttpServerOptions {
   /** `HOST:PORT`; port 0 takes a free one. */
   readonly listen: string;
   readonly status: () => ConsoleStatus;
-  /** What the other cosigners say of themselves, for the page. */
+  /** What the other cosigners say of themselves. */
   readonly others: () => Promise<readonly Answered[]>;
   readonly metrics: Metrics;
 }
@@ -81,8 +81,11 @@ async function answerTo(options: HttpServerOptions, request: IncomingMessage): P
     }
     case '/metrics':
       return { status: 200, type: options.metrics.contentType, body: await options.metrics.render(options.status()) };
-    case '/status':
-      return { status: 200, type: JSON_TYPE, body: `${JSON.stringify(renderStatus(options.status()))}\n` };
+    case '/status': {
+      const others = new URLSearchParams(query.join('?')).has('others') ? await options.others() : undefined;
+      const body = `${JSON.stringify({ ...renderStatus(options.status()), others })}\n`;
+      return { status: 200, type: JSON_TYPE, body };
+    }
     case '/': {
       // First, because the status has a verdict on their answers.
       const others = await options.others();

@@ -1,6 +1,7 @@
 export { missingEntries } from './bad-entries.js';
 export { FLOOR_ROUND } from './chain-table.js';
 export { causeWords, type Finding, findingText, hiderAmong, type Problem, sentences } from './findings.js';
+export { mayStop, restartRank, type StopVerdict } from './may-stop.js';
 export { groupBy } from './names.js';
 export { isServed, nodeLine } from './node-view.js';
 export { keepsUp } from './on-chain.js';
@@ -10,3 +11,4 @@ export { CAUSE_WORDS, headlineOf } from './silence.js';
 export { LIST_MAX, statusSchema, text as statusText } from './status-schema.js';
 export { timeInWords } from './time-words.js';
 export { bestValidator } from './validator-view.js';
+export type { AskedStatus } from './witness.js';

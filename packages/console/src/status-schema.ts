@@ -11,6 +11,8 @@ export type JsonOf<Schema> = DeepReadonly<z.output<Schema>>;
 
 export const LIST_MAX = 100;
 export const STRIP_BLOCKS_MAX = 100;
+/** No cosigner announces more chains. */
+const GROUPED_MAX = 2 ** 12;
 const TEXT_MAX = 500;
 /** The text of a silence has a reason, the nodes and a remedy. */
 const SILENCE_TEXT_MAX = 2000;
@@ -47,6 +49,15 @@ export const sick = z.object({
   lasting: z.boolean(),
   /** Too few others are quicker, so it stays in use. */
   needed: z.boolean(),
+});
+
+const names = z.array(text).max(LIST_MAX);
+
+const signers = z.object({
+  /** The members that take part, and are well or merely far away. */
+  healthy: names,
+  /** Chains with the same signers are one group. */
+  groups: z.array(z.object({ members: names, chainIds: z.array(text).max(GROUPED_MAX) })).max(GROUPED_MAX),
 });
 
 const height = z.string().regex(/^[0-9]{1,19}$/);
@@ -288,6 +299,8 @@ export const statusSchema = z.object({
   busy: z.number().optional(),
   /** The cosigners that are too slow for the chains. Absent if there is none. */
   sick: z.array(sick).optional(),
+  /** Who can sign its chains, by its view. Absent in no epoch, and in releases up to 0.3.0. */
+  signers: signers.optional(),
   epoch: z.number().default(0),
   peers: z.array(peer).max(LIST_MAX),
   chains: z.array(chain),

@@ -89,6 +89,7 @@ export interface ConsoleStatus extends Readiness {
   readonly peers: readonly ConsolePeer[];
   readonly chains: readonly ConsoleChain[];
   readonly warnings: readonly ConsoleWarning[];
+  readonly signers?: StatusJson['signers'];
   readonly findings?: StatusJson['findings'];
   readonly recent: ConsoleRecent;
   /** Undefined while there is no key. */
@@ -119,6 +120,7 @@ export function renderStatus(status: ConsoleStatus): StatusJson {
     safetyMargin,
     ...(status.busy === undefined ? {} : { busy: status.busy }),
     ...(status.sick?.length ? { sick: status.sick } : {}),
+    ...(status.signers === undefined ? {} : { signers: status.signers }),
     epoch,
     peers: status.peers.map((peer) => ({
       name: peer.name,

@@ -36,7 +36,16 @@ export {
   type RestoredStore,
   recoveredStoreRecords,
 } from './core/storage/records.js';
-export type { Ailment, CoreRecord, HeightAlarm, KeyShareSet, Pause, SharedChain, SickMember } from './core/types.js';
+export type {
+  Ailment,
+  CoreRecord,
+  HeightAlarm,
+  KeyShareSet,
+  Pause,
+  SharedChain,
+  SickMember,
+  Signers,
+} from './core/types.js';
 export type { EpochedStatus } from './epochs/epoched-types.js';
 export { changeId, type NamedChange, problemOf } from './epochs/planning/epoch-change.js';
 export type { WantedChange } from './epochs/planning/plan-change.js';

@@ -61,6 +61,12 @@ export async function status(
     const only = (of: Reported) => ({
       ...of,
       chains: of.chains.filter(({ chainId }) => chainId === (flags.chain ?? chainId)),
+      signers: of.signers && {
+        ...of.signers,
+        groups: of.signers.groups
+          .map((group) => ({ ...group, chainIds: group.chainIds.filter((id) => id === (flags.chain ?? id)) }))
+          .filter(({ chainIds }) => chainIds.length > 0),
+      },
       findings: of.findings?.filter(({ chainId }) => chainId === undefined || chainId === (flags.chain ?? chainId)),
     });
     const told = others.map((each) => ({ ...each, status: each.status && only(each.status) }));

@@ -6,6 +6,8 @@
 
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { AskedStatus } from '@quorumsign/console/internal';
+import { clusterSchema } from '@quorumsign/daemon';
 import { z } from 'zod';
 import { usageError } from '../errors.js';
 
@@ -41,13 +43,7 @@ const pods = z.object({
     }),
   ),
 });
-const cosignerStatus = z.object({
-  role: z.string(),
-  unready: z.string().nullable(),
-  /** 0: it is a newcomer. */
-  epoch: z.number(),
-  peers: z.array(z.object({ name: z.string(), connected: z.boolean() })),
-});
+const cosignerStatus = clusterSchema.partial({ others: true });
 
 export interface SetOfPods {
   readonly name: string;
@@ -67,14 +63,14 @@ export interface Pod {
   readonly address: string | undefined;
 }
 
-export type CosignerStatus = z.output<typeof cosignerStatus>;
+export type CosignerStatus = AskedStatus & { readonly unready: string | null };
 
 export interface KubernetesApi {
   sets(): Promise<SetOfPods[]>;
   pods(): Promise<Pod[]>;
   /** Ends a pod if the disruption budget allows it. @returns false if it does not allow it now */
   evict(pod: Pod): Promise<boolean>;
-  /** What a cosigner says about itself; undefined if it does not answer. */
+  /** What a cosigner says about itself and the others; undefined if it does not answer. */
   status(pod: Pod): Promise<CosignerStatus | undefined>;
 }
 
@@ -145,7 +141,7 @@ export async function connectToApi(
       if (address === undefined) return undefined;
       try {
         const host = address.includes(':') ? `[${address}]` : address;
-        const response = await fetch(`http://${host}:${HTTP_PORT}/status`, {
+        const response = await fetch(`http://${host}:${HTTP_PORT}/status?others`, {
           signal: AbortSignal.timeout(ANSWER_MS_MAX),
         });
         return cosignerStatus.parse(await response.json());

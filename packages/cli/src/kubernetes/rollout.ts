@@ -1,14 +1,16 @@
 /**
- * Replaces pods that run an older version, one after the other. A running cosigner is replaced only
- * while all others are up, those in other Kubernetes clusters too. A disruption budget alone does
- * not do this: it does not know the other clusters, and Kubernetes ignores it when it updates a
- * stateful set.
+ * Replaces pods that run an older version, one after the other, each when `mayStop` allows it. A
+ * disruption budget alone does not do this: it knows neither chains nor other Kubernetes clusters, and
+ * Kubernetes ignores it when it updates a stateful set.
  */
 
+import { mayStop, restartRank } from '@quorumsign/console/internal';
 import { CliError } from '../errors.js';
-import type { KubernetesApi, Pod } from './api.js';
+import type { CosignerStatus, KubernetesApi, Pod } from './api.js';
+import { askPods } from './statuses.js';
 
 const LOOK_MS = 500;
+/** Much longer than an election, or than a probe that fails once. */
 const SETTLE_MS = 10_000;
 /** A pod may be replaced again, if somebody upgrades once more meanwhile. */
 const ROUNDS_MAX = 3;
@@ -25,81 +27,95 @@ export interface RolloutOptions {
 /** The result of a search, or a text that names the missing thing. */
 type Look<T> = { readonly found: T } | { readonly missing: string };
 
+interface Scene {
+  /** The cosigners of this Kubernetes cluster. */
+  readonly names: readonly string[];
+  readonly pods: readonly Pod[];
+  /** The pods to replace, in their order. */
+  readonly old: readonly Pod[];
+  readonly statuses: readonly CosignerStatus[];
+}
+
 /** @throws CliError `REFUSED` if a step takes too long. The other cosigners run on as they are */
 export async function rollout(options: RolloutOptions): Promise<void> {
   const { api, tell } = options;
   const sets = await until(options, 'the stateful sets', async () => ({ found: await api.sets() }));
   const replacedMax = ROUNDS_MAX * sets.length;
   for (let replaced = 0; replaced <= replacedMax; replaced++) {
-    const next = await until(options, 'Kubernetes to take the new version up', () => nextOf(api));
+    const next = await replaceNext(options);
     if (next === undefined) {
-      await until(options, 'every cosigner to be up', () => allUp(api));
+      await until(options, 'every cosigner to be up', () => allReturned(api));
       tell(`every cosigner here runs the new version; replaced: ${replaced}`);
       return;
     }
-    const { cosigner } = next;
-    // A cosigner that does not sign may go at any time. Perhaps the new version lets it start.
-    if (!(await staysDown(options, next)))
-      await until(options, `the others, before ${cosigner} is replaced`, () => allUp(api, cosigner));
-    await until(options, `the disruption budget to let ${cosigner} go`, async () =>
-      (await api.evict(next)) ? { found: true } : { missing: 'another pod is away' },
-    );
-    tell(`${cosigner}: replaced`);
+    tell(`${next}: replaced`);
   }
   throw refused('some pods still run an old version; something else changes the stateful sets');
 }
 
-/** The next pod to replace: first one that is not ready, last the leader. Undefined: none. */
-async function nextOf(api: KubernetesApi): Promise<Look<Pod | undefined>> {
-  const [sets, pods] = await Promise.all([api.sets(), api.pods()]);
-  const unseen = sets.find(({ revision }) => revision === undefined);
-  if (unseen !== undefined) return { missing: `stateful set ${unseen.name}` };
-  // A pod on a lost node may be leaving for a long time. The others do not wait for it.
-  const old = pods.filter(
-    ({ cosigner, revision, isLeaving }) =>
-      !isLeaving && sets.some((set) => set.name === cosigner && set.revision !== revision),
-  );
-  const ranked = await Promise.all(old.map(async (pod) => ({ pod, rank: await rankOf(api, pod) })));
-  return { found: ranked.sort((a, b) => a.rank - b.rank)[0]?.pod };
-}
-
-/** Whether a pod is not ready, and stays so for some seconds. A probe may fail once. */
-function staysDown(options: RolloutOptions, { cosigner, uid }: Pod): Promise<boolean> {
-  const settledMs = options.nowMs() + SETTLE_MS;
-  return until(options, `${cosigner} to be up or down`, async () => {
-    if ((await options.api.pods()).find((pod) => pod.uid === uid)?.isReady) return { found: false };
-    return options.nowMs() >= settledMs ? { found: true } : { missing: 'some seconds' };
+/** Each try to evict follows a look of its own. @returns the cosigner; undefined if no pod is old */
+function replaceNext(options: RolloutOptions): Promise<string | undefined> {
+  const { api, nowMs, tell } = options;
+  let down: { readonly pod: string; readonly sinceMs: number } | undefined;
+  return until<string | undefined>(options, 'the others, before the next pod is replaced', async () => {
+    const scene = await look(api);
+    if ('missing' in scene) return scene;
+    const [next] = scene.old;
+    if (next === undefined) return { found: undefined };
+    const verdict = mayStop(next.cosigner, scene.statuses);
+    // Unless it is sick, a cosigner that stays unready signs nothing. Perhaps the new version lets it start.
+    const own = scene.statuses.find(({ cosigner }) => cosigner === next.cosigner);
+    const isDown = !next.isReady && !own?.ready && !own?.sick?.some(({ name }) => name === next.cosigner);
+    down = !isDown ? undefined : down?.pod === next.name ? down : { pod: next.name, sinceMs: nowMs() };
+    const staysDown = down !== undefined && nowMs() - down.sinceMs >= SETTLE_MS;
+    // A version that does not start should cost one pod, also where the cluster could spare more.
+    const renewed = scene.names.filter((name) => scene.old.every(({ cosigner }) => cosigner !== name));
+    const missing = next.isReady ? notReturned(scene, renewed) : undefined;
+    if (missing !== undefined) return { missing };
+    if (!verdict.may && !staysDown && verdict.code !== 'NO_SPARE')
+      return { missing: `a stand-in for ${next.cosigner} (${verdict.reason})` };
+    if (!(await api.evict(next))) return { missing: `room in the disruption budget for ${next.cosigner}` };
+    if (!verdict.may)
+      tell(`${next.cosigner}: no wait would help, because ${staysDown ? 'it stays down' : verdict.reason}`);
+    return { found: next.cosigner };
   });
 }
 
-async function rankOf(api: KubernetesApi, pod: Pod): Promise<number> {
-  if (!pod.isReady) return 0;
-  return (await api.status(pod))?.role === 'leader' ? 2 : 1;
+async function look(api: KubernetesApi): Promise<Scene | { readonly missing: string }> {
+  const [sets, pods] = await Promise.all([api.sets(), api.pods()]);
+  const unseen = sets.find(({ revision }) => revision === undefined);
+  if (unseen !== undefined) return { missing: `the new version of the stateful set ${unseen.name}` };
+  const names = sets.map(({ name }) => name);
+  const statuses = await askPods(api, pods, names);
+  // A pod on a lost node may be leaving for a long time. The others do not wait for it.
+  const old = pods
+    .filter((pod) => !pod.isLeaving && sets.some((set) => set.name === pod.cosigner && set.revision !== pod.revision))
+    .map((pod) => ({ pod, rank: restartRank(pod.cosigner, statuses) }))
+    .sort((a, b) => a.rank - b.rank)
+    .map(({ pod }) => pod);
+  return { names, pods, old, statuses };
 }
 
-/**
- * Whether all cosigners are up.
- *
- * @param next - is to be replaced, so it does not matter whether it is up. But then a newcomer
- *   counts as missing: perhaps it takes the place of a lost one, and the others are just enough to
- *   sign
- */
-async function allUp(api: KubernetesApi, next?: string): Promise<Look<true>> {
-  const [sets, pods] = await Promise.all([api.sets(), api.pods()]);
-  for (const { name } of sets) {
-    if (name === next) continue;
+/** A newcomer is left out, because its change of the members begins after the upgrade. */
+async function allReturned(api: KubernetesApi): Promise<Look<true>> {
+  const scene = await look(api);
+  if ('missing' in scene) return scene;
+  const members = scene.names.filter((name) => scene.statuses.find(({ cosigner }) => cosigner === name)?.epoch !== 0);
+  const missing = notReturned(scene, members);
+  return missing === undefined ? { found: true } : { missing };
+}
+
+/** @returns the first of these cosigners whose pod is not ready, with the cause */
+function notReturned({ pods, statuses }: Scene, names: readonly string[]): string | undefined {
+  for (const name of names) {
     const pod = pods.find(({ cosigner }) => cosigner === name);
-    if (pod === undefined) return { missing: `${name} (it has no pod)` };
-    const status = await api.status(pod);
-    if (status === undefined) return { missing: `${name} (no answer, see kubectl logs ${pod.name})` };
-    if (status.epoch === 0 && next === undefined) continue;
-    if (status.epoch === 0) return { missing: `${name} (new, it waits for quorumsign members apply on the others)` };
-    if (!pod.isReady) return { missing: `${name} (${status.unready ?? 'not ready yet'})` };
-    // Those in other Kubernetes clusters are only seen by their peers.
-    const away = status.peers.find((peer) => peer.name !== next && !peer.connected);
-    if (away !== undefined) return { missing: `${away.name}, which ${name} is not connected with` };
+    if (pod === undefined) return `${name} (it has no pod)`;
+    const status = statuses.find(({ cosigner }) => cosigner === name);
+    if (status === undefined) return `${name} (no answer, see kubectl logs ${pod.name})`;
+    if (status.epoch === 0) return `${name} (new, it waits for quorumsign members apply on the others)`;
+    if (!pod.isReady) return `${name} (${status.unready ?? 'not ready yet'})`;
   }
-  return { found: true };
+  return undefined;
 }
 
 /** Looks until something is found. @param what - it waits for this */

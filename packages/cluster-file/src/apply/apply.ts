@@ -59,10 +59,12 @@ export async function applyFile(context: ClusterContext, request: ApplyRequest):
       }
       // The operator may have thought for an hour, and another run may have worked until the lock.
       if ((approved.size > 0 && (await session.lock())) || mustAsk) continue;
-      if (first.waitsFor !== undefined) {
+      if (first.kind === 'restart' && session.mayBeStale) continue;
+      const waitsFor = first.waitsFor ?? awaitedReturn(session, first, done);
+      if (waitsFor !== undefined) {
         const nowMs = context.now().getTime();
-        if (waiting?.text !== first.waitsFor) context.tell(`waiting for ${first.waitsFor}`);
-        waiting = { sinceMs: waiting?.sinceMs ?? nowMs, text: first.waitsFor };
+        if (waiting?.text !== waitsFor) context.tell(`waiting for ${waitsFor}`);
+        waiting = { sinceMs: waiting?.sinceMs ?? nowMs, text: waitsFor };
         const waitMsMax = WAIT_MS_MAX + (first.turnsMs ?? 0);
         if (nowMs - waiting.sinceMs > waitMsMax)
           throw refused(`Waited ${waitMsMax / 1000} s for ${waiting.text}. See quorumsign status, and run this again`);
@@ -93,6 +95,14 @@ async function begin(
   const renew = renewCertificates ? session.observed.seen.flatMap(({ certificate }) => certificate ?? []) : [];
   const planNow = (): Plan => plan(session.wanted, session.observed, { only, renew, nowMs: context.now().getTime() });
   return { session, planNow };
+}
+
+/** A large cluster could spare a second cosigner. But a release that never gets ready should cost only one. */
+function awaitedReturn(session: Session, next: Step, done: readonly Step[]): string | undefined {
+  const last = done.findLast(({ kind }) => kind === 'restart');
+  if (next.kind !== 'restart' || last === undefined) return undefined;
+  const status = session.seen(last.name)?.status;
+  return status?.ready || status?.sick?.some(({ name }) => name === last.name) ? undefined : `${last.name} to be ready`;
 }
 
 function firstSteps(steps: readonly Step[]): Step[] {

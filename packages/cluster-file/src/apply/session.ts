@@ -16,6 +16,8 @@ export class Session {
   readonly run: string;
   wanted: Wanted;
   observed: Observed = { seen: [], away: [], unreadable: [] };
+  /** The last look lost a machine. That may have taken until a timeout, and the other answers are as old. */
+  mayBeStale = false;
   readonly #locked = new Set<string>();
 
   constructor(context: ClusterContext, wanted: Wanted, only: readonly string[] | undefined) {
@@ -41,6 +43,7 @@ export class Session {
     const hosts = this.hosts.filter(({ name }) => away.every((each) => each.name !== name));
     this.wanted = await withLocalFiles(this.wanted);
     this.observed = await observe(hosts, this.wanted, this.run);
+    this.mayBeStale = this.observed.away.length > 0;
     this.observed.away.push(...away);
   }
 

@@ -4,7 +4,7 @@
  */
 
 import type { Wanted } from '../file/schema.js';
-import { hasWholeQuorum, unsettled } from './quorum.js';
+import { awaitedOfAll, hasWholeQuorum } from './quorum.js';
 import { isSameEpoch } from './refusals.js';
 import type { Draft, Epoch, Seen, Step } from './types.js';
 
@@ -78,7 +78,7 @@ export function planKeys(draft: Draft, epoch: Epoch, isWhole: boolean): (machine
   refusals.push(...chainIds.flatMap((chainId) => keyProblem(wanted, chainId) ?? []));
   const names = seen.map(({ name }) => name);
   const behind = seen.find((each) => !isSameEpoch(each.epoch, epoch));
-  const waitsFor = unsettled(draft, names) ?? (behind && `${behind.name} to reach epoch ${epoch.number}`);
+  const waitsFor = awaitedOfAll(draft, names) ?? (behind && `${behind.name} to reach epoch ${epoch.number}`);
   steps.push({ kind: 'deal', name: '', text: dealText(wanted, chainIds).join('\n'), epoch, chainIds, waitsFor });
   return (machine) => [...keysOf(machine), ...chainIds];
 }
@@ -94,6 +94,6 @@ export function planGenerated(draft: Draft): void {
     if (key !== 'generate' || isMade) continue;
     const text = `make a new key for ${chainId}, together with the others`;
     if (isOpen) later.push(`When every cosigner lists ${chainId}, run quorumsign keys generate for it on one`);
-    else steps.push({ kind: 'generate', name: names[0] ?? '', text, chainId, waitsFor: unsettled(draft, names) });
+    else steps.push({ kind: 'generate', name: names[0] ?? '', text, chainId, waitsFor: awaitedOfAll(draft, names) });
   }
 }

@@ -5,7 +5,7 @@
 
 import { leavers, serviceOf, type Wanted } from '../file/schema.js';
 import { planSecrets, startStep } from './homes.js';
-import { hasWholeQuorum, unsettled } from './quorum.js';
+import { awaitedOfAll, hasWholeQuorum } from './quorum.js';
 import { firstEpoch } from './refusals.js';
 import { emptySettings, isSame, settingsFor } from './settings.js';
 import type { Change, Draft, Epoch, MemberChange, Seen } from './types.js';
@@ -72,7 +72,7 @@ export function planMembers(draft: Draft, from: Epoch, homeless: readonly Seen[]
   const change: MemberChange = { ...difference, known, proposer: proposer.name };
   const waitsFor = known
     ? undefined
-    : unsettled(
+    : awaitedOfAll(
         draft,
         stayers.map(({ name }) => name),
       );

@@ -5,13 +5,14 @@
  * the runner observes and plans again before it takes them. So a killed run needs no journal.
  */
 
+import { restartRank } from '@quorumsign/console/internal';
 import { safetyMarginWarning } from '@quorumsign/home';
 import { serviceOf, type Wanted } from '../file/schema.js';
 import { acceptHome, awaitsFirstHome, needsBackupKey, planNewCluster, planPin, startStep } from './homes.js';
 import { acceptShares, planDelivered, planGenerated, planKeys } from './keys.js';
 import { planMembers } from './members.js';
 import { planOtherKeys } from './other-keys.js';
-import { unsettled, wouldResume } from './quorum.js';
+import { awaitedOfAll, statusesOf, wouldResume } from './quorum.js';
 import { homeProblems, identityProblems, settingsProblems, standbyProblems } from './refusals.js';
 import type { Draft, Epoch, Observed, Plan, PlanOptions, Seen } from './types.js';
 import {
@@ -95,9 +96,11 @@ function planCluster(draft: Draft, newest: Seen, epoch: Epoch): void {
     later.push('Releases, settings and certificates are looked at when the members have changed');
     return;
   }
-  // The leader comes last, so that leadership moves only once.
-  const leads = ({ status }: Seen): number => Number(status?.role === 'leader');
-  const running = members.filter(({ status }) => status !== undefined).sort((a, b) => leads(a) - leads(b));
+  const statuses = statusesOf(seen);
+  const running = members
+    .flatMap((machine) => (machine.status ? { machine, rank: restartRank(machine.name, statuses) } : []))
+    .sort((a, b) => a.rank - b.rank)
+    .map(({ machine }) => machine);
   // An older release may not know the new settings.
   const upgraded = running.filter((machine) => planUpgrade(draft, machine));
   const names = runningThen(draft);
@@ -107,7 +110,7 @@ function planCluster(draft: Draft, newest: Seen, epoch: Epoch): void {
     if (upgraded.includes(machine)) planSettings(draft, machine, keysOf(machine));
     else planRemovals(draft, machine);
   for (const machine of running) planCertificate(draft, machine);
-  const waitsFor = isWhole ? unsettled(draft, names) : undefined;
+  const waitsFor = isWhole ? awaitedOfAll(draft, names) : undefined;
   if (waitsFor !== undefined) steps.push({ kind: 'wait', name: '', text: '', waitsFor });
 }
 

@@ -1,5 +1,6 @@
-/** Who signs at this moment, and so which cosigner may be stopped or started. */
+/** Who runs at this moment, and so whether keys may change or a cosigner may be started. */
 
+import type { AskedStatus } from '@quorumsign/console/internal';
 import type { ReportedStatus } from '@quorumsign/home/apply';
 import type { Draft, Epoch, Seen } from './types.js';
 
@@ -16,8 +17,12 @@ export function statusOf({ seen }: Draft, name: string): ReportedStatus | undefi
   return told.includes(undefined) ? undefined : (told.find((each) => !each?.ready) ?? told[0]);
 }
 
-/** @returns undefined if these cosigners are ready, connected with each other, and in no change of epoch */
-export function unsettled(draft: Draft, names: readonly string[]): string | undefined {
+/**
+ * New keys, new members and the end of a run need all of these cosigners, and not only t.
+ *
+ * @returns undefined if they are ready, connected with each other, and in no change of epoch
+ */
+export function awaitedOfAll(draft: Draft, names: readonly string[]): string | undefined {
   for (const name of names) {
     const status = statusOf(draft, name);
     if (!status?.ready) return `${name} to be ready`;
@@ -25,7 +30,11 @@ export function unsettled(draft: Draft, names: readonly string[]): string | unde
     const missing = names.find((other) => other !== name && !isLinked(other));
     if (missing !== undefined) return `${name} to connect with ${missing}`;
   }
-  return draft.seen.some(({ underWay }) => underWay) ? 'the change of epoch to end' : undefined;
+  return awaitedEpoch(draft);
+}
+
+export function awaitedEpoch({ seen }: Draft): string | undefined {
+  return seen.some(({ underWay }) => underWay) ? 'the change of epoch to end' : undefined;
 }
 
 /**
@@ -42,13 +51,19 @@ export function hasWholeQuorum(seen: readonly Seen[]): boolean {
   return whole.length >= (members[0]?.epoch?.threshold ?? Infinity);
 }
 
-/** @returns undefined if t others sign every chain that this cosigner signs */
-export function neededFor(draft: Draft, { name, status }: Seen, others: readonly string[]): string | undefined {
-  const signed = (of: ReportedStatus | undefined): string[] =>
-    (of?.chains ?? []).flatMap(({ chainId, address, pause }) => (address === null || pause ? [] : chainId));
-  const lists = others.map((other) => signed(statusOf(draft, other)));
-  const short = signed(status).find((id) => lists.filter((list) => list.includes(id)).length < draft.wanted.threshold);
-  return short && `${draft.wanted.threshold} cosigners beside ${name} to sign ${short}`;
+/** What `mayStop` reads. A report of release 0.3.0 has the threshold only in its epoch. */
+export function statusesOf(seen: readonly Seen[]): AskedStatus[] {
+  return seen.flatMap(({ status, epoch }) => {
+    if (status === undefined) return [];
+    const whole = (each: ReportedStatus): AskedStatus => ({
+      ...each,
+      threshold: each.threshold ?? epoch?.threshold ?? Infinity,
+    });
+    return {
+      ...whole(status),
+      others: status.others.map((each) => ({ ...each, status: each.status && whole(each.status) })),
+    };
+  });
 }
 
 /**

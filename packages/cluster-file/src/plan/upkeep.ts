@@ -1,8 +1,9 @@
 /** Plans what each machine needs by itself: its release, settings, certificate and backup. */
 
+import { mayStop } from '@quorumsign/console/internal';
 import { releaseOf, serviceOf } from '../file/schema.js';
 import { needsBackupKey } from './homes.js';
-import { neededFor, statusOf, unsettled } from './quorum.js';
+import { awaitedEpoch, statusesOf, statusOf } from './quorum.js';
 import { differences, NEED_A_RESTART, settingsFor } from './settings.js';
 import { stopBySeconds, TURN_SECONDS } from './turns.js';
 import type { Draft, Seen } from './types.js';
@@ -38,11 +39,14 @@ function planRestart(draft: Draft, machine: Seen, text: string): boolean {
     draft.later.push(`${name} has to ${text}. Do that yourself, while the others sign`);
     return false;
   }
-  if (others.length < draft.wanted.threshold) {
+  const verdict = mayStop(name, statusesOf(draft.seen));
+  // This run starts nobody else, so there is nothing to wait for.
+  if (!verdict.may && others.length < draft.wanted.threshold) {
     draft.later.push(`${name} has to ${text}, but the cluster cannot sign without it now`);
     return false;
   }
-  const waitsFor = unsettled(draft, others) ?? neededFor(draft, machine, others);
+  const waitsFor =
+    awaitedEpoch(draft) ?? (verdict.may ? undefined : `the others, before ${name} stops: ${verdict.reason}`);
   // A run that reaches every machine has every lease, so no other run stops a cosigner.
   if (draft.absent.length === 0) {
     draft.steps.push({ kind: 'restart', name, text, waitsFor });

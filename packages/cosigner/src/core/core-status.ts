@@ -58,6 +58,7 @@ export function statusOf(
     position: ownStore.position(),
     hasLeader: log.hasLeader,
     sick: view.sick(),
+    signers: view.signers(),
     held: requests.size,
     nonces: signer.nonces.pairs.size(),
     chains: [...chainIds].map((chainId) => ({

@@ -354,6 +354,7 @@ export interface CoreStatus {
   readonly hasLeader: boolean;
   /** This cosigner may be among them. */
   readonly sick?: readonly SickMember[] | undefined;
+  readonly signers?: Signers | undefined;
   readonly held: number;
   readonly nonces: number;
   readonly chains: readonly {
@@ -372,6 +373,14 @@ export interface CoreStatus {
     /** The highest precommit of the key that the chain has shown. `timeMs`: since 1970, by its signer. */
     readonly seen?: { readonly height: bigint; readonly timeMs: number } | undefined;
   }[];
+}
+
+/** Who can sign this cosigner's chains with it. */
+export interface Signers {
+  /** The members that take part, and are well or merely far away. */
+  readonly healthy: readonly string[];
+  /** Chains with the same signers are one group. */
+  readonly groups: readonly { readonly members: readonly string[]; readonly chainIds: readonly string[] }[];
 }
 
 /** Why a chain is not signed until an operator resumes it. */

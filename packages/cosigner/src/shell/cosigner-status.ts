@@ -1,7 +1,7 @@
 /** The status that a cosigner reports to its operator. */
 
 import type { MarkRecord } from '@quorumsign/sign-state';
-import type { HeightAlarm, Pause, Priority, SickMember } from '../core/types.js';
+import type { HeightAlarm, Pause, Priority, SickMember, Signers } from '../core/types.js';
 import type { EndpointStatus } from './node-endpoints.js';
 import type { Rotation } from './rotations.js';
 
@@ -9,6 +9,8 @@ export interface CosignerStatus {
   readonly ready: boolean;
   /** The members that are too slow for the chains. This cosigner may be among them. */
   readonly sick?: readonly SickMember[] | undefined;
+  /** Undefined while this cosigner is in no epoch. */
+  readonly signers?: Signers | undefined;
   /** Whether this cosigner has a new store and still waits to hear from the other members. */
   readonly joining: boolean;
   /** Whether it has closed its epoch, and is not in the next one yet. */

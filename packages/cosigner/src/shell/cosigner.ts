@@ -243,6 +243,7 @@ class CosignerShell implements Cosigner {
     return {
       ready: !this.#stopped && isReady(status, { threshold, peers, upMs: this.#upMs(), sick }),
       sick: status.sick,
+      signers: status.signers,
       joining: status.isJoining,
       closed: status.isClosed,
       role: status.role,

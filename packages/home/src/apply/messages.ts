@@ -3,6 +3,7 @@
  * standard input and output of `quorumsign cluster part`. The reader of a report does not trust it.
  */
 
+import { statusSchema } from '@quorumsign/console/internal';
 import { KEYS_MAX } from '@quorumsign/cosigner';
 import { z } from 'zod';
 import { CONFIG_BYTES_MAX } from '../config/parse-config.js';
@@ -51,7 +52,11 @@ const status = z.object({
   ready: z.boolean(),
   role: word,
   epoch: z.int(),
-  peers: fewOf(z.object({ name: word, connected: z.boolean() })),
+  peers: fewOf(z.object({ name: word, connected: z.boolean(), fenced: z.boolean().optional() })),
+  /** The program of release 0.3.0 leaves these three out. */
+  threshold: z.int().optional(),
+  sick: statusSchema.shape.sick,
+  signers: statusSchema.shape.signers,
   chains: z
     .array(
       z.object({

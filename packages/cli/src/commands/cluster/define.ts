@@ -51,6 +51,7 @@ export function addClusterFile(
     .action(async (file: string, _flags: object, command: Command) =>
       (await import('./part.js')).part(file, globals(command), context),
     );
+  find(program, 'may-stop').option(FILE, 'ask the machines of this cluster.yaml').addOption(only());
   find(program, 'keys export')
     .option(FILE, 'refused: the whole key is written only on its own machine')
     .on('option:file', () => {

@@ -13,7 +13,9 @@ import {
   planFile,
   planJson,
   planText,
+  readStatuses,
 } from '@quorumsign/cluster-file';
+import type { AskedStatus } from '@quorumsign/console/internal';
 import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../../context.js';
 import { CliError, usageError } from '../../errors.js';
 import { EXIT_FAILED, EXIT_OK, EXIT_SAFETY, type ExitCode } from '../../exit-code.js';
@@ -68,6 +70,10 @@ export async function apply(flags: PlanFlags, options: GlobalOptions, context: C
   const done = await applyFile(cluster, { ...flags, approve });
   printAnswer(context, options, { json: planJson(done), text: planText({ ...done, steps: [] }) });
   return exitCodeOf(done);
+}
+
+export function statuses(flags: PlanFlags, context: CommandContext): Promise<AskedStatus[]> {
+  return readStatuses(clusterContext(context), flags);
 }
 
 function exitCodeOf(found: Plan): ExitCode {

@@ -18,7 +18,7 @@ const RECOVERY_MS = 10_000;
 /** Twice as long as a meter remembers one bad moment. */
 const LASTING_MS = 10_000;
 /** A write that takes longer than any node waits needs no comparison. */
-const HUNG_MS = 5000;
+export const HUNG_MS = 5000;
 
 export interface AilmentsDeps {
   readonly options: Pick<CoreOptions, 'members' | 'threshold'>;

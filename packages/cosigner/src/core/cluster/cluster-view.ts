@@ -8,8 +8,8 @@
 
 import type { CurrentLife, CurrentLives, Frame, ServedChainIds } from '../../gen/cosigner/cosigner.js';
 import type { OwnLives } from '../lives/own-lives.js';
-import type { Ailment, CoreChain, CoreOptions, LifeMismatch, Priority, SickMember } from '../types.js';
-import { Ailments, type Circumstances } from './ailments.js';
+import type { Ailment, CoreChain, CoreOptions, LifeMismatch, Priority, SickMember, Signers } from '../types.js';
+import { Ailments, type Circumstances, HUNG_MS } from './ailments.js';
 import { ALL_FEATURES } from './features.js';
 import type { Delays } from './vitals.js';
 
@@ -19,6 +19,8 @@ const NEAR_MS = 10_000;
 const DISTRUST_MS = 600_000;
 /** A difference in speed that may be chance. */
 const SLOWER_MS_MAX = 10;
+/** No distance on Earth explains a longer round trip. */
+const FAR_MS_MAX = 1000;
 /** A list has at most 2^12 chains. So one chain outweighs all those of a lower priority. */
 const WORTH: Readonly<Record<Priority, number>> = { low: 1, normal: 2 ** 13, high: 2 ** 26 };
 
@@ -185,6 +187,25 @@ export class ClusterView {
         !this.isSidelined(name) || this.#signable(name).some((chainId) => !this.isSidelined(name, chainId));
       return { ...each, needed: isNeeded };
     });
+  }
+
+  /** A member whose disk hangs gives no share, so it is nobody's signer. */
+  signers(): Signers {
+    const members = this.#names.filter((name) => this.#takesPart(name));
+    const healthy = members.filter((name) => {
+      const ailment = this.ailment(name);
+      return ailment === undefined || (ailment.cause === 'link' && ailment.delayMs <= FAR_MS_MAX);
+    });
+    const writing = members.filter((name) => (this.#deps.delays(name)?.diskMs ?? 0) < HUNG_MS);
+    const groups = new Map<string, { members: string[]; chainIds: string[] }>();
+    for (const chainId of this.#deps.chains.keys()) {
+      const able = writing.filter((name) => this.canSign(name, chainId).ok);
+      const key = able.join();
+      const group = groups.get(key) ?? { members: able, chainIds: [] };
+      group.chainIds.push(chainId);
+      groups.set(key, group);
+    }
+    return { healthy, groups: [...groups.values()] };
   }
 
   /** What a vote would wait for if this member led; undefined: not known. */

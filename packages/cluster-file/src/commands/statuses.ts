@@ -1,0 +1,21 @@
+/** Asks the machines of a file how their cosigners are. It works with release 0.3.0, which has no `may-stop`. */
+
+import type { AskedStatus } from '@quorumsign/console/internal';
+import type { PlanRequest } from '../apply/apply.js';
+import { Session } from '../apply/session.js';
+import { type ClusterContext, refused } from '../context.js';
+import { loadFile } from '../file/load.js';
+import { statusesOf } from '../plan/quorum.js';
+import { identityProblems } from '../plan/refusals.js';
+
+/** Changes nothing. @throws HomeError */
+export async function readStatuses(context: ClusterContext, { file, only }: PlanRequest): Promise<AskedStatus[]> {
+  const session = new Session(context, await loadFile(file), only);
+  do await session.look();
+  while (session.mayBeStale);
+  const { seen, away, unreadable } = session.observed;
+  const problems = identityProblems(session.wanted, seen);
+  if (problems.length > 0) throw refused(problems.join('\n'));
+  for (const { name, reason } of [...away, ...unreadable]) context.tell(`!! ${name}: ${reason}`);
+  return statusesOf(seen);
+}

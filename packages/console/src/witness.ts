@@ -1,0 +1,83 @@
+/**
+ * Reads from one cosigner's status who can sign. Releases up to 0.3.0 report no `signers`. They say what
+ * they sign themselves, and whom they reach.
+ */
+
+import type { StatusJson } from './status.js';
+
+/** The part of a status that decides whether a member may stop. */
+export interface MemberStatus
+  extends Pick<StatusJson, 'cosigner' | 'ready' | 'role' | 'epoch' | 'threshold' | 'sick' | 'signers'> {
+  readonly peers: readonly {
+    readonly name: string;
+    readonly connected: boolean;
+    readonly fenced?: boolean | undefined;
+  }[];
+  readonly chains: readonly {
+    readonly chainId: string;
+    readonly address: string | null;
+    readonly resetNumber?: number | undefined;
+    readonly pause?: object | null | undefined;
+  }[];
+}
+
+/** A cosigner's own status, and what the others have answered to it. */
+export interface AskedStatus extends MemberStatus {
+  readonly others?: readonly { readonly name: string; readonly status?: MemberStatus | undefined }[] | undefined;
+}
+
+export class Witness {
+  readonly name: string;
+  readonly status: MemberStatus;
+  /** By its own view. Distance alone is no sickness here. */
+  readonly isSick: boolean;
+  readonly #chains: ReadonlyMap<string, MemberStatus['chains'][number]>;
+  readonly #signers: ReadonlyMap<string, readonly string[]>;
+
+  constructor(status: MemberStatus) {
+    const { cosigner, sick = [], signers, chains } = status;
+    this.name = cosigner;
+    this.status = status;
+    this.isSick = sick.some(({ name }) => name === cosigner) && !signers?.healthy.includes(cosigner);
+    this.#chains = new Map(chains.map((chain) => [chain.chainId, chain]));
+    this.#signers = new Map(signers?.groups.flatMap(({ members, chainIds }) => chainIds.map((id) => [id, members])));
+  }
+
+  reaches(peer: string): boolean {
+    return this.status.peers.some(({ name, connected, fenced }) => name === peer && connected && !fenced);
+  }
+
+  /** Whether it sees a member as healthy; with a chain, as one of its signers too. */
+  countsOn(member: string, chainId?: string): boolean {
+    if (member !== this.name && !this.reaches(member)) return false;
+    if (this.status.signers?.healthy.includes(member) === false) return false;
+    return chainId === undefined || this.#lists(member, chainId);
+  }
+
+  /** @returns undefined if it gives signature shares of the chain under that reset number */
+  whyNot({ chainId, resetNumber }: { readonly chainId: string; readonly resetNumber: number }): string | undefined {
+    const chain = this.#chains.get(chainId);
+    if (!chain?.address) return 'lacks its entry or key share';
+    if ((chain.resetNumber ?? 0) !== resetNumber) return 'has another reset number';
+    if (chain.pause) return 'holds it';
+    return this.#lists(this.name, chainId) ? undefined : 'cannot sign it';
+  }
+
+  #lists(member: string, chainId: string): boolean {
+    return this.status.signers === undefined || (this.#signers.get(chainId)?.includes(member) ?? false);
+  }
+}
+
+/** A member's own answer comes before one that was passed on. */
+export function witnessesOf(statuses: readonly AskedStatus[]): Map<string, Witness> {
+  const witnesses = new Map(statuses.map((status) => [status.cosigner, new Witness(status)]));
+  for (const { name, status } of statuses.flatMap(({ others = [] }) => others)) {
+    if (status?.cosigner !== name || statuses.some(({ cosigner }) => cosigner === name)) continue;
+    // A cosigner keeps the others' answers for a moment, but knows at once that a connection has ended.
+    const isGone = (teller: AskedStatus): boolean =>
+      (teller.others ?? []).some((each) => each.name === name && each.status !== undefined) &&
+      !teller.peers.some((peer) => peer.name === name && peer.connected);
+    if (!statuses.some(isGone) && (!witnesses.has(name) || !status.ready)) witnesses.set(name, new Witness(status));
+  }
+  return witnesses;
+}
