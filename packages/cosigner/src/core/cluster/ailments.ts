@@ -18,7 +18,7 @@ const RECOVERY_MS = 10_000;
 /** Twice as long as a meter remembers one bad moment. */
 const LASTING_MS = 10_000;
 /** A write that takes longer than any node waits needs no comparison. */
-const HUNG_MS = 5000;
+export const HUNG_MS = 5000;
 /** An echo is overdue after this many times the delay that costs votes: about half a block. */
 const OVERDUE_FACTOR = 3;
 
