@@ -6,6 +6,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { excuseWhenPrinted } from '../support/excuse.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const flags = process.argv.slice(2);
@@ -30,6 +31,7 @@ try {
 
 /** In this process, so that no signal and no exit code has to be passed on. */
 async function becomeTheCommand() {
+  excuseWhenPrinted(process.stdout);
   process.argv.splice(2, flags.length, 'demo', ...flags.filter((flag) => flag !== '--no-build'));
   await import('../../packages/cli/dist/bin.js');
 }

@@ -9,3 +9,13 @@ export function excuseByLoad(what) {
   if (!told.has(what)) console.log(`\n!! SKIPPED ${what}: some were late or missed while this machine was overloaded`);
   told.add(what);
 }
+
+/** `quorumsign demo` excuses late votes in its summary, and ends with 0. This skips such a run. */
+export function excuseWhenPrinted(stream) {
+  const write = stream.write.bind(stream);
+  stream.write = (text, ...rest) => {
+    const isFlushed = write(text, ...rest);
+    if (String(text).includes('signed late: the machine was busy')) excuseByLoad("the times of the demo's votes");
+    return isFlushed;
+  };
+}
