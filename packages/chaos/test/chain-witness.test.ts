@@ -56,7 +56,10 @@ describe('the commit of a height', () => {
     });
     const chain = new Chain(url, OURS);
     expect((await chain.commitOf(7)).signedMs).toBeUndefined();
-    expect(await chain.commitOf(8)).toMatchObject({ signedMs: undefined, evidence: 1 });
+    expect(await chain.commitOf(8)).toMatchObject({ signedMs: undefined, nilMs: Date.parse(time), evidence: 1 });
+    const asControl = new Chain(url, others.validator_address, OURS.toLowerCase());
+    expect((await asControl.commitOf(7)).hasControlMissed).toBe(true);
+    expect((await asControl.commitOf(8)).hasControlMissed).toBe(false);
   });
 
   it('is not taken from a node that is catching up', async () => {

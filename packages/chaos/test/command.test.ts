@@ -12,6 +12,7 @@ import { expect, it, onTestFinished } from 'vitest';
 
 const program = fileURLToPath(new URL('../bin/quorumsign-chaos.js', import.meta.url));
 const OURS = 'A'.repeat(40);
+const CONTROL = 'C'.repeat(40);
 const NAMES = ['alpha', 'beta'];
 
 /** A cosigner is down while the folder has a file of its name. @returns the address */
@@ -20,7 +21,7 @@ async function serve(folder: string): Promise<string> {
   const vote = { block_id_flag: 2, validator_address: OURS, timestamp: '2026-01-02T03:04:05Z' };
   const ofNode = () => ({
     sync_info: { latest_block_height: height++, catching_up: false },
-    signed_header: { commit: { round: 0, signatures: [vote] } },
+    signed_header: { commit: { round: 0, signatures: [vote, { ...vote, validator_address: CONTROL }] } },
     block: { evidence: { evidence: [] } },
   });
   const ofCosigner = (cosigner: string) => ({
@@ -30,7 +31,7 @@ async function serve(folder: string): Promise<string> {
     term: 1 + readdirSync(folder).length,
     threshold: 2,
     peers: NAMES.filter((name) => name !== cosigner).map((name) => ({ name, connected: true })),
-    chains: [{ address: OURS }],
+    chains: [{ address: OURS, nodes: [{ connected: cosigner === 'beta' }] }],
   });
   const server = createServer(({ url = '' }, response) => {
     const name = NAMES.find((each) => url.includes(each));
@@ -104,4 +105,29 @@ it('strikes nobody if a cosigner is not named', async () => {
 
 it('strikes nobody if the cluster signs for another validator', async () => {
   expect(await chaos(['--validator', 'B'.repeat(40)])).toEqual(failure(`--validator: expected ${OURS}`, []));
+});
+
+it('an interrupted run heals its fault', async () => {
+  const commands = ['--strike', 'touch {name}; kill -INT $PPID', '--heal', 'mv {name} {name}.{fault}'];
+  const ended = await chaos(['--scenario', 'hung-disk-serving', ...commands]);
+  expect(ended).toEqual(failure('ended by SIGINT', ['beta.hung-disk']));
+});
+
+it("tells the victim's roles, and what a lasting fault has cost", async () => {
+  const { code, output } = await chaos(['--scenario', 'slow-disk-leader', '--for', '0', '--control', CONTROL]);
+  expect(output).toMatch(/alpha leads, and serves no node.*0 missed at the onset.*the control missed 0/s);
+  expect(code).toBe(0);
+});
+
+it('does not pass with a control that never votes', async () => {
+  expect(await chaos(['--control', 'D'.repeat(40)])).toEqual(failure('!! SKIPPED', ['alpha.healed']));
+});
+
+it.each([
+  [['--control', OURS], 'another validator'],
+  [['--scenario', 'flu'], 'a name from --list'],
+  [['--scenario', 'hung-disk-leader', '--whom', 'all'], 'leave --whom out'],
+  [['--scenario', 'hung-disk-leader'], 'needs --heal'],
+])('refuses %j', async (flags, words) => {
+  expect(await chaos(flags, NAMES, false)).toEqual({ ...failure(words, []), code: 2 });
 });

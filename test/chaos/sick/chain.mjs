@@ -4,7 +4,7 @@
 // Two validators have nearly all power. One alone would decide before a small one has seen the block,
 // and that one would then only vote nil.
 
-import { readFileSync } from 'node:fs';
+import { copyFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Chain } from 'quorumsign-chaos';
 import { Net, run } from '../../support/chain/net.mjs';
@@ -16,8 +16,12 @@ const ALL = [OURS, ...LARGE, CONTROL];
 /** The votes take the rest of the second. */
 const COMMIT = '800ms';
 
-/** @param {string} program @param {string} signerAddress - where our node waits for its signer */
-export async function createChain(program, signerAddress) {
+/**
+ * @param {string} program
+ * @param {string} signerAddress - where our node waits for its signer
+ * @param {string} disk - for the control's sign state, so that it suffers too if the machine delays such disks
+ */
+export async function createChain(program, signerAddress, disk) {
   const genesis = ({ validators }) => {
     for (const at of ALL) validators[at].power = LARGE.includes(at) ? '1000000' : '1';
   };
@@ -35,6 +39,9 @@ export async function createChain(program, signerAddress) {
       'consensus.peer_gossip_sleep_duration': '50ms',
     });
   net.setSigner(OURS, signerAddress);
+  const state = join(disk, 'priv_validator_state.json');
+  copyFileSync(join(net.home(CONTROL), 'data', 'priv_validator_state.json'), state);
+  net.configure(CONTROL, { priv_validator_state_file: state });
   const control = JSON.parse(readFileSync(join(net.home(CONTROL), 'config', 'priv_validator_key.json'), 'utf8'));
   return {
     net,

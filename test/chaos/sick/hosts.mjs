@@ -1,4 +1,4 @@
-// A network namespace and a disk for each cosigner. The nodes stay in the row's own namespace.
+// A network namespace and a disk for each cosigner. The nodes have a disk too, in the row's own namespace.
 // Nothing here needs to be undone: see `first-process.sh`.
 
 import { execFile, spawn } from 'node:child_process';
@@ -32,10 +32,7 @@ export class Hosts {
 
   async start() {
     this.#router = await this.#startTool('router', this.#all.length, STATUS_PORT);
-    await Promise.all([
-      ...this.#all.map((name) => this.#connect(name)),
-      ...this.names.map((name) => this.#mount(name)),
-    ]);
+    await Promise.all([...this.#all.map((name) => this.#connect(name)), ...this.#all.map((name) => this.#mount(name))]);
   }
 
   /** In the range for benchmarks (RFC 2544). No route leads out of the row. */

@@ -20,7 +20,7 @@ const { row, signer, names, threshold, programs, directory } = JSON.parse(proces
 const hosts = new Hosts(names, programs.tools);
 await hosts.start();
 const node = `tcp://${hosts.address(NODES)}:1234`;
-const { net, chain, start } = await createChain(programs.node, node);
+const { net, chain, start } = await createChain(programs.node, node, hosts.disk(NODES));
 const cluster = new SIGNERS[signer]({ hosts, program: programs.signer, threshold });
 await cluster.split(net, node);
 const target = new SickTarget({ cluster, net, chain });
@@ -31,8 +31,11 @@ const result = await play().catch(async (error) => {
   if (target.victims.length > 0) await Promise.race([witness.begin(), sleep(5000)]);
   return { verdict: 'failed', problem: error.message };
 });
-const { victims, looks } = target;
-writeFileSync(join(directory, 'result.json'), JSON.stringify({ ...result, victims, looks, blocks: witness.blocks() }));
+const { victims, looks, wasBusy } = target;
+writeFileSync(
+  join(directory, 'result.json'),
+  JSON.stringify({ ...result, victims, looks, wasBusy, blocks: witness.blocks() }),
+);
 process.exit(0);
 
 async function play() {

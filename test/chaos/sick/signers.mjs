@@ -67,6 +67,7 @@ class Quorumsign extends HostedCluster {
     // A leader that is cut off may not know of its successor.
     const [leader] = statuses.filter(({ role }) => role === 'leader').sort((a, b) => b.term - a.term);
     const sick = new Set(statuses.flatMap(({ sick = [] }) => sick.map(({ name, cause }) => `${name}: ${cause}`)));
+    for (const { name, connected } of leader?.peers ?? []) if (!connected) sick.add(`${name}: not connected`);
     const isConnected = ({ connected }) => connected;
     const ready = statuses.filter(({ ready, peers }) => ready && peers.every(isConnected));
     return {

@@ -37,6 +37,7 @@ export function linesOf(result) {
     blocks.length > 0 && `from height ${blocks[0].height}: ${blocks.map(markOf).join('')}`,
     ...doubled,
     problem,
+    verdict === 'failed' && result.wasBusy && 'this machine was overloaded: run the row again alone',
     logs && `logs: ${logs}`,
   ]
     .filter(Boolean)

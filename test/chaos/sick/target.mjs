@@ -1,7 +1,7 @@
 // A cluster on its hosts as a target of the engine. It arranges who leads, and keeps what the cosigners
 // say of themselves.
 
-import { sleep } from '../../support/patience.mjs';
+import { isBusy, sleep } from '../../support/patience.mjs';
 import { FAULTS } from './faults.mjs';
 
 /** Longer than a block, so that Horcrux's counters rise between two looks. */
@@ -17,6 +17,8 @@ export class SickTarget {
   victims = [];
   /** From the last one before the strike on. @type {import('./signers.mjs').Look[]} */
   looks = [];
+  /** A hint for the reader. It excuses nothing. */
+  wasBusy = false;
   #cluster;
   #net;
   #chain;
@@ -91,6 +93,7 @@ export class SickTarget {
     if (ended.length + this.#net.ended.length > 0) throw new Error([...ended, ...this.#net.ended].join(', '));
     const look = await this.#cluster.look();
     if (JSON.stringify(look) !== JSON.stringify(this.looks.at(-1))) note(JSON.stringify(look));
+    this.wasBusy ||= this.victims.length > 0 && isBusy();
     this.looks.push(look);
     return look;
   }
