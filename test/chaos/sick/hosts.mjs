@@ -3,7 +3,7 @@
 
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -13,6 +13,7 @@ export const NODES = 'nodes';
 /** No fault of a link touches this port. */
 export const STATUS_PORT = 7080;
 const SLOW_WRITE_MS = 700;
+const DISK_BYTES = 2 ** 31;
 
 /** @param {string[]} command */
 export const execute = (...command) => promisify(execFile)(command[0], command.slice(1));
@@ -30,9 +31,13 @@ export class Hosts {
     this.#tools = tools;
   }
 
-  async start() {
+  /** @param {boolean} canBeSlow - such disks cost each write several process switches, so only some rows have them */
+  async start(canBeSlow) {
     this.#router = await this.#startTool('router', this.#all.length, STATUS_PORT);
-    await Promise.all([...this.#all.map((name) => this.#connect(name)), ...this.#all.map((name) => this.#mount(name))]);
+    await Promise.all([
+      ...this.#all.map((name) => this.#connect(name)),
+      ...this.#all.map((name) => this.#mount(name, canBeSlow)),
+    ]);
   }
 
   /** In the range for benchmarks (RFC 2544). No route leads out of the row. */
@@ -82,17 +87,21 @@ export class Hosts {
     await execute(...this.on(name), 'ip', 'link', 'set', device, 'up');
   }
 
-  async #mount(name) {
+  async #mount(name, canBeSlow) {
     const image = join(tmpdir(), `${name}.image`);
     writeFileSync(image, '');
     mkdirSync(this.disk(name));
-    this.#disks.set(name, await this.#startTool('disk', image, SLOW_WRITE_MS));
+    if (canBeSlow) this.#disks.set(name, await this.#startTool('disk', image, SLOW_WRITE_MS));
+    else truncateSync(image, DISK_BYTES);
     await execute('mkfs.ext4', '-q', '-N', '1024', '-O', '^has_journal,^resize_inode', '-E', 'nodiscard', image);
     await execute('mount', '-t', 'ext4', '-o', 'loop,noinit_itable', image, this.disk(name));
   }
 
   async #startTool(tool, ...args) {
-    const child = spawn(join(this.#tools, tool), args.map(String), { stdio: ['pipe', 'pipe', 'inherit'] });
+    // The tools stand for hardware, which does not wait for a CPU.
+    const child = spawn('nice', ['-n', '-15', join(this.#tools, tool), ...args.map(String)], {
+      stdio: ['pipe', 'pipe', 'inherit'],
+    });
     child.once('exit', (code, signal) => {
       throw new Error(`the ${tool} has ended with ${code ?? signal}`);
     });

@@ -18,7 +18,7 @@ process.stdin.resume().once('end', () => process.exit(1));
 
 const { row, signer, names, threshold, programs, directory } = JSON.parse(process.argv[2]);
 const hosts = new Hosts(names, programs.tools);
-await hosts.start();
+await hosts.start([row.fault, row.also?.fault].includes('slow-disk'));
 const node = `tcp://${hosts.address(NODES)}:1234`;
 const { net, chain, start } = await createChain(programs.node, node, hosts.disk(NODES));
 const cluster = new SIGNERS[signer]({ hosts, program: programs.signer, threshold });
