@@ -20,6 +20,7 @@ function scheduled(everyMs: (name: string) => number | undefined = () => 30 * DA
   const clock = { days: 0, minutes: 0 };
   const log: string[] = [];
   const say = (fields: object, text?: string) => log.push(`${text} ${JSON.stringify(fields)}`);
+  const sick = [];
   const aside = new Set<string>();
   const waits = new Map<string, string>();
   const command = async (name: string, run: (core: ReturnType<EpochCluster['core']>) => string | undefined) => {
@@ -33,7 +34,7 @@ function scheduled(everyMs: (name: string) => number | undefined = () => 30 * DA
       nowMs: () => clock.minutes * 60_000,
       wallMs: () => START_MS + clock.days * DAY_MS,
       cosigner: {
-        epochStatus: () => ({ ...cluster.core(name).status(), begunMs: START_MS }),
+        epochStatus: () => ({ ...cluster.core(name).status(), begunMs: START_MS, sick }),
         authoriseChange: (change) => command(name, (core) => core.changeEpoch(change, () => {})),
         withdrawFromChange: () => command(name, (core) => core.withdrawFromChange(() => {})),
         assertNoKeyAside: async () => {
@@ -57,7 +58,7 @@ function scheduled(everyMs: (name: string) => number | undefined = () => 30 * DA
       cluster.run(200);
     }
   };
-  return { cluster, clock, look, log, aside, waits };
+  return { cluster, clock, look, log, aside, waits, sick };
 }
 
 it('all cosigners are in the next epoch with new shares when the interval is over, and not before', async () => {
@@ -163,6 +164,16 @@ describe('a refresh that is held up says so in the log', () => {
     await look();
     expect(log.join('\n')).toMatch(/given up.*"missing":\["c"\].*chain-2/);
     expect(cluster.epochs()).toEqual([1, 1, 1]);
+  });
+
+  it('when the disk of a cosigner hangs', async () => {
+    const { cluster, clock, look, log, sick } = scheduled();
+    sick.push({ name: 'c', cause: 'disk', delayMs: 60_000 });
+    clock.days = 30;
+    await look();
+    clock.minutes = 1;
+    await look();
+    expect([cluster.epochs(), log]).toEqual([[1, 1, 1], [expect.stringContaining('waits for c')]]);
   });
 
   it('when a cosigner is away for longer than a restart takes', async () => {

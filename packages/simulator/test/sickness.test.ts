@@ -35,3 +35,14 @@ it.each([61, 312])('a node leaves a cosigner whose links stall, before any verdi
   const { tally } = await runPlan(drawPlan(seed, { sick: 1, curve: 'fast' }));
   expect(Object.keys(tally ?? {})).toEqual([expect.stringMatching(/^lossy cost [012]$/)]);
 });
+
+it('a healthy cluster with round trips of 180 ms keeps its node', async () => {
+  const drawn = drawPlan(1, { sick: 1, size: [3, 2], curve: 'fast' });
+  const network = { ...drawn.network, latencyMs: 90 };
+  const plan = { ...drawn, network, blockMs: 6000, durationMs: 60_000, sickness: { atMs: 6500, illnesses: [] } };
+  const served = new Set<string>();
+  await runPlan(plan, (event) => {
+    if (event.kind === 'asked' && event.node === 'steady-node') served.add(event.cosigner);
+  });
+  expect(served.size).toBe(1);
+});

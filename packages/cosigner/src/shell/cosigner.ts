@@ -10,6 +10,7 @@ import type { PeerConnection } from '@quorumsign/peer';
 import type { Logger } from '@quorumsign/runtime';
 import { nextKeyId } from '@quorumsign/sign-state';
 import { type DurableLog, openStore } from '@quorumsign/store';
+import { HUNG_MS } from '../core/cluster/ailments.js';
 import { mismatchProblem } from '../core/lives/mismatch-problem.js';
 import type { Order, OrderOutcome } from '../core/permission/orders.js';
 import { safetyMargin } from '../core/safety-margin.js';
@@ -228,7 +229,9 @@ class CosignerShell implements Cosigner {
     await this.#peers.transport.stop();
     // Frames that still wait must not write to a store that is closed.
     this.#core.input(() => {});
-    await this.#log.close();
+    const text = 'the stop waits for the disk. This cosigner has left its nodes and peers, and it is safe to kill it';
+    const timer = setTimeout(() => this.#logger.warn({}, text), HUNG_MS);
+    await this.#log.close().finally(() => clearTimeout(timer));
   }
 
   status(): CosignerStatus {
@@ -301,6 +304,7 @@ class CosignerShell implements Cosigner {
     added: readonly SharedChain[],
     blame?: (chainId: string) => void,
   ): Promise<string[]> {
+    if (this.#stopped) throw new Error('this cosigner is stopping. It reads its files again at its next start');
     const before = this.#config;
     const notes: string[] = [];
     this.#reloadNotes = notes;

@@ -12,6 +12,7 @@
  */
 
 import type { Logger } from '@quorumsign/runtime';
+import { HUNG_MS } from '../core/cluster/ailments.js';
 import type { EpochedStatus } from '../epochs/epoched-types.js';
 import type { NamedChange } from '../epochs/planning/epoch-change.js';
 import type { EpochChange } from '../gen/cosigner/cosigner.js';
@@ -147,9 +148,11 @@ export class ScheduledRefresh {
     const ageMs = Math.max(0, this.#deps.wallMs() - begunMs);
     const gone = pooledRecovery?.gone ?? [];
     const proposed = proposals.find((named) => !this.#failed.ids.has(named.id) && isPermitted(named.change, status));
+    const isHung = (member: string): boolean =>
+      (status.sick ?? []).some(({ name, delayMs }) => name === member && delayMs >= HUNG_MS);
     const away = members
       .map(({ name }) => name)
-      .filter((name) => name !== this.#deps.name && !connected.includes(name));
+      .filter((name) => (name !== this.#deps.name && !connected.includes(name)) || isHung(name));
     const isAsked = canFollow && proposed !== undefined && ageMs >= EARLY * everyMs;
     const waitsFor = this.#deps.refreshWaitsFor?.();
     if (isAsked) await (waitsFor === undefined ? this.#join(proposed) : this.#holdUp(waitsFor, 0));

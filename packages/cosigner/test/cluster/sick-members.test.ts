@@ -138,3 +138,27 @@ it('a cosigner that starts alone writes nothing, so an old disk cannot catch up 
   cluster.run(20_000);
   expect(status(first).position.batches).toBe(batches);
 });
+
+it('a sick leader gives way although one of the healthy members has an older release', async () => {
+  const { cluster, leader, first, blocks } = await voting('c3');
+  cluster.slowDisks.set(leader, 700);
+  expect(blocks(first, 6)).toMatch(/^s{1,2}\.+$/);
+});
+
+it('the lead is not handed to a member that stays sick', async () => {
+  const { cluster, leader, first, blocks } = await voting();
+  cluster.slowDisks.set(first, HANGS_MS);
+  blocks(leader, 13);
+  expect(cluster.core(leader).transferLeadership(first)).toContain(`${first} is sick (disk)`);
+});
+
+it('a new sickness begins with the short pauses again', async () => {
+  const { cluster, leader, blocks } = await voting();
+  for (const _ of [1, 2]) {
+    cluster.slowDisks.set(leader, 700);
+    blocks(leader, 12);
+    cluster.slowDisks.clear();
+    blocks(leader, 70);
+  }
+  expect(cluster.member(leader).passed).toHaveLength(6);
+});

@@ -25,7 +25,7 @@ const LOADED_SIGNATURES = 250;
 
 export interface CheckupDeps {
   readonly options: Pick<CoreOptions, 'members' | 'electionMs' | 'deadlineMs'>;
-  readonly view: Pick<ClusterView, 'judge' | 'allHave'>;
+  readonly view: Pick<ClusterView, 'judge' | 'allHave' | 'unmeasured'>;
   readonly vitals: Vitals;
   readonly chains: ReadonlyMap<string, unknown>;
   nowMs(): number;
@@ -68,13 +68,14 @@ export class Checkup {
     if (vitals.diskIdleMs >= PROBE_MS) probeDisk();
     const pulsing = options.members.flatMap(({ name, identifier }) => (view.allHave(PULSES, [identifier]) ? name : []));
     const withholds = this.#deps.withholds();
-    vitals.beat(pulsing.filter(isConnected), withholds, this.#deps.nodeWaitsMs());
+    const slowMs = this.#blockTimes.slowMs(nowMs);
+    const [peers, unmeasured] = [pulsing.filter(isConnected), view.unmeasured().length];
+    vitals.beat({ peers, unmeasured, withholds, slowMs, nodeWaitsMs: this.#deps.nodeWaitsMs() });
     // Members judge a racing node differently, and it must not get a more lenient leader by waiting. An
     // older release does not say why a request waits.
     const leader = pulsing.find(
       (name) => name === this.#deps.leader() && !withholds && !vitals.pulseOf(name)?.withholds,
     );
-    const slowMs = this.#blockTimes.slowMs(nowMs);
     view.judge({
       slowMs,
       unheardMs: vitals.unheardMs,

@@ -10,7 +10,7 @@ import type { CurrentLife, CurrentLives, Frame, ServedChainIds } from '../../gen
 import type { OwnLives } from '../lives/own-lives.js';
 import type { Ailment, CoreChain, CoreOptions, LifeMismatch, Priority, SickMember, Signers } from '../types.js';
 import { Ailments, type Circumstances, HUNG_MS } from './ailments.js';
-import { ALL_FEATURES } from './features.js';
+import { ALL_FEATURES, PULSES } from './features.js';
 import type { Delays } from './vitals.js';
 
 /** A member is near the nodes for this long after one of its nodes has asked. */
@@ -93,6 +93,7 @@ export class ClusterView {
     this.#names = options.members.map(({ name }) => name);
     this.#ailments = new Ailments({
       ...deps,
+      unmeasured: () => this.unmeasured(),
       delays: (name) => (this.#takesPart(name) ? deps.delays(name) : undefined),
     });
     this.ownFeatures = options.features ?? ALL_FEATURES;
@@ -167,6 +168,17 @@ export class ClusterView {
   /** Decides anew which members are sick. */
   judge(circumstances: Circumstances): void {
     this.#ailments.judge(circumstances);
+  }
+
+  /** The peers that take part, and whose release sends no pulses. */
+  unmeasured(): string[] {
+    return this.#names.filter(
+      (name) =>
+        name !== this.#self &&
+        !((this.#records.get(name)?.features ?? 0) & PULSES) &&
+        this.#takesPart(name) &&
+        this.#deps.delays(name) === undefined,
+    );
   }
 
   ailment(member: string): Ailment | undefined {

@@ -133,6 +133,8 @@ export class LeaderPolicy {
    */
   handOver(to: string | undefined): string | undefined {
     const { options, view, log, beforeHandOver } = this.#deps;
+    if (to !== undefined && view.sick().some(({ name, lasting, needed }) => name === to && lasting && !needed))
+      return `${to} is sick (${view.ailment(to)?.cause}), and would give the lead back. See quorumsign status`;
     const best = bestOf(rank(view).filter(({ name }) => name !== options.name)).map(({ name }) => name);
     beforeHandOver();
     const problem = log.transferLeadership(to, best.length === 0 ? undefined : best);

@@ -26,6 +26,18 @@ export interface VitalsDeps {
   nowMs(): number;
 }
 
+export interface Beat {
+  /** The connected peers that take pulses. */
+  readonly peers: readonly string[];
+  /** How many others are connected. Their release measures nothing, so they are taken to be quick. */
+  readonly unmeasured: number;
+  readonly withholds: boolean;
+  /** The longest wait of a node here. */
+  readonly nodeWaitsMs: number;
+  /** The delay that costs votes. */
+  readonly slowMs: number;
+}
+
 interface Link {
   readonly roundTrips: DelayMeter;
   sentMs: number;
@@ -45,6 +57,7 @@ export class Vitals {
   readonly #roundTrips = new Map<string, DelayMeter>();
   readonly #writes: { readonly ticket: bigint; readonly awakeMs: number }[] = [];
   #own: Delays = { diskMs: 0, cpuMs: 0, linkMs: undefined, latestMs: 0 };
+  #last: Pick<Beat, 'unmeasured' | 'slowMs'> = { unmeasured: 0, slowMs: SLOW_MS_MIN };
   #ranMs: number;
   #stalledMs = 0;
   #syncedMs: number;
@@ -107,14 +120,14 @@ export class Vitals {
     if (pulse.echoMs === undefined) return;
     const tookMs = Math.max(0, (nowMs - pulse.echoMs) | 0);
     link.roundTrips.add(tookMs, nowMs);
-    if (tookMs < SLOW_MS_MIN) link.awaitedMs = undefined;
+    if (tookMs < this.#last.slowMs) link.awaitedMs = undefined;
   }
 
   /** For how long fewer than t − 1 peers have echoed quickly. The meters learn of a lost packet only afterwards. */
   get unheardMs(): number {
     const awakeMs = this.awakeMs();
     const waitsMs = [...this.#links.values()].map(({ awaitedMs = awakeMs }) => awakeMs - awaitedMs);
-    return waitsMs.sort((a, b) => a - b)[this.#deps.options.threshold - 2] ?? 0;
+    return this.#forThreshold(waitsMs) ?? 0;
   }
 
   disconnected(peer: string): void {
@@ -131,8 +144,10 @@ export class Vitals {
     return heard !== undefined && this.#deps.nowMs() - heard.atMs < STALE_MS ? heard.pulse : undefined;
   }
 
-  /** Reads the meters, and sends the pulses that are due. @param nodeWaitsMs - the longest wait of a node here */
-  beat(peers: readonly string[], withholds: boolean, nodeWaitsMs: number = 0): void {
+  /** Reads the meters, and sends the pulses that are due. */
+  beat(beat: Beat): void {
+    this.#last = beat;
+    const { peers, withholds, nodeWaitsMs } = beat;
     const { outbox } = this.#deps;
     const nowMs = this.#deps.nowMs();
     const links = [...this.#links.values()];
@@ -174,9 +189,17 @@ export class Vitals {
 
   /** How long the shares of the t − 1 quickest peers would take. So one bad link blames neither end. */
   #sharesMs(read: (roundTrips: DelayMeter) => number): number | undefined {
-    return [...this.#links.values()]
-      .flatMap(({ roundTrips, heard }) => (heard ? read(roundTrips) + heard.pulse.diskMs : []))
-      .sort((a, b) => a - b)[this.#deps.options.threshold - 2];
+    return this.#forThreshold(
+      [...this.#links.values()].flatMap(({ roundTrips, heard }) =>
+        heard ? read(roundTrips) + heard.pulse.diskMs : [],
+      ),
+    );
+  }
+
+  /** The longest of the t − 1 shortest delays of peers. */
+  #forThreshold(delaysMs: number[]): number | undefined {
+    const needed = this.#deps.options.threshold - 1 - this.#last.unmeasured;
+    return needed <= 0 ? 0 : delaysMs.sort((a, b) => a - b)[needed - 1];
   }
 
   #link(peer: string): Link {

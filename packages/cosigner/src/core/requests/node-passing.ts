@@ -15,6 +15,8 @@ const AGAIN_MS: readonly number[] = [2000, 15_000, 120_000];
 const AGAIN_MS_MAX = 600_000;
 /** A node that has not asked for this long has another cosigner. */
 const TAKEN_MS = 30_000;
+/** If this cosigner is well so long after its last try, a new sickness begins with the short pauses. */
+const WELL_MS = 60_000;
 /** A node's own timeout. */
 const WAIT_MS_MAX = 5000;
 /** So many of the last heights that were signed promptly must be missed. */
@@ -66,6 +68,8 @@ export class NodePassing {
     const node: Node =
       known && askedMs - known.askedMs < TAKEN_MS ? known : { chainId, name, askedMs, prompt: [], tries: new Map() };
     node.askedMs = askedMs;
+    const passedMs = node.tries.get('sick')?.atMs ?? askedMs;
+    if (askedMs - passedMs >= WELL_MS && !this.#view.isSidelined(this.#self)) node.tries.delete('sick');
     this.#nodes.set(key, node);
     this.#waiting.add(node);
     return (isSigned, atMs) => {
