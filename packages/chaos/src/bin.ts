@@ -45,7 +45,7 @@ const program = new Command('quorumsign-chaos')
   .option('--go-on', 'also after a missed block', false)
   .option(
     '--scenario <name>',
-    'a lasting fault, which may cost 2 blocks at its onset: one round of 60 s, with {fault} in the commands',
+    'chooses the victim of a lasting fault, which your --strike makes: one round of 60 s, with 2 misses allowed at its onset',
   )
   .option('--control <address>', 'another validator; a block that it misses too is counted apart')
   .option('--list', 'prints the scenarios')

@@ -100,6 +100,14 @@ describe('after an upgrade', () => {
     expect(cluster.told.at(-1)).toBe('every cosigner here runs the new version; replaced: 3');
   });
 
+  it('a needed pod that only Kubernetes cannot reach is left alone', async () => {
+    const cluster = new FakeCluster();
+    cluster.broken = ['old', 'new'].flatMap((revision) => ['alpha', 'gamma'].map((name) => ({ name, revision })));
+    cluster.silent = 'alpha';
+    await expect(cluster.rollout()).rejects.toThrow('No other cosigner was touched');
+    expect(cluster.evicted).not.toContain('alpha');
+  });
+
   it('the pod that is not ready is replaced first', async () => {
     const cluster = new FakeCluster();
     cluster.broken = [{ name: 'gamma', revision: 'old' }];

@@ -117,6 +117,11 @@ it('a sick member itself may stop, and goes first', () => {
   ]);
 });
 
+it('a hung member may stop although nobody is ready', () => {
+  const statuses = cluster({ a: HUNG, b: HUNG }).map((each) => ({ ...each, ready: false }));
+  expect([mayStop('a', statuses).may, mayStop('c', statuses).may]).toEqual([true, false]);
+});
+
 it('a slow member stays for a chain that is signed only with its help', () => {
   expect(mayStop('a', cluster({ a: { diskMs: 700 } }))).toEqual(YES);
   expect(mayStop('a', cluster({ a: { diskMs: 700 }, c: { lacks: true } }))).toMatchObject({ chainId: 'y' });
@@ -125,6 +130,7 @@ it('a slow member stays for a chain that is signed only with its help', () => {
 it('a member that is merely far away does not block a rollout for ever', () => {
   const far = cluster({ c: { linkMs: 300 } });
   expect([far[0].sick, mayStop('a', far)]).toMatchObject([[{ name: 'c', cause: 'link' }], YES]);
+  expect(mayStop('a', far)).toHaveProperty('warnings', [expect.stringContaining('c is 300 ms away')]);
   expect(mayStop('a', cluster({ c: { linkMs: 1001 } }))).toMatchObject({ waitsFor: ['c'] });
 });
 
@@ -163,8 +169,10 @@ it('cosigners of 0.3.0 get an answer too', () => {
       const mixed = now.map((each) =>
         old.includes(each.cosigner) ? { ...each, sick: undefined, signers: undefined } : each,
       );
-      for (const name of 'abc') expect(mayStop(name, mixed)).toEqual(mayStop(name, now));
+      for (const name of 'abc') expect(mayStop(name, mixed)).toMatchObject(mayStop(name, now));
     }
+  const old = cluster().map((each) => ({ ...each, signers: undefined }));
+  expect(mayStop('a', old)).toHaveProperty('warnings.0', expect.stringContaining('b has an older release'));
 });
 
 it('apply, rollout and may-stop agree', { timeout: 120_000 }, async () => {

@@ -11,7 +11,7 @@ import { type AskedStatus, type Witness, witnessesOf } from './witness.js';
 export type StopCode = 'NO_MEMBER' | 'NONE_READY' | 'PARTIAL_VIEW' | 'NO_SPARE' | 'TOO_FEW' | 'CHAIN_NEEDS_IT';
 
 export type StopVerdict =
-  | { readonly may: true }
+  | { readonly may: true; readonly warnings?: string[] }
   | {
       readonly may: false;
       readonly code: StopCode;
@@ -37,6 +37,8 @@ export function mayStop(name: string, statuses: readonly AskedStatus[]): StopVer
   if (own === undefined && !members.includes(name)) return no('NO_MEMBER', `the members are ${members.join(', ')}`);
   // A newcomer has no key share yet.
   if (own?.status.epoch === 0) return { may: true };
+  // It gives no share, so nothing gets worse, even if no cosigner is ready.
+  if (own?.isSick && own.status.signers?.groups.every((group) => !group.members.includes(name))) return { may: true };
 
   const others = members.filter((each) => each !== name);
   const unfit = unfitAmong(others, witnesses, epoch);
@@ -61,7 +63,19 @@ export function mayStop(name: string, statuses: readonly AskedStatus[]): StopVer
     if (others.length - lacking.size < threshold)
       return { ...no('CHAIN_NEEDS_IT', `${chainId} needs ${threshold} healthy others`, lacking), chainId };
   }
-  return { may: true };
+  const standIns = all.filter((each) => others.includes(each.name) && !unfit.has(each.name));
+  const warnings = standIns.flatMap((each) => doubtOf(each) ?? []);
+  return warnings.length > 0 && standIns.length - warnings.length < threshold ? { may: true, warnings } : { may: true };
+}
+
+/** No wait would end these doubts, so they refuse no stop. */
+function doubtOf({ name, status }: Witness): string | undefined {
+  if (status.signers === undefined)
+    return `${name} has an older release, which does not notice if its disk hangs. quorumsign doctor on that machine tries a write`;
+  const far = status.sick?.find((each) => each.name === name);
+  return (
+    far && `${name} is ${far.delayMs} ms away, and each vote will wait for it. A quick chain can miss blocks meanwhile`
+  );
 }
 
 /**

@@ -20,7 +20,9 @@ export async function askMayStop(
   context: CommandContext,
 ): Promise<ExitCode> {
   const json = await verdictOf(flags, options, context);
-  const text = json.may ? `${json.cosigner} may stop` : `Do not stop ${json.cosigner}: ${json.reason}`;
+  const text = json.may
+    ? [`${json.cosigner} may stop`, ...(json.warnings ?? [])].join('\n!! ')
+    : `Do not stop ${json.cosigner}: ${json.reason}`;
   printAnswer(context, { output: flags.json ? 'json' : options.output }, { json, text });
   if (json.may) return EXIT_OK;
   return json.code === 'NO_MEMBER' ? EXIT_USAGE : EXIT_SAFETY;

@@ -65,7 +65,13 @@ function replaceNext(options: RolloutOptions): Promise<string | undefined> {
     const verdict = mayStop(next.cosigner, scene.statuses);
     // Unless it is sick, a cosigner that stays unready signs nothing. Perhaps the new version lets it start.
     const own = scene.statuses.find(({ cosigner }) => cosigner === next.cosigner);
-    const isDown = !next.isReady && !own?.ready && !own?.sick?.some(({ name }) => name === next.cosigner);
+    // Kubernetes may have lost touch with a pod that still signs with its peers.
+    const maySign = own
+      ? own.ready || own.sick?.some(({ name }) => name === next.cosigner)
+      : scene.statuses.some(
+          ({ ready, peers }) => ready && peers.some(({ name, connected }) => name === next.cosigner && connected),
+        );
+    const isDown = !next.isReady && !maySign;
     down = !isDown ? undefined : down?.pod === next.name ? down : { pod: next.name, sinceMs: nowMs() };
     const staysDown = down !== undefined && nowMs() - down.sinceMs >= SETTLE_MS;
     // A version that does not start should cost one pod, also where the cluster could spare more.
@@ -77,6 +83,7 @@ function replaceNext(options: RolloutOptions): Promise<string | undefined> {
     if (!(await api.evict(next))) return { missing: `room in the disruption budget for ${next.cosigner}` };
     if (!verdict.may)
       tell(`${next.cosigner}: no wait would help, because ${staysDown ? 'it stays down' : verdict.reason}`);
+    else for (const warning of verdict.warnings ?? []) tell(`!! ${warning}`);
     return { found: next.cosigner };
   });
 }

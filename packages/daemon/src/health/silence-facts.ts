@@ -12,6 +12,8 @@ import { MarkRises } from './mark-rises.js';
 import { RequestRecord } from './request-record.js';
 import { hasUnheardPeer } from './unheard.js';
 
+/** The members that do not answer are enough to sign. */
+const CUT_OFF = 'The others may sign without this cosigner, so run quorumsign status there too. It is not ready';
 /** A ready cosigner waits this long for enough answers, before it judges without them. */
 const HEARING_MS = 10_000;
 const FLOOR_ROUND = floorMark(0n, '', 0).round;
@@ -123,7 +125,12 @@ export class SilenceFacts {
       quietMs: this.marks.quietMs(nowMs) ?? waitedMs,
       reports,
       members: own.peers.length + 1,
-      unready: canSign ? undefined : { forMs, reason: `No cosigner is ready: ${own.unready}` },
+      unready: canSign
+        ? undefined
+        : {
+            forMs,
+            reason: `${others.length >= own.peers.length + 1 - own.threshold ? 'No cosigner is ready' : CUT_OFF}: ${own.unready}`,
+          },
       unservedMs: this.#unservedSinceMs === undefined ? 0 : Math.max(1, nowMs - this.#unservedSinceMs),
     });
     this.#verdict = verdict && { verdict, atMs: nowMs, wasReady: canSign };
