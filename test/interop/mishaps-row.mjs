@@ -126,7 +126,8 @@ async function openBackup(cluster, chainId) {
   await cluster.must('alpha', 'config', 'reload');
   cpSync(cluster.home('gamma'), oldHome(cluster), { recursive: true, filter: (path) => !path.endsWith('.sock') });
   const epoch = await refreshShares(cluster);
-  const isOnlyNew = (name) => sharesOf(cluster, name).every((each) => each.startsWith(`${epoch}-`));
+  const isOnlyNew = (name) =>
+    sharesOf(cluster, name).every((each) => each.startsWith(`${epoch}-`) || each.startsWith('sealed-seed-'));
   await cluster.until(() => cluster.names.every(isOnlyNew), 'the old shares to be destroyed');
   const [folder] = sharesOf(cluster, 'alpha');
   const open = (name) => age('age', '-d', '-i', key, join(cluster.home(name), 'shares', folder, `${chainId}.age`));

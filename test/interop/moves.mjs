@@ -4,6 +4,7 @@
 import { install } from '../support/chain/nodes.mjs';
 import { generated } from './generated-row.mjs';
 import { isolated, noIsolation } from './isolated.mjs';
+import { toKeyFile } from './leave-rows.mjs';
 import { runRows } from './run-rows.mjs';
 import { afterOutage, fromKeyFile, fromTmkms } from './standby-rows.mjs';
 import { haltedKeyFile, haltedTmkms, rolledBack } from './state-rows.mjs';
@@ -89,6 +90,19 @@ await runRows([
     transport: 'tcp, pause, tmkms',
     lacking: () => install(TMKMS).reason,
     run: (each) => rolledBack({ ...each, tmkms: install(TMKMS).program }),
+  },
+  {
+    ...ON,
+    name: 'a validator with vote extensions leaves to a plain node',
+    transport: 'tcp, to a key file',
+    run: toKeyFile,
+  },
+  {
+    ...ON,
+    name: 'a validator with vote extensions leaves to Horcrux',
+    transport: 'tcp, to Horcrux',
+    lacking: () => noIsolation() ?? install(HORCRUX).reason,
+    run: (each) => isolated('./leave-rows.mjs', 'toHorcrux', { ...each, horcrux: install(HORCRUX).program }),
   },
   together(2, ['alpha', 'beta', 'gamma']),
   together(3, ['alpha', 'beta', 'gamma', 'delta', 'epsilon']),

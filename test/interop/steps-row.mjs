@@ -197,7 +197,8 @@ class Trial {
     const isDone = async (name) => {
       if (name === this.#leaver) return !cluster.processes.has(name);
       const status = await cluster.status(name);
-      const isClean = sharesOf(cluster, name).join() === `${proposed.epoch}-${proposed.id.slice(0, 16)}`;
+      const epochs = sharesOf(cluster, name).filter((each) => !each.startsWith('sealed-seed-'));
+      const isClean = epochs.join() === `${proposed.epoch}-${proposed.id.slice(0, 16)}`;
       return status?.epoch === proposed.epoch && status.ready && isClean;
     };
     return (await Promise.all(cluster.names.map(isDone))).every(Boolean);

@@ -48,7 +48,7 @@ export function throughTmkms({ program, tmkms, keep }) {
   });
 }
 
-/** Back to one signer, steps 1 to 5. */
+/** Back to one signer, steps 4 to 7. */
 async function backToTmkms({ net, cluster, move, tmkms, lock, node }) {
   await changeMembers(cluster, { flags: ['--remove', 'beta', '--remove', 'gamma', '--threshold', '1'] });
   await move.signedByUs('during and after the change to alpha alone');

@@ -33,7 +33,8 @@ const filesOf = (name, pattern) =>
     .map((file) => join(cluster.home(name), 'shares', file));
 // Not `filesOf`: a directory may vanish while it is read.
 const hasOneEpoch = (name) =>
-  readdirSync(join(cluster.home(name), 'shares')).filter((entry) => entry !== 'home.key').length === 1;
+  readdirSync(join(cluster.home(name), 'shares')).filter((entry) => !/^(home\.key|sealed-seed-)/.test(entry)).length ===
+  1;
 
 let isVoting = true;
 async function vote() {

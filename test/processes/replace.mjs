@@ -128,7 +128,7 @@ async function addChain() {
 function oldShares() {
   return cluster.names.flatMap((name) =>
     readdirSync(join(cluster.home(name), 'shares'))
-      .filter((each) => !each.startsWith('7-'))
+      .filter((each) => !/^(7|sealed-seed)-/.test(each))
       .map((each) => `${name}/${each}`),
   );
 }

@@ -151,8 +151,8 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
   );
   verb(state, 'export', 'what was signed of a chain, for another signer; on the last cosigner, stopped')
     .argument('<chain-id>', 'the chain')
-    .addOption(option('--to <signer>', 'who reads it').choices(['tmkms', 'cometbft']).makeOptionMandatory())
-    .action(async (chainId: string, { to }: { to: 'tmkms' | 'cometbft' }, command: Command) =>
+    .addOption(option('--to <signer>', 'who reads it').choices(['tmkms', 'cometbft', 'horcrux']).makeOptionMandatory())
+    .action(async (chainId: string, { to }: { to: 'tmkms' | 'cometbft' | 'horcrux' }, command: Command) =>
       stateExport(chainId, to, globals(command), context),
     );
   verb(state, 'allow-jump', 'tell the running cosigner how high a chain really is')
@@ -284,7 +284,9 @@ function nameOf(command: Command): string {
 function addClusterCreate(command: Command, option: (flags: string, description: string) => Option): Command {
   return command
     .addOption(option('--chain-id <id>', 'chain to sign for'))
-    .addOption(listOption('--chains <file>', 'instead: many chains, as a list in YAML or a tmkms.toml; repeatable'))
+    .addOption(
+      listOption('--chains <file>', 'instead: many chains, as a list in YAML, a tmkms.toml or a kms.yaml; repeatable'),
+    )
     .option('--tmkms-dir <dir>', 'the working directory of tmkms, where relative paths in a tmkms.toml start')
     .addOption(option('--cluster <name>', 'name in every certificate and handshake; default the chain id'))
     .addOption(option('--threshold <t>', 'cosigners needed for a signature; above half'))

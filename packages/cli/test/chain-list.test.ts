@@ -1,4 +1,4 @@
-import { cp, mkdtemp, readdir, readFile, rm, utimes, writeFile } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, readdir, readFile, rm, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { chainCountNotes, loadConfig, openFilesWarnings } from '@quorumsign/home';
@@ -161,4 +161,70 @@ describe('--chains', () => {
 it('only the step past the chains of the previous release says once that there is no way back', () => {
   expect([chainCountNotes(256), chainCountNotes(258, 257)]).toEqual([[], []]);
   expect(chainCountNotes(257, 256)).toEqual([expect.stringContaining('cannot go back')]);
+});
+
+describe('a kms.yaml of cosmos/kms', () => {
+  const YAML = `chains:
+  - id: one
+  - { id: two, state_file: two.json }
+validators:
+  - { chain_id: one, addr: "tcp://127.0.0.1:26659", identity_key: identity.json }
+keys:
+  - { chain_ids: [one], key_file: ../key.json }
+  - { chain_ids: [two], backend: file, algorithm: ed25519, key_file: raw.key }
+`;
+  async function create(text: string, ...flags: string[]): ReturnType<typeof quorumsign> {
+    await rm(at('from-kms'), { recursive: true, force: true });
+    await mkdir(at('kms', 'state'), { recursive: true });
+    const state = (height: string): string => JSON.stringify({ height, round: 0, step: 3 });
+    const raw = JSON.parse(await readFile(at('key.json'), 'utf8')).priv_key.value;
+    const files = {
+      'kms.yaml': text,
+      'raw.key': raw,
+      'state/one.json': state('70'),
+      'two.json': state('90'),
+      'old.json': state('5'),
+    };
+    for (const [name, content] of Object.entries(files)) await writeFile(at('kms', name), content, { mode: 0o600 });
+    await utimes(at('kms', 'old.json'), 0, 0);
+    return await quorumsign(
+      ...CREATE,
+      '--chains',
+      at('kms', 'kms.yaml'),
+      '--plaintext-shares',
+      '--out',
+      at('from-kms'),
+      ...flags,
+    );
+  }
+  const home = at('from-kms', 'alpha');
+
+  it('gives the keys with their seeds, the floors and the nodes', async () => {
+    expect(await create(YAML)).toMatchObject({ code: 0 });
+    const shown = async (what: string) => JSON.parse(await must(what, 'show', '-o', 'json', '--home', home));
+    const key = { address: ADDRESS, waysOut: { cometbft: 'yes' } };
+    expect(await shown('keys')).toMatchObject([key, key]);
+    expect((await shown('state')).chains).toMatchObject([{ height: '70' }, { height: '90' }]);
+    expect((await loadConfig(home)).chains.map(({ nodes }) => nodes.length)).toEqual([1, 0]);
+  });
+
+  it('needs no state of a chain that stands by', async () => {
+    const made = await create(YAML.replace('two.json', 'none.json'), '--rpc', 'two=http://127.0.0.1:1');
+    expect(made).toMatchObject({ code: 0 });
+    expect((await loadConfig(home)).chains[1]?.standBy).toBe(true);
+  });
+
+  it.each([
+    ['backend: file', 'backend: pkcs11, pin: "secret-pin"', 'is not in a file'],
+    ['ed25519', 'secp256k1', 'is not ed25519'],
+    ['[two]', '[three]', 'two has 0 keys'],
+    ['[one]', '[one, two]', 'two has 2 keys'],
+    ['two.json', 'none.json', 'The state of two is not at'],
+    ['two.json', 'old.json', 'may be a stale copy'],
+    ['- id: one', '- name: one', 'no configuration of cosmos/kms: chains.0.id'],
+  ])('is refused if %s becomes %s', async (from, to, problem) => {
+    const { code, err } = await create(YAML.replace(from, to));
+    expect([code, err]).toEqual([2, expect.stringContaining(problem)]);
+    expect(err).not.toContain('secret-pin');
+  });
 });

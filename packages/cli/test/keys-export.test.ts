@@ -10,8 +10,11 @@ import {
   addressOf,
   createHomeKey,
   importValidatorState,
+  keepSealedSeed,
   listDiskShares,
+  readHorcruxShard,
   removeAllShares,
+  sealSeed,
   writeShare,
   writeShareSet,
 } from '@quorumsign/keystore';
@@ -316,8 +319,9 @@ describe('keys export never leaves two signers, nor none', () => {
     await exportedButNotDestroyed();
     // The operator has moved the files to tmkms, and starts that.
     await rm(out, { recursive: true });
-    out = join(folder, 'x'.repeat(250));
-    expect(await exportKeys('--yes')).not.toBe(0);
+    // The directory is taken after all checks.
+    context = testContext(folder, { prompt: () => writeFile(out, 'taken').then(() => 'one') });
+    expect(await run(['keys', 'export', '--to', 'tmkms', '--out', out, '--home', home], context)).toBe(2);
     expect(await command('start')).toBe(3);
   });
 
@@ -351,4 +355,99 @@ it('a chain with two keys is not exported, and keeps both', async () => {
   expect(await exportKeys('--yes')).toBe(1);
   expect(context.err).toMatch(/one has two keys, and tmkms takes one.*keys remove/);
   expect(await listDiskShares(join(home, 'shares'))).toHaveLength(2);
+});
+
+describe('the formats', () => {
+  const exportTo = (to: string, ...more: string[]) =>
+    command('keys', 'export', '--to', to, '--out', out, '--yes', ...more);
+
+  it('a key without a seed names the ways out that it has', async () => {
+    await alone({ one: frost.randomSecret(random) });
+    await command('keys', 'show');
+    expect(context.out).toMatch(/ways out +horcrux, perhaps tmkms. NO key file .* keys add-seed/);
+    await command('keys', 'show', '-o', 'json');
+    expect(JSON.parse(context.out)[0].waysOut).toEqual({ cometbft: 'no', horcrux: 'yes', tmkms: 'unknown' });
+    expect(await exportTo('cometbft')).toBe(1);
+    expect(context.err).toMatch(/no seed of one.*keys add-seed.*--to horcrux/);
+    expect(await exportTo('horcrux'), context.err).toBe(0);
+  });
+
+  it('a dry run says what it has skipped, and finds a directory that cannot be made', async () => {
+    for (const name of await readdir(join(home, 'shares')))
+      if (name.startsWith('sealed-seed-')) await rm(join(home, 'shares', name));
+    expect(await exportTo('tmkms', '--dry-run'), context.err).toBe(0);
+    expect(context.out).toMatch(/SKIPPED .*whether tmkms can load the key of one/);
+    out = join(folder, 'x'.repeat(250));
+    expect(await exportTo('tmkms', '--dry-run')).toBe(2);
+    expect(context.err).toContain('cannot be made');
+  });
+
+  it("Horcrux's shards combine to the key", async () => {
+    const secret = frost.randomSecret(random);
+    await alone({ one: secret });
+    expect(await exportTo('horcrux', '--shards', '5'), context.err).toBe(0);
+    const order = 2n ** 252n + 27742317777372353535851937790883648493n;
+    const numberOf = (bytes: Uint8Array): bigint => BigInt(`0x${Buffer.from(bytes).reverse().toString('hex')}`);
+    /** @param weights - Lagrange coefficients at zero, by shard */
+    const combine = async (weights: Record<number, bigint>): Promise<bigint> => {
+      let sum = 0n;
+      for (const [id, weight] of Object.entries(weights))
+        sum +=
+          (weight + order) * numberOf((await readHorcruxShard(join(out, `cosigner_${id}`, 'one_shard.json'))).share);
+      return sum % order;
+    };
+    expect(await combine({ 1: 3n, 2: -3n, 3: 1n })).toBe(numberOf(secret));
+    expect(await combine({ 3: 10n, 4: -15n, 5: 6n })).toBe(numberOf(secret));
+    expect(await combine({ 1: 2n, 2: -1n })).not.toBe(numberOf(secret));
+    for (const kind of ['priv_validator', 'share_sign']) {
+      const state = await readFile(join(out, 'cosigner_5', 'state', `one_${kind}_state.json`), 'utf8');
+      expect(JSON.parse(state)).toMatchObject({ height: '9', round: '1', step: 2 });
+    }
+  });
+
+  it.each([
+    ['horcrux', '--shards=1', 'expected 2 to'],
+    ['horcrux', '--threshold=1', 'needs 2 to 3'],
+    ['horcrux', '--threshold=4', 'needs 2 to 3'],
+    ['horcrux', '--shards=3', 'has a slash'],
+    ['tmkms', '--shards=3', 'need --to horcrux'],
+  ])('refuses --to %s %s: %s', async (to, flag, problem) => {
+    await alone({ one: seeded(), '../two': seeded() });
+    expect(await exportTo(to, flag)).not.toBe(0);
+    expect(context.err).toContain(problem);
+    expect(await readdir(home)).not.toContain('retired.json');
+  });
+
+  describe.each([['cometbft'], ['horcrux', '--shards=5', '--threshold=4'], ['tmkms']])('%s', (to, ...flags) => {
+    it('an export overwrites nothing, and can be run again after an interruption', async () => {
+      const seed = random(32);
+      const [address = ''] = await alone({ one: frost.secretFromSeed(seed) });
+      await keepSealedSeed(join(home, 'shares'), address, [sealSeed(seed)]);
+      await cp(join(home, 'shares'), join(home, 'kept'), { recursive: true });
+      const putBack = () => cp(join(home, 'kept'), join(home, 'shares'), { recursive: true });
+      await mkdir(out);
+      await writeFile(join(out, 'mine'), '');
+      expect(await exportTo(to, ...flags)).toBe(2);
+      expect(await readdir(out)).toEqual(['mine']);
+      await rm(join(out, 'mine'));
+      expect(await exportTo(to, ...flags), context.err).toBe(0);
+      // Killed before the directory had its name.
+      await putBack();
+      await rename(out, `${out}.0123456789ab.tmp`);
+      expect(await exportTo(to, ...flags, '-o', 'json'), context.err).toBe(0);
+      const [{ key }] = JSON.parse(context.out).chains;
+      const written = await readFile(key, 'utf8');
+      // Killed before the shares were destroyed. They stay while the export is damaged.
+      await putBack();
+      await writeFile(key, '{}');
+      expect(await exportTo(to, ...flags)).toBe(2);
+      expect(await sharesLeft()).toBe(2);
+      await writeFile(key, written);
+      // Other flags make no second signer.
+      out = `${out}-second`;
+      expect(await exportTo('horcrux')).toBe(3);
+      await expect(readdir(out)).rejects.toThrow(/ENOENT/);
+      expect([await sharesLeft(), await readFile(key, 'utf8')]).toEqual([0, written]);
+    });
+  });
 });

@@ -3,7 +3,7 @@
 import { cp, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Cosigner, createCosigner } from '@quorumsign/cosigner';
+import { type Cosigner, type CosignerDeps, createCosigner } from '@quorumsign/cosigner';
 import { listDiskShares } from '@quorumsign/keystore';
 import { TestNode } from '@quorumsign/privval';
 import { systemClock } from '@quorumsign/runtime';
@@ -35,6 +35,8 @@ export class RunningCluster {
   readonly #running = new Map<string, Running>();
   /** The validator of `side-1`. */
   address = '';
+  /** Lets a test make one cosigner faulty. */
+  depsOf = (_name: string, deps: CosignerDeps): CosignerDeps => deps;
   readonly #sideNode: string;
 
   private constructor(folder: string, isEncrypted: boolean, sidePort: number) {
@@ -144,7 +146,7 @@ export class RunningCluster {
       every,
       stopRequested: () => stopped,
       createCosigner: async (config, deps) => {
-        cosigner = await createCosigner(config, deps);
+        cosigner = await createCosigner(config, this.depsOf(name, deps));
         return cosigner;
       },
     });

@@ -77,8 +77,8 @@ export function describeHomeError(detail: HomeErrorDetail): string {
       );
     case 'RETIRED':
       return (
-        `RETIRED: the key of this home was exported on ${detail.at} to ${detail.to}, for tmkms. This home never signs again, because two signers with one key ` +
-        'sign twice. To come back to Quorumsign, stop tmkms for good and make a new cluster: quorumsign cluster create --key FILE --state FILE'
+        `RETIRED: the key of this home was exported on ${detail.at} to ${detail.to}. This home never signs again, because two signers with one key ` +
+        'sign twice. To come back to Quorumsign, stop the other signer for good and make a new cluster: quorumsign cluster create --key FILE --state FILE'
       );
   }
 }

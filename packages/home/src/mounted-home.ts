@@ -7,20 +7,23 @@
  */
 
 import { mkdir, rm } from 'node:fs/promises';
-import { basename, extname, join, relative } from 'node:path';
+import { basename, dirname, extname, join, relative } from 'node:path';
 import { newcomerRecords } from '@quorumsign/cosigner';
 import {
   addressIn,
   chainFileName,
   chainIdOf,
   type EpochName,
+  findSealedSeed,
   isKeyRemoved,
   KeystoreError,
+  keepSealedSeed,
   listDiskShares,
   listShares,
   readKeyFile,
   removePrivate,
   replacePrivateFile,
+  seedFileName,
   shareSetFolder,
 } from '@quorumsign/keystore';
 import { assertKnownVersion, versionKey } from '@quorumsign/runtime';
@@ -174,6 +177,11 @@ export async function copyAddedShares(
         // A next key may still be mounted when it has become the chain's key.
         if (keyId !== chainId && key.address === (await addressIn(folder, chainId))) return;
         if (await isKeyRemoved(homePaths(home).shares, chainId, key.address)) return;
+        const seedFile = mounted.get(seedFileName(key.address));
+        if (seedFile !== undefined)
+          await keepSealedSeed(homePaths(home).shares, key.address, [
+            findSealedSeed(dirname(seedFile), key.address).sealed,
+          ]);
         copied.push({ chainId, files: await copyShare(mounted, folder, keyId) });
       });
     }

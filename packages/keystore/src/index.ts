@@ -30,10 +30,25 @@ export {
 } from './private-file.js';
 export { type PublicShard, readPublicShard, renderPublicShard } from './public-shard.js';
 export { finishKeyRemovals, removeKeyOfChain } from './remove-key.js';
-export { renderSignerState, renderTmkmsKey, type StateForm } from './render-signer-files.js';
+export {
+  renderCometbftKey,
+  renderHorcruxShard,
+  renderSignerState,
+  renderTmkmsKey,
+  type StateForm,
+} from './render-signer-files.js';
 export { restoreKeys } from './restore-keys.js';
 export { replaceHomeKey, rotatePassphrase } from './rotate-passphrase.js';
 export { armorSealed, type Seal, sealFile, type Unsealed, type UnsealKeys, unsealFile } from './sealed-file.js';
+export { keyOfSealedSeed, openSeed, sealSeed } from './sealed-seed.js';
+export {
+  type FoundSeed,
+  findSealedSeed,
+  keepSealedSeed,
+  parseSealedSeed,
+  renderSealedSeed,
+  seedFileName,
+} from './seed-files.js';
 export {
   type CheckedShare,
   type CopiedShare,

@@ -9,9 +9,10 @@ import { join } from 'node:path';
 import { nextKeyId } from '@quorumsign/sign-state';
 import { addressIn, copyDiskShare, epochsOnDisk, listDiskShares } from './disk-shares.js';
 import { KeystoreError } from './errors.js';
-import { recordPath } from './key-records.js';
+import { listKeyRecords, recordPath } from './key-records.js';
 import { readPrivateFolder, removePrivate, replacePrivateFile, UNFINISHED } from './private-file.js';
 import { restoreKeys } from './restore-keys.js';
+import { removeSpentSeeds } from './seed-files.js';
 import { chainFileName, chainIdOf, listShares, lookForShare } from './share-files.js';
 import { removeShareFiles, shareSetFolder } from './share-sets.js';
 import { makeSpare } from './spare-shares.js';
@@ -42,7 +43,7 @@ export async function removeKeyOfChain(directory: string, chainId: string, addre
   const left = (await listDiskShares(directory)).find(
     (each) => [chainId, keyId].includes(each.chainId) && each.address === address,
   );
-  if (left === undefined) return;
+  if (left === undefined) return await removeSpentSeeds(directory, [address]);
   const problem = "this share is kept, because the files of the chain's other key are missing or damaged";
   throw new KeystoreError({ code: 'KEY_FILE_MISMATCH', file: left.file, problem });
 }
@@ -64,7 +65,10 @@ export async function finishKeyRemovals(directory: string): Promise<StaleKey[]> 
       if (chainId !== undefined) await replaceByNext(folder, chainId);
     }
   }
-  return await restoreKeys(directory);
+  const stale = await restoreKeys(directory);
+  const removed = (await listKeyRecords(directory)).flatMap(({ role, address }) => (role === 'removed' ? address : []));
+  await removeSpentSeeds(directory, removed);
+  return stale;
 }
 
 /** The share of the next key is removed only when its copy is whole. So this can always run again. */

@@ -14,6 +14,7 @@ import { HOME_KEY_FILE } from './home-key.js';
 import { listKeyRecords } from './key-records.js';
 import { readPrivateFolder, removePrivate, UNFINISHED } from './private-file.js';
 import { restoreKeys } from './restore-keys.js';
+import { removeSpentSeeds } from './seed-files.js';
 import {
   EPOCH_FILE,
   type EpochName,
@@ -66,6 +67,8 @@ export async function removeShareSet(
   );
   for (const each of await epochsOnDisk(directory))
     if (each.name === epoch.name || isOver(each)) await closeFolder(directory, each);
+  // Only a cosigner that leaves has no later share of these keys.
+  if (all.every((share) => share.epoch.number <= epoch.number)) await removeSpentSeeds(directory, safe);
 }
 
 /**
@@ -84,6 +87,7 @@ export async function removeSpentShares(directory: string, safe: readonly string
   // These are of keys that were never finished, and copies that were never complete.
   await removeHeldShares(directory);
   await removeUnfinishedShareSets(directory);
+  await removeSpentSeeds(directory, safe);
   return await listDiskShares(directory);
 }
 

@@ -5,18 +5,18 @@
  * computed again from the private key, and must agree.
  */
 
-import { createHash, createPrivateKey, createPublicKey } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { takeApart } from './combined-files.js';
 import { KeystoreError } from './errors.js';
 import { type FileForm, formOf, tmkmsKeyIn, wrongForm } from './foreign-files.js';
 import { checkFields, fields, readJson, shortText } from './json.js';
 import { CHECK_THE_PATH, readSavedFile } from './private-file.js';
+import { sealSeed } from './sealed-seed.js';
+import { halfOf, publicKeyOf } from './seed.js';
 import { checkState, type ValidatorState } from './validator-state.js';
 
 const ED25519 = 'tendermint/PrivKeyEd25519';
-/** DER of an Ed25519 private key up to the seed (RFC 8410). */
-const PKCS8_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex');
 
 const typed = fields({ type: shortText(0, 100), value: z.base64('expected base64') });
 const keySchema = fields({ address: shortText(0, 100), pub_key: typed, priv_key: typed });
@@ -52,6 +52,8 @@ export interface ValidatorKey {
    * Undefined if the file has only the key, or says that nothing was signed when it was written.
    */
   readonly state: ValidatorState | undefined;
+  /** Undefined for an expanded key, which has lost its seed. */
+  readonly sealedSeed?: Uint8Array | undefined;
 }
 
 /**
@@ -77,9 +79,10 @@ function tmkmsKey(key: Buffer): ValidatorKey {
   if (key.length === 96) half.reverse();
   const publicKey = seed === undefined ? key.subarray(64) : publicKeyOf(seed);
   const address = publicKey.length === 0 ? undefined : addressOf(publicKey);
+  const sealedSeed = seed && sealSeed(seed);
   seed?.fill(0);
   key.fill(0);
-  return { half, address, state: undefined };
+  return { half, address, state: undefined, sealedSeed };
 }
 
 /**
@@ -107,6 +110,7 @@ function cometKey(file: string, content: Buffer): ValidatorKey {
   const seed = Uint8Array.from(secret.subarray(0, 32));
   const publicKey = publicKeyOf(seed);
   const half = halfOf(seed);
+  const sealedSeed = sealSeed(seed);
   seed.fill(0);
   const stored = { publicKey: Buffer.from(pub_key.value, 'base64'), inPrivateKey: secret.subarray(32) };
   const own = addressOf(publicKey);
@@ -119,25 +123,10 @@ function cometKey(file: string, content: Buffer): ValidatorKey {
     throw new KeystoreError({ code: 'KEY_FILE_MISMATCH', file, problem });
   }
   // A new key was written with height 0, and may have signed since.
-  return { half, address: own, state: state?.height === 0n ? undefined : state };
-}
-
-function halfOf(seed: Uint8Array): Uint8Array {
-  const expanded = createHash('sha512').update(seed).digest();
-  const half = Uint8Array.from(expanded.subarray(0, 32));
-  expanded.fill(0);
-  return half;
+  return { half, address: own, state: state?.height === 0n ? undefined : state, sealedSeed };
 }
 
 /** First 20 bytes of the SHA-256 of the public key, upper-case hexadecimal. */
 export function addressOf(publicKey: Uint8Array): string {
   return createHash('sha256').update(publicKey).digest('hex').slice(0, 40).toUpperCase();
-}
-
-function publicKeyOf(seed: Uint8Array): Uint8Array {
-  const der = Buffer.concat([PKCS8_PREFIX, seed]);
-  const key = createPrivateKey({ key: der, format: 'der', type: 'pkcs8' });
-  der.fill(0);
-  const spki = createPublicKey(key).export({ format: 'der', type: 'spki' });
-  return Uint8Array.from(spki.subarray(spki.length - 32));
 }

@@ -18,6 +18,7 @@ export const FORMATS = {
   configuration: { title: 'configuration', version: 1 },
   share: { title: 'key share', version: 1 },
   publicPart: { title: 'public part of a key', version: 1 },
+  sealedSeed: { title: 'sealed seed', version: 1 },
   epoch: { title: 'epoch file', version: 1 },
   encrypted: { title: 'encrypted file', version: 1 },
   homeKey: { title: 'home key', version: 1 },

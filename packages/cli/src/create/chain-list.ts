@@ -10,7 +10,8 @@ import { z } from 'zod';
 import { type CommandContext, withoutControls } from '../context.js';
 import { usageError } from '../errors.js';
 import type { CreateFlags, ListedChain } from './create-options.js';
-import { readTmkmsChains } from './tmkms-chains.js';
+import { isKmsConfig, readKmsChains } from './kms-chains.js';
+import { readTmkmsChains, type TmkmsSource } from './tmkms-chains.js';
 
 const LIST_BYTES_MAX = 1024 * 1024;
 const PROBLEMS_MAX = 10;
@@ -37,7 +38,7 @@ type ChainFlags = Partial<
 >;
 
 /**
- * @param files - each a list in YAML, or the configuration of tmkms. A pipe has no name that tells which
+ * @param files - each a list in YAML, or the configuration of tmkms or cosmos/kms. A pipe has no name that tells which
  * @throws CliError `USAGE`; HomeError `FILE`
  */
 export async function readChainList(
@@ -52,7 +53,7 @@ export async function readChainList(
     const text = await readTextFile(file, LIST_BYTES_MAX);
     const directory = (await stat(file)).isFile() && !file.startsWith('/dev/') ? dirname(file) : '.';
     const source = { file, directory, workingDirectory: flags.tmkmsDir, hasRpc };
-    listed.push(...(TOML_LINE.test(text) ? await readTmkmsChains(text, source, context) : readYamlList(text, source)));
+    listed.push(...(await (TOML_LINE.test(text) ? readTmkmsChains : readYamlChains)(text, source, context)));
   }
   assertDistinct(listed, files.join(' with '));
   const endpoints = (flags.rpc ?? []).map((given) => endpointOf(given, listed));
@@ -99,10 +100,12 @@ function refuseFlagsOfOne({ chainId, key, noKey, state, floor, neverSigned, node
   if (flag !== undefined) throw usageError(`${flag} is for one chain. Leave it out beside --chains`);
 }
 
-function readYamlList(
+async function readYamlChains(
   text: string,
-  { file, directory }: { readonly file: string; readonly directory: string },
-): ListedChain[] {
+  source: TmkmsSource,
+  context: Pick<CommandContext, 'stderr' | 'now'>,
+): Promise<ListedChain[]> {
+  const { file, directory } = source;
   const refuse = (problems: readonly YamlProblem[]): Error => {
     const lineOf = (offset: number): number => text.slice(0, offset).split(/\r\n?|\n/).length;
     const lines = problems
@@ -113,7 +116,9 @@ function readYamlList(
   };
   const document = readYaml(text);
   if (Array.isArray(document)) throw refuse(document);
-  const found = z.array(entrySchema, 'expected a list of chains').safeParse(document.toJS());
+  const content: unknown = document.toJS();
+  if (isKmsConfig(content)) return await readKmsChains(content, source, context);
+  const found = z.array(entrySchema, 'expected a list of chains').safeParse(content);
   if (!found.success)
     throw refuse(
       found.error.issues.map(({ path, message }) => ({

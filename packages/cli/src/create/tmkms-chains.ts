@@ -18,8 +18,8 @@ const schema = z.object({
   providers: z.object({ softsign: z.array(softsign).default([]) }).prefault({}),
 });
 
-/** tmkms writes its state at every vote. An older file is hardly the one that it has used until now. */
-const FRESH_MS = 3_600_000;
+/** A signer writes its state at every vote. An older file is hardly the one that it has used until now. */
+export const FRESH_MS = 3_600_000;
 
 export interface TmkmsSource {
   readonly file: string;

@@ -81,6 +81,11 @@ export async function deliver(session: Session, { epoch, keys: files, homes }: D
       };
       const backup = (settings ?? session.seen(name)?.settings)?.keys?.backup ?? [];
       const keys = await sharesOf(dealt, identifier, { recipient: recipientOf(session, name), backup });
+      // Release 0.3.0 has no tether, and drops a sealed seed without a word.
+      if (!session.seen(name)?.hasTether && keys.some(({ sealedSeed }) => sealedSeed))
+        context.tell(
+          `!! ${name} has release 0.3.0, and keeps no sealed seed. Keep the key file until you have upgraded it, and run quorumsign keys add-seed`,
+        );
       await session.host(name).change({ do: 'deliver', run, delivery: { epoch, keys, home } });
     }
   } finally {
@@ -113,14 +118,15 @@ async function sharesOf(
   const directory = await mkdtemp(join(tmpdir(), 'quorumsign-'));
   const keys: Delivery['keys'] = [];
   try {
-    for (const [keyId, { group, shares, address }] of dealt) {
+    for (const [keyId, { group, shares, address, sealedSeed: sealed }] of dealt) {
       const own = shares.find((share) => share.identifier === identifier);
       if (own === undefined) throw new Error(`expected a dealt share ${identifier}`);
       await writeShare({ directory, chainId: keyId, recipient, backup }, group, own);
       const read = (end: string) => readFile(join(directory, `${chainFileName(keyId)}.${end}`), 'base64');
       const isEncrypted = recipient !== undefined;
       const [publicPart, share] = [await read('json'), await read(isEncrypted ? 'age' : 'share')];
-      keys.push({ keyId, address, dealing: dealingOf(group), publicPart, share, isEncrypted });
+      const sealedSeed = sealed && Buffer.from(sealed).toString('base64');
+      keys.push({ keyId, address, dealing: dealingOf(group), publicPart, share, isEncrypted, sealedSeed });
     }
     return keys;
   } finally {

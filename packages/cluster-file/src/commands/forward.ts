@@ -37,7 +37,7 @@ export async function forward(context: ClusterContext, request: ForwardRequest):
   if (request.command !== 'recover') await request.approve(session.wanted.cluster);
   try {
     const answers = await runCommand(session, request);
-    request.show(answers, ['doctor', 'keys show', 'keys remove', 'recover'].includes(request.command));
+    request.show(answers, ['doctor', 'keys show', 'keys add-seed', 'keys remove', 'recover'].includes(request.command));
     if (request.command === 'resume' && answers.some(isUnclear)) await tellWhetherReleased(session, request);
     if (READS.includes(request.command) || request.args.includes('--dry-run')) return;
     if (session.wanted.backups === undefined || answers.every(({ code }) => code !== 0)) return;
@@ -59,6 +59,7 @@ async function runCommand(session: Session, request: ForwardRequest): Promise<An
   switch (request.command) {
     case 'doctor':
     case 'keys show':
+    case 'keys add-seed':
       return await Promise.all(session.hosts.map(({ name }) => on(name)));
     case 'pause':
       return [await (hasTooFewRunning(session) ? pauseHomes(session, request) : untilConfirmed(session, on))];

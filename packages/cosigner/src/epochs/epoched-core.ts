@@ -27,6 +27,7 @@ import type {
 import type { Ceremony as CeremonyMessage, ChangeRecord, EpochChange } from '../gen/cosigner/cosigner.js';
 import { Ceremony } from './ceremony/ceremony.js';
 import { aboutChange, decodeCeremony, encodeCeremony, epochOfFrame, isCeremony } from './ceremony/ceremony-frames.js';
+import type { SealedSeeds } from './ceremony/deals.js';
 import { ChainPolicies } from './chain-policies.js';
 import { CurrentCore } from './current-core.js';
 import { EpochChains } from './epoch-chains.js';
@@ -45,7 +46,7 @@ const NO_LEADER = 'the next epoch begins at this moment';
 
 export class EpochedCore {
   readonly #options: EpochedOptions;
-  readonly #deps: CoreDeps;
+  readonly #deps: CoreDeps & SealedSeeds;
   readonly #shareSets: KeyShareSets;
   readonly #policies: ChainPolicies;
   readonly #connections = new Map<string, Connection>();
@@ -60,7 +61,7 @@ export class EpochedCore {
   #isSliceAsked = false;
 
   /** @throws Error if the store is of an epoch that there are no shares of */
-  constructor(options: EpochedOptions, deps: CoreDeps, restored: RestoredStore) {
+  constructor(options: EpochedOptions, deps: CoreDeps & SealedSeeds, restored: RestoredStore) {
     this.#options = options;
     this.#deps = deps;
     this.#policies = new ChainPolicies(options.policies, restored.pauses);
@@ -456,6 +457,7 @@ export class EpochedCore {
         wallMs,
         monotonicMs,
         shareSet: () => this.#current.shareSet,
+        sealedSeedOf: this.#deps.sealedSeedOf,
         shareSetNamed: (epochName) => this.#shareSets.named(epochName),
         marks: () => this.#core?.marks() ?? this.#current.state.marks,
         lives: () => this.#current.lives,

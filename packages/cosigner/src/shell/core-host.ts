@@ -17,6 +17,7 @@ import { Driver } from '../core/driver.js';
 import { foldRecords } from '../core/storage/records.js';
 import { Ticker } from '../core/ticker.js';
 import type { CoreDeps, CoreRecord, Effect, KeyShareSet, SharedChain } from '../core/types.js';
+import type { SealedSeeds } from '../epochs/ceremony/deals.js';
 import { EpochedCore } from '../epochs/epoched-core.js';
 import type { EpochedStatus } from '../epochs/epoched-types.js';
 import { Backlog } from './backlog.js';
@@ -28,7 +29,7 @@ export const TICK_MS = 10;
 /** The host checks at this interval that the store's files have not been removed. */
 const PLACE_CHECK_MS = 1000;
 
-export interface CoreHostDeps {
+export interface CoreHostDeps extends SealedSeeds {
   readonly frost: Frost;
   readonly log: DurableLog;
   /** One set for each epoch of which this home has shares. */
@@ -233,7 +234,7 @@ export class CoreHost {
 
 function createCore(
   { cluster, cosigner, chains, deadlineMs, heartbeatMs, electionMs }: CosignerConfig,
-  { frost, log, shareSets, verify, raftTrace }: CoreHostDeps,
+  { frost, log, shareSets, verify, raftTrace, sealedSeedOf }: CoreHostDeps,
   emit: CoreDeps['emit'],
 ): EpochedCore {
   const { storeId, batches: recovered } = log.recovered.position;
@@ -258,6 +259,7 @@ function createCore(
       createRaft: raftTrace === undefined ? createRaft : tracedRaft(raftTrace),
       verify,
       ...hashes,
+      sealedSeedOf,
       store: { id: Buffer.from(storeId, 'hex'), recovered, batches: () => log.position().batches },
       bootId: randomBytes(16),
       randomBytes: (length) => randomBytes(length),

@@ -126,6 +126,7 @@ class CosignerShell implements Cosigner {
       log,
       verify: warmVerifier(deps.shareSets.at(-1), frost, deps.logger),
       shareSets: deps.shareSets,
+      sealedSeedOf: deps.shareFiles.sealedSeedOf,
       send: (peer, frame) => this.#peers.transport.send(peer, frame),
       perform: (effect) => this.#perform(effect),
       raftTrace: deps.raftTrace,

@@ -6,6 +6,7 @@
 import type { Logger } from '@quorumsign/runtime';
 import type { Epoch } from '../core/epoch.js';
 import type { KeyShareSet } from '../core/types.js';
+import type { DealtShareSet, SealedSeeds } from '../epochs/ceremony/deals.js';
 import type { EpochedStatus } from '../epochs/epoched-types.js';
 import type { EpochChange, EpochMember } from '../gen/cosigner/cosigner.js';
 import type { GeneratedKey } from '../key-generation/types.js';
@@ -14,9 +15,9 @@ import type { GeneratedKey } from '../key-generation/types.js';
 const AGAIN_MS = 5000;
 
 /** The shares of a cosigner on its disk. */
-export interface ShareFiles {
+export interface ShareFiles extends SealedSeeds {
   /** Writes the shares of an epoch. @param members - the epoch's members, with their addresses */
-  write(shareSet: KeyShareSet, members: readonly EpochMember[]): Promise<void>;
+  write(shareSet: DealtShareSet, members: readonly EpochMember[]): Promise<void>;
   /**
    * Removes the shares that an epoch has of these chains, whose keys were passed on.
    *

@@ -130,7 +130,12 @@ describe('the largest cluster', () => {
   });
 
   it('sends a deal and all closings in frames that a peer reads', () => {
-    const chains = change.chains.map(({ chainId, commitments }) => ({ chainId, commitments, subShare: POINT }));
+    const chains = change.chains.map(({ chainId, commitments }) => ({
+      chainId,
+      commitments,
+      subShare: POINT,
+      sealedSeed: new Uint8Array(129),
+    }));
     const frames = [aboutChange(POINT, { deal: { chains } }), ...endMessages(POINT, start)].map(encodeCeremony);
     expect(Math.max(...frames.map(({ length }) => length))).toBeLessThanOrEqual(FRAME_BYTES_MAX);
     const [, first, ...rest] = frames.map(decodeCeremony);

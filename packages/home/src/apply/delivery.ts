@@ -15,6 +15,7 @@ import type { GroupPublic } from '@quorumsign/frost';
 import {
   chainFileName,
   hasHomeKey,
+  keepSealedSeed,
   listDiskShares,
   placeHomeKey,
   readPreparedHomeKey,
@@ -73,7 +74,8 @@ export async function acceptDelivery(context: HomeContext, home: string): Promis
     await syncFolder(home);
   }
   const directory = shareSetFolder(homePaths(home).shares, delivery.epoch);
-  for (const { keyId, publicPart, share, isEncrypted } of delivery.keys) {
+  for (const { keyId, publicPart, share, isEncrypted, address, sealedSeed = '' } of delivery.keys) {
+    await keepSealedSeed(homePaths(home).shares, address, [Buffer.from(sealedSeed, 'base64')]);
     const stem = join(directory, chainFileName(keyId));
     await writeIfMissing(`${stem}.json`, Buffer.from(publicPart, 'base64'));
     await writeIfMissing(`${stem}.${isEncrypted ? 'age' : 'share'}`, Buffer.from(share, 'base64'));

@@ -22,8 +22,17 @@ const key = z.object({ keyId: word, address: z.string().regex(/^[0-9A-F]{40}$/),
 
 export const deliverySchema = z.object({
   epoch: epochName,
-  /** The two files of each key share, in base64. */
-  keys: z.array(key.extend({ publicPart: z.base64(), share: z.base64(), isEncrypted: z.boolean() })).max(KEYS_MAX),
+  /** The two files of each key share, and the key's sealed seed, in base64. */
+  keys: z
+    .array(
+      key.extend({
+        publicPart: z.base64(),
+        share: z.base64(),
+        isEncrypted: z.boolean(),
+        sealedSeed: z.base64().optional(),
+      }),
+    )
+    .max(KEYS_MAX),
   /** Only for a machine without a home. Where Helm has the settings and certificates, `files` is missing. */
   home: z
     .object({

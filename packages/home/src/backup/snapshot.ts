@@ -29,8 +29,8 @@ import { fileProblem } from '../text-file.js';
 import { type HomeFiles, IN_HOME, isBackupPath, isOfEpoch, namedFiles, shareCopyOf } from './contents.js';
 import { manifestPart, readStandings } from './standings.js';
 
-/** Two files for each key in six epochs, and four for the nodes of each. A file has a few kB. */
-export const BACKUP_FILES_MAX: number = KEYS_MAX * (2 * 6 + 4);
+/** Two files for each key in six epochs, its sealed seed, and four for its nodes. A file has a few kB. */
+export const BACKUP_FILES_MAX: number = KEYS_MAX * (2 * 6 + 1 + 4);
 export const BACKUP_BYTES_MAX: number = BACKUP_FILES_MAX * 8 * 1024;
 /** A change of epoch writes for well under the two seconds that these readings take. */
 const READINGS_MAX = 20;

@@ -49,4 +49,5 @@ export const NODE_TLS_FILES = { certificate: 'node.pem', key: 'node-key.pem', cl
 export interface Dealt {
   readonly group: GroupPublic;
   readonly shares: readonly SigningShare[] | undefined;
+  readonly sealedSeed?: Uint8Array | undefined;
 }

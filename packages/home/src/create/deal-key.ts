@@ -6,7 +6,7 @@
  */
 
 import type { Frost } from '@quorumsign/frost';
-import { addressOf, importValidatorKey, type ValidatorState } from '@quorumsign/keystore';
+import { addressOf, importValidatorKey, sealSeed, type ValidatorState } from '@quorumsign/keystore';
 import type { HomeContext } from '../context.js';
 import { usageError } from '../errors.js';
 
@@ -16,6 +16,8 @@ export interface DealtKey extends ReturnType<Frost['deal']> {
   readonly address: string;
   /** What the file with the key says of its last signature, if it does. */
   readonly state: ValidatorState | undefined;
+  /** Every holder keeps it with its share. Undefined: the key has no seed. */
+  readonly sealedSeed?: Uint8Array | undefined;
 }
 
 export interface KeyPlan {
@@ -38,7 +40,10 @@ export async function dealKey(
 ): Promise<DealtKey> {
   const random = (length: number): Uint8Array => context.randomBytes(length);
   const imported = keyFile === undefined ? undefined : await importValidatorKey(keyFile);
-  const secret = imported === undefined ? newSecret(frost, random) : frost.secretFromHalf(imported.half);
+  const { secret, sealedSeed } =
+    imported === undefined
+      ? newKey(frost, random)
+      : { secret: frost.secretFromHalf(imported.half), sealedSeed: imported.sealedSeed };
   imported?.half.fill(0);
   const dealt = frost.deal({ ...plan, secret, random });
   secret.fill(0);
@@ -47,12 +52,12 @@ export async function dealKey(
     throw usageError(
       `--key: the private key belongs to address ${address}, but the file has the public key of ${imported.address}; is it damaged? Nothing was written`,
     );
-  return { ...dealt, address, state: imported?.state };
+  return { ...dealt, address, state: imported?.state, sealedSeed };
 }
 
-function newSecret(frost: Frost, random: (length: number) => Uint8Array): Uint8Array {
+function newKey(frost: Frost, random: (length: number) => Uint8Array): { secret: Uint8Array; sealedSeed: Uint8Array } {
   const seed = random(SEED_BYTES);
-  const secret = frost.secretFromSeed(seed);
+  const key = { secret: frost.secretFromSeed(seed), sealedSeed: sealSeed(seed) };
   seed.fill(0);
-  return secret;
+  return key;
 }

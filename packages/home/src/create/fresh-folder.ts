@@ -39,10 +39,7 @@ export async function writeFreshFolder(
 ): Promise<void> {
   const out = resolve(folder);
   await assertNothingThere(out);
-  const building = `${out}.${Buffer.from(context.randomBytes(6)).toString('hex')}.tmp`;
-  await mkdir(building, { recursive: true, mode: 0o700 }).catch((error: unknown) => {
-    throw outError(out, error);
-  });
+  const building = await makeBeside(out, context);
   try {
     await fill(building);
     await assertNothingThere(out);
@@ -58,6 +55,19 @@ export async function writeFreshFolder(
   }
   for (const left of await unfinishedFolders(out))
     context.stderr.write(`warning: an unfinished run has left ${left}, which may hold keys or shares; delete it\n`);
+}
+
+/** Tries the first step of `writeFreshFolder`, and undoes it. @throws HomeError `FILE` */
+export async function assertMakeable(out: string, context: HomeContext): Promise<void> {
+  await rmdir(await makeBeside(out, context));
+}
+
+async function makeBeside(out: string, context: HomeContext): Promise<string> {
+  const building = `${out}.${Buffer.from(context.randomBytes(6)).toString('hex')}.tmp`;
+  await mkdir(building, { recursive: true, mode: 0o700 }).catch((error: unknown) => {
+    throw outError(out, error);
+  });
+  return building;
 }
 
 /** The folders that runs for the absolute path `out` have left because they were killed. */

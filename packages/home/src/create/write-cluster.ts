@@ -5,8 +5,10 @@ import { join } from 'node:path';
 import { firstStoreRecords, heightBudgetRecord, neverSignedBudget } from '@quorumsign/cosigner';
 import type { SigningShare } from '@quorumsign/frost';
 import {
+  addressOf,
   createHomeKey,
   type HomeKey,
+  keepSealedSeed,
   type PreparedHomeKey,
   placeHomeKey,
   writeGroup,
@@ -101,10 +103,12 @@ async function writeHome(
     plan: { chainId },
     dealt,
   } of chains) {
+    if (dealt === undefined) continue;
+    await keepSealedSeed(paths.shares, addressOf(dealt.group.groupKey), [dealt.sealedSeed]);
     const place = { directory: paths.shares, chainId };
-    if (dealt?.shares !== undefined)
+    if (dealt.shares !== undefined)
       await writeShare({ ...place, recipient }, dealt.group, shareOf(dealt.shares, own.id));
-    else if (dealt !== undefined) await writeGroup(place, dealt.group, { dealtBy: 'horcrux' });
+    else await writeGroup(place, dealt.group, { dealtBy: 'horcrux' });
   }
   const budget = neverSignedBudget(context.now().getTime());
   await createHomeStore(join(root, own.name), { cluster: plan.cluster, cosigner: own.name }, [

@@ -1,8 +1,9 @@
 /** Gives the rule of an export what the home knows of its chains, and puts the verdict into words. */
 
 import { type ChainOfHome, checkExport, type ExportRefusal, type LiveSign } from '@quorumsign/cosigner';
-import { listShares, readGroup } from '@quorumsign/keystore';
+import { listShares, readGroup, type StateForm } from '@quorumsign/keystore';
 import { chainOfKeyId, isNextKeyId } from '@quorumsign/sign-state';
+import { readStandings } from '../backup/standings.js';
 import { HomeError, usageError } from '../errors.js';
 import type { CurrentEpoch } from '../shares/current-epoch.js';
 import { shellWord } from '../shares/keys-aside.js';
@@ -20,16 +21,17 @@ const SIGNS: Readonly<Record<LiveSign, string>> = {
  * @throws HomeError `USAGE`, `REFUSED`; KeystoreError
  */
 export async function chooseChains(
-  { config, restored, markOf }: StoppedSigner,
+  { home, config, restored, markOf }: StoppedSigner,
   { directory }: CurrentEpoch,
   only: string | undefined,
+  to: StateForm,
 ): Promise<{ chainIds: readonly string[]; warnings: string[] }> {
   const keys = new Map<string, string>();
   for (const { chainId } of await listShares(directory))
     keys.set(chainId, Buffer.from((await readGroup(directory, chainId)).groupKey).toString('hex'));
   const next = [...keys.keys()].find(isNextKeyId);
   if (next !== undefined) {
-    const problem = `${chainOfKeyId(next)} has two keys, and tmkms takes one. Start this cosigner, and remove the key that is not in use: quorumsign keys remove. Nothing was changed`;
+    const problem = `${chainOfKeyId(next)} has two keys, and ${to} takes one. While this cosigner runs, remove the key that is not in use: quorumsign keys remove. Nothing was changed`;
     throw new HomeError({ code: 'REFUSED', problem });
   }
   const listed = (chainId: string) => config.chains.find((each) => each.chainId === chainId);
@@ -42,12 +44,19 @@ export async function chooseChains(
     mark: markOf(chainId),
   }));
   const verdict = checkExport(chains, only);
-  if ('refusal' in verdict) throw errorOf(verdict.refusal);
+  if ('refusal' in verdict) throw errorOf(verdict.refusal, to);
   const blank = verdict.exported.filter((chainId) => markOf(chainId) === undefined && listed(chainId) === undefined);
+  const held = ((await readStandings(home, config)) ?? []).filter(
+    ({ chainId, hold }) => hold !== undefined && verdict.exported.includes(chainId),
+  );
   const warnings = [
+    ...held.map(
+      ({ chainId }) =>
+        `${chainId} is paused or stands by, and its state will have only what this cluster knows. If another signer has had the key meanwhile, stop that one, and use its state instead.`,
+    ),
     ...verdict.leftOut.map(
       (chain) =>
-        `${aboutChain(chain, chain.key === undefined ? 'has no key share here' : 'has the same key')}. Its state is not written. If that chain still runs, tmkms needs it: quorumsign state export ${shellWord(chain.chainId)} --to tmkms`,
+        `${aboutChain(chain, chain.key === undefined ? 'has no key share here' : 'has the same key')}. Its state is not written. If that chain still runs, ${to} needs it: quorumsign state export ${shellWord(chain.chainId)} --to ${to}`,
     ),
     ...blank.map(
       (chainId) =>
@@ -57,7 +66,7 @@ export async function chooseChains(
   return { chainIds: verdict.exported, warnings };
 }
 
-function errorOf(refusal: ExportRefusal): Error {
+function errorOf(refusal: ExportRefusal, to: StateForm): Error {
   switch (refusal.code) {
     case 'UNKNOWN_CHAIN':
       return usageError(`--chain-id: there is no chain ${refusal.chainId}; this home has ${refusal.known.join(', ')}`);
@@ -74,7 +83,7 @@ function errorOf(refusal: ExportRefusal): Error {
         shareless.length === 0
           ? 'Leave --chain-id out, and every id is written'
           : `Start this cosigner once, so that ${shareless.join(', ')} gets its key share, or take that chain out of quorumsign.yaml`;
-      const problem = `${reasons.join('. ')}. Without its state, tmkms could sign twice there. ${remedy}. Nothing was changed`;
+      const problem = `${reasons.join('. ')}. Without its state, ${to} could sign twice there. ${remedy}. Nothing was changed`;
       return new HomeError({ code: 'REFUSED', problem });
     }
   }

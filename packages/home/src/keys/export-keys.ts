@@ -1,5 +1,5 @@
 /**
- * Hands the whole key of the last cosigner to tmkms. The home is retired by it.
+ * Hands the whole key of the last cosigner to another signer. The home is retired by it.
  *
  * First the home is retired, then the files are written and synced, and then the shares are
  * destroyed. So a crash never leaves two signers, and never loses the key: the same command goes
@@ -7,8 +7,8 @@
  */
 
 import { realpath, rm } from 'node:fs/promises';
-import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
-import { type Frost, loadFrost } from '@quorumsign/frost';
+import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
+import { loadFrost } from '@quorumsign/frost';
 import {
   type DiskShare,
   listAllShares,
@@ -19,7 +19,7 @@ import {
   syncFolder,
 } from '@quorumsign/keystore';
 import type { HomeContext, Warn } from '../context.js';
-import { assertNothingThere, unfinishedFolders, writeFreshFolder } from '../create/fresh-folder.js';
+import { assertMakeable, assertNothingThere, unfinishedFolders, writeFreshFolder } from '../create/fresh-folder.js';
 import { HomeError, usageError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import { findPassphrase, passphraseCommandOf } from '../passphrase.js';
@@ -28,11 +28,18 @@ import { assertNotRetired, type Retirement, readRetirement, writeRetirement } fr
 import type { CurrentEpoch } from '../shares/current-epoch.js';
 import { findLeftBehind, keptText, keyName, leftBehindText } from '../shares/keys-aside.js';
 import { restoredText } from '../shares/stale-files.js';
-import { assertLast, type StoppedSigner, withStoppedSigner } from '../store/last-signer.js';
+import {
+  asIfStopped,
+  assertLast,
+  assertMayBeLast,
+  type StoppedSigner,
+  withStoppedSigner,
+} from '../store/last-signer.js';
 import { chooseChains } from './export-choice.js';
-import { areExported, exportedFiles, openChains, writeChains } from './exported-chains.js';
+import { chooseFormat, type ExportFormat, type FormatRequest, type FormatTools, formatsIn } from './export-formats.js';
+import { areExported, type ExportedChain, openChains, writeChains } from './exported-chains.js';
 
-export interface ExportRequest {
+export interface ExportRequest extends FormatRequest {
   readonly home: string;
   readonly out: string;
   /** Undefined: all chains of this home. */
@@ -45,7 +52,7 @@ export interface ExportRequest {
 
 export interface ExportedKeys {
   readonly out: string;
-  /** `key` and `state` are paths. */
+  /** `key` and `state` are paths. For Horcrux they are those of its first cosigner. */
   readonly chains: readonly {
     readonly chainId: string;
     readonly address: string;
@@ -67,22 +74,16 @@ async function exportFrom(signer: StoppedSigner, request: ExportRequest, context
   const { warn } = request;
   const { home } = signer;
   const { shares } = homePaths(home);
-  const frost = await loadFrost();
+  const format = chooseFormat(request);
+  const tools = await toolsOf(context);
   const before = await readRetirement(home);
-  if (before !== undefined && (await isDone(before, shares, frost, context))) {
+  if (before !== undefined && (await isDone(before, shares, tools))) {
     await destroyExported(shares, before.chains, warn);
     await assertNotRetired(home);
   }
   const current = await assertLast(signer);
   for (const stale of await restoreKeys(shares)) warn(restoredText(stale));
-  await assertNoneLeftBehind(shares, current);
-  const { chainIds, warnings } = await chooseChains(signer, current, request.chainId);
-  const out = resolve(request.out);
-  await assertNothingThere(out);
-  await assertOutside(home, out);
-  const passphrase = await passphraseFor(current, request, passphraseCommandOf(home, signer.config), context);
-  const chains = await openChains(signer, current, chainIds, passphrase, frost, context);
-  for (const warning of warnings) warn(warning);
+  const { out, chains } = await prepare({ signer, current, format, tools }, request, context);
   for (const { chainId, address } of chains) await request.approve({ chainId, address, out });
   // A killed run may have left the whole key. The shares were just opened, so that is not its last
   // copy.
@@ -90,22 +91,86 @@ async function exportFrom(signer: StoppedSigner, request: ExportRequest, context
   const exported = chains.map(({ chainId, address }) => ({ chainId, address }));
   await writeRetirement(home, { at: context.now().toISOString(), to: out, chains: exported });
   try {
-    await writeFreshFolder(out, context, (building) => writeChains(building, chains));
+    await writeFreshFolder(out, context, (building) => writeChains(building, chains, format));
   } catch (error) {
     // Nothing is there. If an earlier export was complete, its files may be in use.
     await writeRetirement(home, before);
     throw error;
   }
   await syncFolder(dirname(out));
-  if (!(await areExported(out, chains, frost, context)))
+  if (!(await areExported(out, chains, format, tools)))
     throw new HomeError({
       code: 'FILE',
       path: out,
       problem: "the key that was read back is not the validator's key; the shares are kept",
     });
   await destroyExported(shares, exported, warn);
-  const files = exported.map((each) => ({ ...each, ...exportedFiles(out, each.chainId) }));
+  const files = exported.map((each) => {
+    const { keys, states } = format.paths(each.chainId);
+    return { ...each, key: join(out, keys[0] ?? ''), state: join(out, states[0] ?? '') };
+  });
   return { out, chains: files };
+}
+
+export interface RehearsedExport {
+  readonly out: string;
+  readonly chains: Retirement['chains'];
+  /** The members that have to leave first. */
+  readonly others: readonly string[];
+  /** What cannot be checked before they have left. */
+  readonly unchecked: readonly string[];
+}
+
+/**
+ * Makes the checks of {@link exportKeys} while the cosigner signs, and leaves nothing on the disk.
+ *
+ * @throws as `exportKeys`
+ */
+export async function rehearseExport(
+  context: HomeContext,
+  request: Omit<ExportRequest, 'approve'>,
+): Promise<RehearsedExport> {
+  const format = chooseFormat(request);
+  await assertNotRetired(request.home);
+  const signer = await asIfStopped(request.home, context.now());
+  const current = await assertMayBeLast(signer);
+  const { out, chains } = await prepare({ signer, current, format, tools: await toolsOf(context) }, request, context);
+  return {
+    out,
+    chains: chains.map(({ chainId, address }) => ({ chainId, address })),
+    others: current.members.flatMap(({ name }) => (name === signer.config.cosigner ? [] : name)),
+    unchecked: chains.flatMap(({ unchecked }) => unchecked),
+  };
+}
+
+interface Source {
+  readonly signer: StoppedSigner;
+  readonly current: CurrentEpoch;
+  readonly format: ExportFormat;
+  readonly tools: FormatTools;
+}
+
+/** Every check belongs here, so that a rehearsal makes it too. */
+async function prepare(
+  { signer, current, format, tools }: Source,
+  request: Omit<ExportRequest, 'approve'>,
+  context: HomeContext,
+): Promise<{ out: string; chains: ExportedChain[] }> {
+  const { home, config } = signer;
+  await assertNoneLeftBehind(homePaths(home).shares, current);
+  const { chainIds, warnings } = await chooseChains(signer, current, request.chainId, format.signer);
+  const out = resolve(request.out);
+  await assertNothingThere(out);
+  await assertOutside(home, out);
+  await assertMakeable(out, context);
+  const passphrase = await passphraseFor(current, request, passphraseCommandOf(home, config), context);
+  const chains = await openChains(signer, { current, chainIds, passphrase, format }, tools);
+  for (const warning of warnings) request.warn(warning);
+  return { out, chains };
+}
+
+async function toolsOf(context: HomeContext): Promise<FormatTools> {
+  return { frost: await loadFrost(), randomBytes: (length) => context.randomBytes(length) };
 }
 
 /** Names each share that stays. */
@@ -132,20 +197,18 @@ async function assertNoneLeftBehind(shares: string, current: CurrentEpoch): Prom
  * Whether an earlier export has written its files. The shares may not be destroyed yet, or only
  * some of them.
  */
-async function isDone(
-  { to, chains }: Retirement,
-  shares: string,
-  frost: Frost,
-  context: HomeContext,
-): Promise<boolean> {
+async function isDone({ to, chains }: Retirement, shares: string, tools: FormatTools): Promise<boolean> {
   // The files may have been moved to where they are used.
   const ofEpochs = (await listAllShares(shares)).map(({ file }) => file);
   const isLeft = ({ file, address }: DiskShare) =>
     ofEpochs.includes(file) && (address === undefined || chains.some((each) => each.address === address));
   if (!(await listDiskShares(shares)).some(isLeft)) return true;
-  if (!(await areExported(to, chains, frost, context))) return false;
-  await syncFolder(dirname(to));
-  return true;
+  for (const format of formatsIn(to)) {
+    if (!(await areExported(to, chains, format, tools))) continue;
+    await syncFolder(dirname(to));
+    return true;
+  }
+  return false;
 }
 
 /** The home is not the place for the key: its shares are destroyed. @throws HomeError `USAGE` */
@@ -160,7 +223,7 @@ async function assertOutside(home: string, out: string): Promise<void> {
 
 async function passphraseFor(
   { directory }: CurrentEpoch,
-  { passphraseFile }: ExportRequest,
+  { passphraseFile }: Pick<ExportRequest, 'passphraseFile'>,
   command: PassphraseCommand | undefined,
   context: HomeContext,
 ): Promise<string | undefined> {

@@ -1,119 +1,111 @@
-/**
- * The files of a validator that moves to tmkms: their names, their content, and whether they are
- * right.
- */
+/** Opens the keys of an export, writes their files in any format, and reads them back. */
 
 import { join } from 'node:path';
-import { clampedFromSecret, type Frost } from '@quorumsign/frost';
+import { FrostError } from '@quorumsign/frost';
 import {
   addressOf,
-  chainFileName,
+  findSealedSeed,
   KeystoreError,
   readGroup,
   readHomeKey,
   readShare,
   renderSignerState,
-  renderTmkmsKey,
+  syncFolder,
   writePrivateFile,
 } from '@quorumsign/keystore';
-import type { HomeContext } from '../context.js';
-import { dealKey } from '../create/deal-key.js';
-import { HomeError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import type { CurrentEpoch } from '../shares/current-epoch.js';
 import { identifierIn } from '../shares/load-shares.js';
 import type { StoppedSigner } from '../store/last-signer.js';
-
-const PREFIX_BYTES = 32;
+import type { ExportFormat, FormatTools } from './export-formats.js';
 
 export interface ExportedChain {
   readonly chainId: string;
   readonly address: string;
-  /** Content of the key file. Secret. */
-  readonly key: string;
-  /** Content of the state file. */
+  /** Contents of the key files. Secret. Empty while this cosigner has only a share of the key. */
+  readonly keys: readonly string[];
+  /** What could not be checked without the whole key. */
+  readonly unchecked: readonly string[];
+  /** Content of the state files. */
   readonly state: string;
 }
 
-export function exportedFiles(folder: string, chainId: string): { readonly key: string; readonly state: string } {
-  const name = join(folder, chainFileName(chainId));
-  return { key: `${name}-consensus.key`, state: `${name}-state.json` };
+interface Opening {
+  readonly current: CurrentEpoch;
+  readonly chainIds: readonly string[];
+  /** Undefined if the shares are in the clear. */
+  readonly passphrase: string | undefined;
+  readonly format: ExportFormat;
 }
 
 /**
  * Opens the keys, and makes the content of the files.
  *
- * @param passphrase - undefined if the shares are in the clear
- * @throws KeystoreError; HomeError `REFUSED` for a key that tmkms would load as another one
+ * @throws KeystoreError; HomeError `REFUSED` for a key that does not fit the format
  */
 export async function openChains(
   { home, config, markOf }: StoppedSigner,
-  current: CurrentEpoch,
-  chainIds: readonly string[],
-  passphrase: string | undefined,
-  frost: Frost,
-  context: HomeContext,
+  { current, chainIds, passphrase, format }: Opening,
+  tools: FormatTools,
 ): Promise<ExportedChain[]> {
   const { directory } = current;
-  const lock = passphrase === undefined ? undefined : { directory: homePaths(home).shares, passphrase };
-  const homeKey = lock && (await readHomeKey(lock));
+  const { shares } = homePaths(home);
+  const homeKey = passphrase === undefined ? undefined : await readHomeKey({ directory: shares, passphrase });
   const identifier = identifierIn(current, config);
   const chains: ExportedChain[] = [];
   for (const chainId of chainIds) {
     const group = await readGroup(directory, chainId);
-    frost.checkGroup(group);
-    const share = await readShare({ directory, chainId, homeKey, passphrase, identifier, group }, frost);
-    // With a threshold of 1, each share is the secret of the group itself.
-    const scalar = share.reveal(clampedFromSecret);
-    share.destroy();
-    if (scalar === undefined) throw notForTmkms(chainId);
-    const prefix = context.randomBytes(PREFIX_BYTES);
-    const key = renderTmkmsKey(scalar, prefix);
-    for (const secret of [scalar, prefix]) secret.fill(0);
-    chains.push({
-      chainId,
-      address: addressOf(group.groupKey),
-      key,
-      state: renderSignerState(markOf(chainId), 'tmkms'),
-    });
+    tools.frost.checkGroup(group);
+    const address = addressOf(group.groupKey);
+    const key = { chainId, groupKey: group.groupKey, seed: findSealedSeed(shares, address) };
+    const unchecked = format.check(key);
+    const state = renderSignerState(markOf(chainId), format.signer);
+    const share = await readShare({ directory, chainId, homeKey, passphrase, identifier, group }, tools.frost);
+    try {
+      // With a threshold of 1, each share is the secret of the group itself.
+      const isWhole = current.threshold === 1;
+      const keys = isWhole ? share.reveal((secret) => format.render(key, secret, tools)) : [];
+      chains.push({ chainId, address, keys, state, unchecked: isWhole ? [] : unchecked });
+    } finally {
+      share.destroy();
+    }
   }
   return chains;
 }
 
-export async function writeChains(folder: string, chains: readonly ExportedChain[]): Promise<void> {
-  for (const { chainId, key, state } of chains) {
-    const files = exportedFiles(folder, chainId);
-    await writePrivateFile(files.state, state);
-    await writePrivateFile(files.key, key);
+export async function writeChains(
+  folder: string,
+  chains: readonly ExportedChain[],
+  format: ExportFormat,
+): Promise<void> {
+  for (const { chainId, keys, state } of chains) {
+    const paths = format.paths(chainId);
+    for (const path of paths.states) await writePrivateFile(join(folder, path), state);
+    for (const [at, path] of paths.keys.entries()) {
+      const key = keys[at];
+      if (key === undefined) throw new Error(`expected the content of ${path}`);
+      await writePrivateFile(join(folder, path), key);
+    }
   }
+  // A file syncs only the directory that it is in. This one has the names of those.
+  await syncFolder(folder);
 }
 
-/** Whether each key file is there and gives this address when it is read again. */
+/** Whether the key files are there, and give these addresses when they are read again. */
 export async function areExported(
   folder: string,
   chains: readonly Pick<ExportedChain, 'chainId' | 'address'>[],
-  frost: Frost,
-  context: HomeContext,
+  format: ExportFormat,
+  tools: FormatTools,
 ): Promise<boolean> {
   for (const { chainId, address } of chains) {
-    const keyFile = exportedFiles(folder, chainId).key;
+    const files = format.paths(chainId).keys.map((path) => join(folder, path));
     try {
-      const read = await dealKey({ keyFile, threshold: 1, identifiers: [1], epoch: 1 }, frost, context);
-      for (const share of read.shares) share.destroy();
-      if (read.address !== address) return false;
+      if ((await format.addressIn(files, tools)) !== address) return false;
     } catch (error) {
-      if (error instanceof KeystoreError) return false;
+      if (error instanceof KeystoreError || error instanceof FrostError) return false;
       throw error;
     }
   }
   return chains.length > 0;
-}
-
-function notForTmkms(chainId: string): HomeError {
-  return new HomeError({
-    code: 'REFUSED',
-    problem:
-      `tmkms cannot use the key of ${chainId}, and would load it as another key: tmkms sets four bits of every key, and here they are different. ` +
-      'All cosigners have made this key together (keys generate), or an early version made it. Keep signing with this cosigner, or take others in again: quorumsign members change --add. To export the other keys without this one, back up shares/ and move its files out of it; nothing was changed',
-  });
 }

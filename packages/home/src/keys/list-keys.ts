@@ -1,7 +1,7 @@
 /** The public facts of the keys in a home. No share is opened. */
 
 import { createHash } from 'node:crypto';
-import { listDiskShares, readGroup, surveyKeys } from '@quorumsign/keystore';
+import { addressOf, findSealedSeed, listDiskShares, readGroup, surveyKeys } from '@quorumsign/keystore';
 import { chainOfKeyId } from '@quorumsign/sign-state';
 import { checkChainName } from '../checks/check-chain-name.js';
 import type { UsableConfig } from '../config/parse-config.js';
@@ -15,6 +15,7 @@ import { identifierIn } from '../shares/load-shares.js';
 import { readNextKey, readSwitchRecords, type SwitchRecord, switchHeightOf } from '../shares/next-keys.js';
 import { staleFileWarnings } from '../shares/stale-files.js';
 import { type PublicKeyForms, publicKeyForms } from './public-key.js';
+import { noSeedText, type WaysOut, waysOut } from './ways-out.js';
 
 export interface ListKeysRequest extends UsableConfig {
   readonly home: string;
@@ -30,8 +31,9 @@ export interface ListedKey {
   readonly identifier: number;
   /** Of this cosigner's verification share. */
   readonly shareFingerprint: string;
+  readonly waysOut?: WaysOut;
   /** `fromHeight` is null while it is not known. */
-  readonly next?: PublicKeyForms & { readonly fromHeight: string | null };
+  readonly next?: PublicKeyForms & { readonly fromHeight: string | null; readonly waysOut?: WaysOut };
 }
 
 /**
@@ -58,6 +60,13 @@ export async function listKeys({
     ({ folder, stale }) => folder === directory && stale.length > 0,
   );
   const keys: ListedKey[] = [];
+  const { shares } = homePaths(home);
+  const seedNotes: string[] = [];
+  const waysOf = (chainId: string, key: Uint8Array): WaysOut => {
+    const seed = findSealedSeed(shares, addressOf(key));
+    if (seed.kind === 'damaged' || seed.kind === 'newer') seedNotes.push(noSeedText(seed, chainId, addressOf(key)));
+    return waysOut(seed);
+  };
   const { keyed, keyless } = await splitByKey(directory, config);
   for (const { chainId } of keyless) onKeyless(chainId);
   for (const { chainId } of keyed) {
@@ -79,10 +88,10 @@ export async function listKeys({
       threshold,
       identifier,
       shareFingerprint: createHash('sha256').update(share).digest('hex').slice(0, 16),
-      ...nextKeyOf(next, chainId, switches),
+      waysOut: waysOf(chainId, groupKey),
+      ...(next && { next: { ...nextKeyOf(next, chainId, switches), waysOut: waysOf(chainId, next) } }),
     });
   }
-  const { shares } = homePaths(home);
   const unlisted = (await listDiskShares(shares)).filter(
     ({ folder, chainId }) =>
       folder === directory &&
@@ -90,6 +99,7 @@ export async function listKeys({
       config.chains.every((each) => each.chainId !== chainOfKeyId(chainId)),
   );
   const notes = [
+    ...seedNotes,
     ...(await staleFileWarnings(shares)),
     ...unlisted.map((share) => `This home also has a key share of ${keyName(share)}, which is not in quorumsign.yaml`),
     ...(await findLeftBehind(shares, current.epoch)).map(leftBehindText),
@@ -98,13 +108,12 @@ export async function listKeys({
 }
 
 function nextKeyOf(
-  key: Uint8Array | undefined,
+  key: Uint8Array,
   chainId: string,
   switches: readonly SwitchRecord[],
-): Pick<ListedKey, 'next'> {
-  if (key === undefined) return {};
+): NonNullable<ListedKey['next']> {
   const forms = publicKeyForms(key);
   const record = switches.find((each) => each.chainId === chainId && each.key === forms.publicKey);
   const fromHeight = (record && switchHeightOf(record))?.toString() ?? null;
-  return { next: { ...forms, fromHeight } };
+  return { ...forms, fromHeight };
 }

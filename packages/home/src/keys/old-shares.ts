@@ -12,7 +12,15 @@ import {
   type ResharingPlan,
   type SigningShare,
 } from '@quorumsign/frost';
-import { addressOf, type DiskShare, listDiskShares, readGroup, readHomeKey, readShare } from '@quorumsign/keystore';
+import {
+  addressOf,
+  type DiskShare,
+  findSealedSeed,
+  listDiskShares,
+  readGroup,
+  readHomeKey,
+  readShare,
+} from '@quorumsign/keystore';
 import { loadUsableConfig } from '../config/load-config.js';
 import type { HomeContext } from '../context.js';
 import type { DealtKey } from '../create/deal-key.js';
@@ -129,7 +137,8 @@ export async function dealAgain(
     });
     // A mounted share is taken only if it names the current epoch.
     const shares = made.map(({ share }) => inEpoch(share, epoch, frost));
-    return { group: { ...(made[0]?.group ?? group), epoch }, shares, address, state: undefined };
+    const [sealedSeed] = files.flatMap(({ directory }) => findSealedSeed(directory, address).sealed ?? []);
+    return { group: { ...(made[0]?.group ?? group), epoch }, shares, address, state: undefined, sealedSeed };
   } finally {
     for (const share of opened) share.destroy();
     for (const each of deals.values()) for (const { subShare } of each.values()) subShare.fill(0);

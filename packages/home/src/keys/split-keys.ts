@@ -7,7 +7,14 @@
 import { mkdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { loadFrost } from '@quorumsign/frost';
-import { listShares, shareSetFolder, writePrivateFile, writeShare } from '@quorumsign/keystore';
+import {
+  addressOf,
+  keepSealedSeed,
+  listShares,
+  shareSetFolder,
+  writePrivateFile,
+  writeShare,
+} from '@quorumsign/keystore';
 import type { Config } from '../config/schema.js';
 import type { ConfiguredHome, HomeContext } from '../context.js';
 import { type DealtKey, dealKey, type KeyPlan } from '../create/deal-key.js';
@@ -73,7 +80,7 @@ export interface DealtFolder extends ShareLocks<{ readonly recipient: string }> 
   onWritten(cosigner: string): void;
 }
 
-export interface DealtShares extends Pick<DealtKey, 'group' | 'shares'> {
+export interface DealtShares extends Pick<DealtKey, 'group' | 'shares' | 'sealedSeed'> {
   /** A chain id, or the id of its next key. */
   readonly keyId: string;
 }
@@ -88,10 +95,13 @@ export async function writeSplit(
   try {
     await writeFreshFolder(out, context, async (building) => {
       for (const { name, identifier: id } of members) {
-        const directory = shareSetFolder(join(building, name, 'shares'), epoch);
+        const root = join(building, name, 'shares');
+        // A Secret has no directories.
+        const directory = isHelm ? root : shareSetFolder(root, epoch);
         await mkdir(directory, { recursive: true, mode: 0o700 });
         const recipient = homeKeys?.get(name)?.recipient;
-        for (const { keyId, group, shares } of keys) {
+        for (const { keyId, group, shares, sealedSeed } of keys) {
+          await keepSealedSeed(root, addressOf(group.groupKey), [sealedSeed]);
           const share = shares.find(({ identifier }) => identifier === id);
           if (share === undefined) throw new Error(`expected a dealt share ${id}`);
           await writeShare({ directory, chainId: keyId, recipient, passphrase, ...workFactor }, group, share);

@@ -5,17 +5,21 @@
  */
 
 import { basename, extname } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Epoch, ShareFiles } from '@quorumsign/cosigner';
 import type { Frost } from '@quorumsign/frost';
 import {
+  addressOf,
   chainIdOf,
   createHomeKey,
   encryptShares,
   type FurtherChain,
+  findSealedSeed,
   type HomeKey,
   hasHomeKey,
   holdShare,
   KeystoreError,
+  keepSealedSeed,
   keepSpares,
   listAllShares,
   listDiskShares,
@@ -115,8 +119,15 @@ export function createHomeShares(options: HomeSharesOptions): HomeShares {
         homeKey = await createHomeKey({ directory, passphrase, workFactor });
       }),
     assertHasKey: () => void lock(),
+    sealedSeedOf: (groupKey) => findSealedSeed(directory, addressOf(groupKey)).sealed,
     write: ({ epoch, threshold, chains }, members) =>
       inTurn(async () => {
+        // First, because the dealers may leave as soon as this member holds its shares.
+        for (const { group, sealedSeeds = [] } of chains) {
+          await keepSealedSeed(directory, addressOf(group.groupKey), sealedSeeds);
+          // Votes are signed between two keys.
+          await nextTurn();
+        }
         await writeShareSet(lock(), { cluster, epoch, threshold, members }, chains);
         await keepSpares(directory, epoch, chains.filter(isNextKey));
       }),

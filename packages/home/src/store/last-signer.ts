@@ -4,12 +4,14 @@
  * that no cosigner starts here and signs more.
  */
 
-import { Admission, type RestoredStore } from '@quorumsign/cosigner';
+import { Admission, foldRecords, type RestoredStore } from '@quorumsign/cosigner';
 import { compareHrs, floorMark, type MarkRecord } from '@quorumsign/sign-state';
+import { readStore } from '@quorumsign/store';
 import { assertNotRootIn } from '../checks/assert-not-root.js';
 import { loadConfig } from '../config/load-config.js';
 import type { Config } from '../config/schema.js';
 import { HomeError } from '../errors.js';
+import { homePaths } from '../home-paths.js';
 import { type CurrentEpoch, readCurrentEpoch } from '../shares/current-epoch.js';
 import { editHomeStore } from './offline-store.js';
 
@@ -30,16 +32,25 @@ export async function withStoppedSigner<T>(
 ): Promise<T> {
   const config = await loadConfig(home);
   await assertNotRootIn(home);
-  const { chains } = config;
-  return await editHomeStore(home, config, (restored) => {
-    const markOf = (chainId: string): MarkRecord | undefined => {
-      const mark = restored.marks.find((each) => each.chainId === chainId);
-      const floor = chains.find((each) => each.chainId === chainId)?.floor ?? 0n;
-      const below = floor === 0n ? undefined : floorMark(floor, chainId, now.getTime());
-      return below !== undefined && (mark === undefined || compareHrs(below, mark) > 0) ? below : mark;
-    };
-    return use({ home, config, restored, markOf });
-  });
+  return await editHomeStore(home, config, (restored) => use(signerOf({ home, config, restored }, now)));
+}
+
+/** The home as it would be if its cosigner stopped now. Only for checks, because it may sign more. */
+export async function asIfStopped(home: string, now: Date): Promise<StoppedSigner> {
+  const config = await loadConfig(home);
+  await assertNotRootIn(home);
+  const { records } = await readStore(homePaths(home).store);
+  return signerOf({ home, config, restored: foldRecords(records) }, now);
+}
+
+function signerOf({ home, config, restored }: Omit<StoppedSigner, 'markOf'>, now: Date): StoppedSigner {
+  const markOf = (chainId: string): MarkRecord | undefined => {
+    const mark = restored.marks.find((each) => each.chainId === chainId);
+    const floor = config.chains.find((each) => each.chainId === chainId)?.floor ?? 0n;
+    const below = floor === 0n ? undefined : floorMark(floor, chainId, now.getTime());
+    return below !== undefined && (mark === undefined || compareHrs(below, mark) > 0) ? below : mark;
+  };
+  return { home, config, restored, markOf };
 }
 
 /**
@@ -48,11 +59,23 @@ export async function withStoppedSigner<T>(
  * @returns the epoch, in which this cosigner signs alone
  * @throws HomeError `REFUSED`, `HOME`; KeystoreError
  */
-export async function assertLast({ home, config, restored }: StoppedSigner): Promise<CurrentEpoch> {
+export async function assertLast(signer: StoppedSigner): Promise<CurrentEpoch> {
+  const current = await epochOf(signer);
+  assertAlone(current, signer.config);
+  assertSettled(signer.restored);
+  return current;
+}
+
+/** The same checks, but the cosigner may still be one of several. A change then comes first anyway. */
+export async function assertMayBeLast(signer: StoppedSigner): Promise<CurrentEpoch> {
+  const current = await epochOf(signer);
+  if (current.threshold === 1) assertSettled(signer.restored);
+  return current;
+}
+
+async function epochOf({ home, config }: StoppedSigner): Promise<CurrentEpoch> {
   const current = await readCurrentEpoch(home, config);
   if (current === undefined) throw refused(`${config.cosigner} is in no epoch, and has no key; run this on a member`);
-  assertAlone(current, config);
-  assertSettled(restored);
   return current;
 }
 

@@ -14,7 +14,7 @@ const FILE = '-f, --file <file>';
 /** With `--file`, these run on the machines of the cluster in place of this one. */
 const FORWARDED: readonly string[] = [
   ...['status', 'doctor', 'explain', 'pause', 'resume', 'recover'],
-  ...['show', 'pubkey', 'generate', 'refresh', 'next', 'switch', 'remove'].map((verb) => `keys ${verb}`),
+  ...['show', 'pubkey', 'generate', 'refresh', 'next', 'switch', 'remove', 'add-seed'].map((verb) => `keys ${verb}`),
 ];
 
 /** Call it when all other commands are defined. */

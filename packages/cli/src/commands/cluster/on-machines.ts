@@ -2,11 +2,13 @@
 
 import { type Answer, forward } from '@quorumsign/cluster-file';
 import { readTextFile } from '@quorumsign/home';
+import { renderSealedSeed } from '@quorumsign/keystore';
 import type { Command } from 'commander';
 import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../../context.js';
 import { CliError, usageError } from '../../errors.js';
 import { EXIT_FAILED, EXIT_OK, EXIT_UNREACHABLE, type ExitCode } from '../../exit-code.js';
 import { confirm } from '../confirm.js';
+import { sealedSeedOf } from '../keys/add-seed.js';
 import { printPaused } from '../pause.js';
 import { riskOfResume, WAITING, waitsForBlocks } from '../resume.js';
 import { doctorText } from './doctor-text.js';
@@ -44,6 +46,9 @@ export async function onMachines(
       `A next key must never have signed on ${chainId}, and no other signer may have it. If that is so, add --never-signed.`,
     );
   const ownRisk = name === 'resume' ? riskOfResume(`${command.args[0] ?? chainId}`) : RISKS[name];
+  // The seed is sealed here, so that the key file stays on this computer.
+  const sealed =
+    name === 'keys add-seed' ? Buffer.from(renderSealedSeed(await sealedSeedOf(command.opts()))) : undefined;
   let exitCode: ExitCode = EXIT_OK;
   await forward(clusterContext(context), {
     file,
@@ -51,7 +56,7 @@ export async function onMachines(
     command: name,
     globals: [`--output=${name === 'doctor' ? 'json' : options.output}`, '--yes'],
     args: [...flagsOf(command), ...(command.args.length === 0 ? [] : ['--', ...command.args])],
-    stdin: state === undefined ? undefined : await readState(state),
+    stdin: state === undefined ? sealed : await readState(state),
     keyFile,
     approve: async (cluster, risk = ownRisk) => {
       if (risk !== undefined) await confirm(command.args[0] ?? chainId ?? cluster, risk, options, context);
@@ -81,6 +86,7 @@ function flagsOf(command: Command): string[] {
     if (value === undefined || command.getOptionValueSource(key) === 'default' || ['file', 'only'].includes(key))
       return [];
     if (key === 'state') return `${flag}=/dev/stdin`;
+    if (['key', 'sealed'].includes(key) && command.name() === 'add-seed') return '--sealed=/dev/stdin';
     if (key === 'key' && command.name() === 'next') return [];
     // A path would mean another file there, and a key must not be split on a cosigner.
     if (['watch', 'homeKey', 'plaintextShares'].includes(key) || /<(file|dir)>/.test(option.flags))

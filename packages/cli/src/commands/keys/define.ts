@@ -6,6 +6,7 @@ import { planRpc } from '../../create/plan-rpc.js';
 import { usageError } from '../../errors.js';
 import { type CommandMaker, listOption } from '../command-maker.js';
 import { keysRefresh } from '../members/ask.js';
+import { type AddSeedFlags, keysAddSeed } from './add-seed.js';
 import { type ExportFlags, keysExport } from './export.js';
 import { isMadeTogether, keysGenerate } from './generate.js';
 import { type InitFlags, keysInit, showHomeKey } from './home-key.js';
@@ -65,14 +66,7 @@ export function addKeys(keys: Command, { verb, option, globals }: CommandMaker, 
     else
       await importShare({ ...source, floor, neverSigned, passphraseFile, plaintextShares }, globals(command), context);
   });
-  verb(keys, 'export', 'the whole key for another signer; on the last cosigner, stopped. This home never signs again')
-    .addOption(option('--to <signer>', 'the other signer').choices(['tmkms']).makeOptionMandatory())
-    .addOption(option('--out <dir>', 'where the files are written').makeOptionMandatory())
-    .addOption(option('--chain-id <id>', 'only this id of a key, if its other ids are over'))
-    .addOption(option('--passphrase-file <file>', 'passphrase of the shares'))
-    .action(async ({ out, chainId, passphraseFile }: Partial<ExportFlags> & { out: string }, command: Command) =>
-      keysExport({ out, chainId, passphraseFile }, globals(command), context),
-    );
+  addLeaving(keys, { verb, option, globals }, context);
   addSplit(
     verb(
       keys,
@@ -98,7 +92,7 @@ export function addKeys(keys: Command, { verb, option, globals }: CommandMaker, 
       await keysGenerate(chainId, globals(command), context);
     });
   addSplit(verb(keys, 'split', 'shares of existing keys, for more chains of this cluster'), option, false)
-    .addOption(listOption('--chains <file>', 'many chains, as a list in YAML or a tmkms.toml; repeatable'))
+    .addOption(listOption('--chains <file>', 'many chains, as a list in YAML, a tmkms.toml or a kms.yaml; repeatable'))
     .option('--tmkms-dir <dir>', 'the working directory of tmkms, where relative paths in a tmkms.toml start')
     .addOption(option('--out <dir>', 'where the shares are written').default('shares'))
     .addOption(option('--key <file>', 'priv_validator_key.json, or a softsign key of tmkms'))
@@ -125,6 +119,25 @@ export function addKeys(keys: Command, { verb, option, globals }: CommandMaker, 
       const { chainId, from, fromPassphraseFile, out } = flags;
       await keysRescue({ ...splitFlags(flags), chainId, from, fromPassphraseFile, out }, globals(command), context);
     });
+}
+
+function addLeaving(keys: Command, { verb, option, globals }: CommandMaker, context: CommandContext): void {
+  verb(keys, 'export', 'the whole key for another signer; on the last cosigner, stopped. This home never signs again')
+    .addOption(
+      option('--to <signer>', 'the other signer').choices(['cometbft', 'horcrux', 'tmkms']).makeOptionMandatory(),
+    )
+    .addOption(option('--out <dir>', 'where the files are written').makeOptionMandatory())
+    .addOption(option('--chain-id <id>', 'only this id of a key, if its other ids are over'))
+    .addOption(option('--passphrase-file <file>', 'passphrase of the shares'))
+    .option('--shards <n>', 'for Horcrux: its cosigners; default 3')
+    .option('--threshold <t>', 'for Horcrux: its threshold; default the smallest majority')
+    .option('--dry-run', 'only check; on any cosigner, while it signs')
+    .action(async (flags: ExportFlags, command: Command) => keysExport(flags, globals(command), context));
+  verb(keys, 'add-seed', 'keep the sealed seed of a key, so that keys export can give its key file back')
+    .option('--key <file>', 'the key file that was split')
+    .option('--out <file>', 'write the sealed seed there, and change no home')
+    .option('--sealed <file>', 'instead of --key: what --out has written, or the file in shares/ of another home')
+    .action(async (flags: AddSeedFlags, command: Command) => keysAddSeed(flags, globals(command), context));
 }
 
 function addRotation(keys: Command, { verb, option, globals }: CommandMaker, context: CommandContext): void {

@@ -1,28 +1,46 @@
-/** `keys export`: the question before the whole key goes to tmkms, and what to do with the files. */
+/** `keys export`: the question before the whole key goes to another signer, and what to do with the files. */
 
-import { type ExportRequest, exportKeys } from '@quorumsign/home';
+import { type ExportRequest, exportKeys, horcruxSize, rehearseExport, shellWord } from '@quorumsign/home';
+import type { StateForm } from '@quorumsign/keystore';
 import { type CommandContext, type GlobalOptions, printAnswer, warnOn } from '../../context.js';
 import { confirm } from '../confirm.js';
+import { wholeNumber } from '../whole-number.js';
 import { tmkmsFiles } from './tmkms-lines.js';
 
-export type ExportFlags = Pick<ExportRequest, 'out' | 'chainId' | 'passphraseFile'>;
+export interface ExportFlags extends Pick<ExportRequest, 'out' | 'chainId' | 'passphraseFile'> {
+  readonly to: StateForm;
+  readonly shards?: string;
+  readonly threshold?: string;
+  readonly dryRun?: boolean;
+}
+
+type Request = Omit<ExportRequest, 'approve'> & { readonly to: StateForm };
+
+const SIGNERS: Readonly<Record<StateForm, string>> = { cometbft: 'CometBFT', horcrux: 'Horcrux', tmkms: 'tmkms' };
+const TMKMS_LIMIT = 'Check your version of tmkms first: tmkms 0.15.0 cannot sign for a chain with vote extensions.';
 
 /** @throws CliError `USAGE`; and as `exportKeys` */
 export async function keysExport(flags: ExportFlags, options: GlobalOptions, context: CommandContext): Promise<void> {
-  const { out, chains } = await exportKeys(context, {
+  const request: Request = {
     ...flags,
+    shards: wholeNumber('--shards', flags.shards),
+    threshold: wholeNumber('--threshold', flags.threshold),
     home: options.home,
     warn: warnOn(context),
+  };
+  if (flags.dryRun) return await rehearse(request, options, context);
+  const exported = await exportKeys(context, {
+    ...request,
     approve: ({ chainId, address, out }) =>
       confirm(
         chainId,
-        `The whole key of ${chainId} (${address}) goes to ${out}, for tmkms. A person who has that file can sign alone. This home never signs again, and its shares ` +
-          'are destroyed. Their backups are still the key: destroy those, too. ' +
-          'Check your version of tmkms first: tmkms 0.15.0 cannot sign for a chain with vote extensions.',
+        `The whole key of ${chainId} (${address}) goes to ${out}, for ${SIGNERS[flags.to]}. A person who has that directory can sign alone. This home never signs again, and its shares ` +
+          `are destroyed. Their backups are still the key: destroy those, too.${flags.to === 'tmkms' ? ` ${TMKMS_LIMIT}` : ''}`,
         options,
         context,
       ),
   });
+  const { out, chains } = exported;
   printAnswer(context, options, {
     json: { out, chains },
     text: [
@@ -30,7 +48,46 @@ export async function keysExport(flags: ExportFlags, options: GlobalOptions, con
         ({ chainId, address }) => `${chainId}: the key of ${address}, and what it has signed, are in ${out}`,
       ),
       'The shares of these keys are destroyed, and this home never signs again',
-      tmkmsFiles(chains),
+      nextSteps(request, exported),
     ].join('\n'),
   });
+}
+
+async function rehearse(request: Request, options: GlobalOptions, context: CommandContext): Promise<void> {
+  const found = await rehearseExport(context, request);
+  if (request.to === 'tmkms') request.warn(TMKMS_LIMIT);
+  const removals = found.others.map((name) => `--remove ${name}`).join(' ');
+  printAnswer(context, options, {
+    json: found,
+    text: [
+      ...found.chains.map(
+        ({ chainId, address }) =>
+          `${chainId}: the key of ${address} would go to ${found.out}, for ${SIGNERS[request.to]}`,
+      ),
+      ...found.unchecked.map((text) => `SKIPPED until this cosigner signs alone: ${text}`),
+      found.others.length === 0
+        ? 'Nothing was changed. Next, stop this cosigner, and run this command without --dry-run'
+        : `Nothing was changed. Next, let this cosigner sign alone, and check again: quorumsign members change ${removals} --threshold 1`,
+    ].join('\n'),
+  });
+}
+
+function nextSteps(request: Request, { out, chains }: Awaited<ReturnType<typeof exportKeys>>): string {
+  switch (request.to) {
+    case 'tmkms':
+      return tmkmsFiles(chains);
+    case 'cometbft':
+      return [
+        'Give each key to ONE stopped node, because two nodes with one key double sign:',
+        ...chains.flatMap(({ key, state }) => [
+          `  ${shellWord(key)} into its config/`,
+          `  ${shellWord(state)} into its data/`,
+        ]),
+        'Empty priv_validator_laddr in its config.toml, and start it. For cosmos/kms, these are key_file and state_file',
+      ].join('\n');
+    case 'horcrux': {
+      const { shards, threshold } = horcruxSize(request);
+      return `Copy all that is in ${out}/cosigner_N, with state/, into the home of the stopped Horcrux with shardID N. Its config.yaml must have ${shards} cosigners and the threshold ${threshold}`;
+    }
+  }
 }

@@ -122,14 +122,23 @@ function keyText(key: ShownKey): string {
     lines.push(`bech32      ${key.bech32Address}`, `bech32 pub  ${key.bech32PublicKey}`);
   lines.push(`pubkey      ${JSON.stringify(key.cosmosPublicKey)}`);
   lines.push(`share       ${key.identifier}, epoch ${key.epoch}, ${key.shareFingerprint}`);
+  lines.push(`ways out    ${waysText(key.waysOut)}`);
   if (key.next !== undefined) {
     const { address, fromHeight, cosmosPublicKey } = key.next;
     lines.push(
       `next key    ${address}, from ${fromHeight === null ? 'a height that is not known yet' : `height ${fromHeight}`}`,
     );
     lines.push(`next pubkey ${JSON.stringify(cosmosPublicKey)}`);
+    lines.push(`next ways   ${waysText(key.next.waysOut)}`);
   }
   return lines.join('\n');
+}
+
+function waysText(ways: ListedKey['waysOut']): string {
+  const open = Object.entries(ways ?? {}).flatMap(
+    ([signer, is]) => ({ yes: signer, unknown: `perhaps ${signer}`, no: [] })[is],
+  );
+  return `${open.join(', ')}${ways?.cometbft === 'no' ? '. NO key file without its seed: quorumsign keys add-seed' : ''}`;
 }
 
 function assertPrefix(prefix: string | undefined, context: CommandContext): void {

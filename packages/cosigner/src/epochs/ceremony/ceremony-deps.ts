@@ -14,8 +14,9 @@ import type {
   Result,
   StorePosition,
 } from '../../gen/cosigner/cosigner.js';
+import type { SealedSeeds } from './deals.js';
 
-export interface CeremonyDeps {
+export interface CeremonyDeps extends SealedSeeds {
   readonly name: string;
   readonly cluster: string;
   readonly frost: Frost;

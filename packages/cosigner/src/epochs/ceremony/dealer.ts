@@ -66,7 +66,7 @@ export class Dealer {
     if (!this.#hasBegun || old === undefined) return undefined;
     if (this.#deals === undefined && this.#making === undefined) {
       const chains = byChainId(old.chains);
-      this.#making = makeDeals(named, this.#deps.frost, (chainId) => chains.get(chainId)?.share);
+      this.#making = makeDeals(named, this.#deps.frost, (chainId) => chains.get(chainId)?.share, this.#deps);
       this.work();
     }
     return this.#deals?.get(identifier);

@@ -5,13 +5,27 @@
 import type { Frost, ResharingDeal, SigningShare } from '@quorumsign/frost';
 import { concat } from '../../core/bytes.js';
 import { isFrostErrorByPeer, PeerInputError, readFromPeer } from '../../core/errors.js';
-import type { KeyShareSet } from '../../core/types.js';
+import type { KeyShareSet, SharedChain } from '../../core/types.js';
 import type { ChainDeal, Deal, ResharedChain } from '../../gen/cosigner/cosigner.js';
 import { byChainId, epochOf, type NamedChange, resharingPlan } from '../planning/epoch-change.js';
 import { forEachKey, type Slices } from './sliced.js';
 
-/** The verified deal of one dealer, by chain. */
-export type VerifiedDeal = ReadonlyMap<string, ResharingDeal>;
+/** A sealed seed has 129 bytes. A dealer must not fill the memory with longer ones. */
+const SEALED_SEED_BYTES_MAX = 256;
+
+/** The verified deal of one dealer, by chain. A sealed seed is checked only when it is stored. */
+export type VerifiedDeal = ReadonlyMap<string, ResharingDeal & Pick<ChainDeal, 'sealedSeed'>>;
+
+/** The key share set that a member has made of its deals. */
+export interface DealtShareSet extends KeyShareSet {
+  /** `sealedSeeds` has what each dealer has sent, right or wrong. */
+  readonly chains: readonly (SharedChain & { readonly sealedSeeds?: readonly Uint8Array[] })[];
+}
+
+/** Where a dealer finds the sealed seeds that it passes on (ADR 40). */
+export interface SealedSeeds {
+  readonly sealedSeedOf?: ((groupKey: Uint8Array) => Uint8Array | undefined) | undefined;
+}
 
 /**
  * @param share - the dealer's share of a chain in the old epoch
@@ -22,14 +36,19 @@ export function* makeDeals(
   { change, id }: NamedChange,
   frost: Frost,
   share: (chainId: string) => SigningShare | undefined,
+  { sealedSeedOf }: SealedSeeds = {},
 ): Slices<Map<number, Deal>> {
   const deals = new Map(change.members.map(({ identifier }) => [identifier, { chains: [] as ChainDeal[] }]));
   yield* forEachKey(change.chains, (chain) => {
     const { chainId } = chain;
+    const [groupKey] = chain.commitments;
+    const sealedSeed = groupKey && sealedSeedOf?.(groupKey);
     const own = share(chainId);
     if (own === undefined) throw new Error(`expected this cosigner's share of ${chainId} in the old epoch, found none`);
     for (const [identifier, deal] of frost.dealResharing(resharingPlan(change, chain), own, contextOf(id, chain)))
-      deals.get(identifier)?.chains.push({ chainId, commitments: [...deal.commitments], subShare: deal.subShare });
+      deals
+        .get(identifier)
+        ?.chains.push({ chainId, sealedSeed, commitments: [...deal.commitments], subShare: deal.subShare });
   });
   return deals;
 }
@@ -45,7 +64,7 @@ export function* verifyDeal(
   { dealer, member }: { readonly dealer: number; readonly member: number },
   frost: Frost,
 ): Slices<VerifiedDeal> {
-  const verified = new Map<string, ResharingDeal>();
+  const verified = new Map<string, Omit<ChainDeal, 'chainId'>>();
   if (deal.chains.length !== change.chains.length)
     throw refused(`expected ${change.chains.length} chains, found ${deal.chains.length}`);
   const dealt = byChainId(deal.chains);
@@ -57,7 +76,8 @@ export function* verifyDeal(
     readFromPeer('DEAL_REFUSED', isFrostErrorByPeer, () =>
       frost.checkResharingDeal(resharingPlan(change, chain), dealer, member, { commitments, subShare }),
     );
-    verified.set(chainId, { commitments, subShare });
+    const sealedSeed = found.sealedSeed && Uint8Array.from(found.sealedSeed.subarray(0, SEALED_SEED_BYTES_MAX));
+    verified.set(chainId, { commitments, subShare, sealedSeed });
   });
   return verified;
 }
@@ -73,7 +93,7 @@ export function* combineDeals(
   member: number,
   deals: ReadonlyMap<number, VerifiedDeal>,
   frost: Frost,
-): Slices<KeyShareSet> {
+): Slices<DealtShareSet> {
   const { members, threshold, chains } = change;
   return {
     epoch: epochOf(change, id),
@@ -86,7 +106,8 @@ export function* combineDeals(
         const deal = each.get(chainId);
         if (deal !== undefined) ofChain.set(dealer, deal);
       }
-      return { chainId, ...frost.combineResharing(resharingPlan(change, chain), member, ofChain) };
+      const sealedSeeds = [...deals.values()].flatMap((each) => each.get(chainId)?.sealedSeed ?? []);
+      return { chainId, sealedSeeds, ...frost.combineResharing(resharingPlan(change, chain), member, ofChain) };
     }),
   };
 }

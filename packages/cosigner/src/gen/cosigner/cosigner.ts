@@ -450,6 +450,8 @@ export interface ChainDeal {
   commitments: Uint8Array[];
   /** Scalar, 32 bytes little-endian. */
   subShare: Uint8Array;
+  /** The key's sealed seed, if the dealer has it. Releases before 0.4.0 skip it. */
+  sealedSeed?: Uint8Array | undefined;
 }
 
 /** A member of the old epoch releases no share of it any more. Anybody may pass this on. */
@@ -3455,7 +3457,7 @@ export const Deal: MessageFns<Deal> = {
 };
 
 function createBaseChainDeal(): ChainDeal {
-  return { chainId: "", commitments: [], subShare: new Uint8Array(0) };
+  return { chainId: "", commitments: [], subShare: new Uint8Array(0), sealedSeed: undefined };
 }
 
 export const ChainDeal: MessageFns<ChainDeal> = {
@@ -3468,6 +3470,9 @@ export const ChainDeal: MessageFns<ChainDeal> = {
     }
     if (message.subShare.length !== 0) {
       writer.uint32(26).bytes(message.subShare);
+    }
+    if (message.sealedSeed !== undefined) {
+      writer.uint32(34).bytes(message.sealedSeed);
     }
     return writer;
   },
@@ -3507,6 +3512,14 @@ export const ChainDeal: MessageFns<ChainDeal> = {
             }
 
             message.subShare = reader.bytes();
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.sealedSeed = reader.bytes();
             continue;
           }
         }

@@ -1,0 +1,53 @@
+/** Gives a home the sealed seed of a key that was split without it. The cosigner may be running. */
+
+import {
+  addressOf,
+  findSealedSeed,
+  importValidatorKey,
+  keepSealedSeed,
+  keyOfSealedSeed,
+  listDiskShares,
+} from '@quorumsign/keystore';
+import { chainOfKeyId } from '@quorumsign/sign-state';
+import { assertNotRootIn } from '../checks/assert-not-root.js';
+import { HomeError } from '../errors.js';
+import { homePaths } from '../home-paths.js';
+import { assertNotRetired } from '../retired.js';
+import { noSeedText } from './ways-out.js';
+
+export interface AddedSeed {
+  readonly address: string;
+  readonly chainIds: readonly string[];
+  /** False: the home had it already. */
+  readonly isNew: boolean;
+}
+
+/** It needs no home. @throws HomeError `REFUSED`; KeystoreError */
+export async function sealKeyFile(keyFile: string): Promise<Uint8Array> {
+  const { half, sealedSeed } = await importValidatorKey(keyFile);
+  half.fill(0);
+  if (sealedSeed !== undefined) return sealedSeed;
+  throw refused(`${keyFile} has an expanded key, and no seed. Give the priv_validator_key.json of this validator`);
+}
+
+/** @throws HomeError `REFUSED`, `RETIRED`, `USAGE`; KeystoreError */
+export async function addSeed(home: string, sealed: Uint8Array): Promise<AddedSeed> {
+  await assertNotRootIn(home);
+  await assertNotRetired(home);
+  const { shares } = homePaths(home);
+  const address = addressOf(keyOfSealedSeed(sealed));
+  const own = (await listDiskShares(shares)).filter((share) => share.address === address);
+  const chainIds = [...new Set(own.map(({ chainId }) => chainOfKeyId(chainId)))];
+  if (chainIds.length === 0)
+    throw refused(
+      `This is the key of ${address}, and this home has no share of it. Compare that address with quorumsign keys show. A node with a remote signer has a dummy key in its key file`,
+    );
+  const isNew = await keepSealedSeed(shares, address, [sealed]);
+  const found = findSealedSeed(shares, address);
+  if (found.kind !== 'good') throw refused(noSeedText(found, chainIds.join(', '), address));
+  return { address, chainIds, isNew };
+}
+
+function refused(problem: string): HomeError {
+  return new HomeError({ code: 'REFUSED', problem: `${problem}. Nothing was changed` });
+}
