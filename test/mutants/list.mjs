@@ -718,7 +718,7 @@ export const MUTANTS = [
   {
     rule: 'no key is lost: no export beside a key that was left behind',
     file: 'packages/home/src/keys/export-keys.ts',
-    from: 'await assertNoneLeftBehind(shares, current);',
+    from: 'await assertNoneLeftBehind(homePaths(home).shares, current);',
     to: '',
     tests: ['packages/cli/test/keys-export.test.ts'],
   },
@@ -819,5 +819,19 @@ export const MUTANTS = [
     from: "each.role !== 'aside' && counts(each)",
     to: "each.role === 'aside' && counts(each)",
     tests: ['packages/keystore/test/old-files.test.ts'],
+  },
+  {
+    rule: 'no seed is lost: a member stores only a sealed seed that the key has signed',
+    file: 'packages/keystore/src/seed-files.ts',
+    from: 'named.find((each) => isSealedSeedOf(each, keyOfSealedSeed(each)))',
+    to: 'named.at(0)',
+    tests: ['packages/keystore/test/sealed-seed.test.ts'],
+  },
+  {
+    rule: 'no seed is lost: it stays while the home has a share of its key',
+    file: 'packages/keystore/src/seed-files.ts',
+    from: 'held.has(address) ?',
+    to: 'held.has(address) && false ?',
+    tests: ['packages/keystore/test/sealed-seed.test.ts'],
   },
 ];

@@ -8,6 +8,7 @@ import { buildRelease, RELEASES } from '../support/releases.mjs';
 import { NAMES } from './operator.mjs';
 import { BLOCKS_AWAY, outage } from './outage.mjs';
 import { rolledOnChain, rolledWithTestNodes } from './rolled.mjs';
+import { addedSeed } from './seed.mjs';
 import { wayBack } from './way-back.mjs';
 
 const NODE = 'CometBFT 0.38.25';
@@ -45,6 +46,8 @@ for (const row of releases) {
   await check(`${title}, with test nodes, ${order[0]} first`, () => rolledWithTestNodes({ ...row, order }));
   if (isPrevious) await check(`${row.commit} signs on homes of this release, after keys rescue`, () => wayBack(row));
   if (quick) continue;
+  if (row.commit === 'bd15f6e1')
+    await check(`${row.commit} signs and refreshes beside cosigners that add a sealed seed`, () => addedSeed(row));
   const onChain = `${title}, on ${NODE}, ${NAMES[0]} first`;
   const { program: node, reason } = onChain.includes(only) ? install(NODE) : {};
   if (reason !== undefined) skip(onChain, reason);

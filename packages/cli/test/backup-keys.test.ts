@@ -191,7 +191,11 @@ describe('backup keys', () => {
     expect(await reload()).toMatch(message);
     await stop();
     expect(await command('start')).toMatchObject({ code: 2, err: expect.stringMatching(message) });
-    expect(await readdir(join(home, 'shares'))).toEqual(['one.json', 'one.share']);
+    expect(await readdir(join(home, 'shares'))).toEqual([
+      'one.json',
+      'one.share',
+      expect.stringMatching(/^sealed-seed-/),
+    ]);
   });
 });
 

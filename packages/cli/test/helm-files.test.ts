@@ -81,7 +81,11 @@ it('a pod takes its first shares, and later a next key, from the keys of its Sec
   const context = testContext(folder);
   const mounted = { from, home, config: await loadConfig(home) };
   await beginMountedHome(mounted, context.now());
-  expect(await readdir(join(home, 'shares'))).toEqual(['one.json', 'one.share']);
+  expect(await readdir(join(home, 'shares'))).toEqual([
+    'one.json',
+    'one.share',
+    expect.stringMatching(/^sealed-seed-/),
+  ]);
   await writeFile(join(folder, 'next.json'), JSON.stringify(KEY), { mode: 0o600 });
   const flags = ['--key', join(folder, 'next.json'), '--never-signed', '--plaintext-shares', '--helm', next];
   expect(await run(['keys', 'next', '--home', home, '--chain-id', 'one', ...flags], context), context.err).toBe(0);
@@ -90,6 +94,7 @@ it('a pod takes its first shares, and later a next key, from the keys of its Sec
   const shown = testContext(folder);
   await run(['keys', 'show', '--home', home], shown);
   expect(shown.out).toContain(KEY.address);
+  expect(shown.out).toContain('next ways   cometbft');
 });
 
 it('the values of a key that never signed say so, and have no secret', async () => {

@@ -115,6 +115,7 @@ it('the last cosigner gets a key back from the homes of removed ones, and export
   }
   await cluster.must('alpha', ...rescue, ...from('beta', 'gamma'), ...opens(pass, other), ...sure);
   const [folder = ''] = await readdir(join(out, 'alpha', 'shares'));
+  expect(await readdir(join(out, 'alpha', 'shares'))).toContain(`sealed-seed-${cluster.address}.json`);
   expect((await readGroup(join(out, 'alpha', 'shares', folder), 'side-1')).epoch).toBe(2);
   await cluster.copyShares(out, ['alpha']);
   await cluster.listSide(['alpha'], 'floor: "3",');

@@ -32,7 +32,11 @@ describe('keys generate', () => {
   it('writes a share for every cosigner, and prints the entry for quorumsign.yaml', async () => {
     expect(await generate('--plaintext-shares', '--floor', '77')).toBe(0);
     expect((await readdir(out())).sort()).toEqual(['README.txt', 'alpha', 'beta', 'gamma']);
-    expect((await readdir(join(out(), 'beta', 'shares'))).sort()).toEqual(['two.json', 'two.share']);
+    expect((await readdir(join(out(), 'beta', 'shares'))).sort()).toEqual([
+      expect.stringMatching(/^sealed-seed-/),
+      'two.json',
+      'two.share',
+    ]);
     expect(context.out).toContain('floor: "77"');
     await cp(join(out(), 'alpha', 'shares'), join(home(), 'shares'), { recursive: true });
     const file = join(home(), 'quorumsign.yaml');

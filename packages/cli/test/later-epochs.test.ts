@@ -94,7 +94,11 @@ it.each([
     expect(await run([...command, '--home', home()], context)).toBe(3);
     expect(context.err).toMatch(/REMOVED: .* The key share of one \(\w+\) is kept/);
   }
-  expect(await readdir(join(home(), 'shares'))).toEqual(['one.json', 'one.share']);
+  expect(await readdir(join(home(), 'shares'))).toEqual([
+    'one.json',
+    'one.share',
+    expect.stringMatching(/^sealed-seed-/),
+  ]);
 });
 
 it.each([
@@ -208,7 +212,11 @@ it('a cosigner says no to a change if it cannot write to shares/', async () => {
   expect(authoriseChange).not.toHaveBeenCalled();
   await applyWith(join(home(), 'shares'));
   expect(authoriseChange).toHaveBeenCalledOnce();
-  expect(await readdir(join(home(), 'shares'))).toEqual(['one.json', 'one.share']);
+  expect(await readdir(join(home(), 'shares'))).toEqual([
+    'one.json',
+    'one.share',
+    expect.stringMatching(/^sealed-seed-/),
+  ]);
 });
 
 it('apply does not ask to destroy the disk of a member when another change won', async () => {

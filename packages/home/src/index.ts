@@ -88,7 +88,7 @@ export { openHorcruxHome } from './horcrux/horcrux-home.js';
 export { type ImportedShard, type ImportRequest, importShards } from './horcrux/import-shards.js';
 export { writePublicShard, writePublicShards } from './horcrux/public-shards.js';
 export { readShards, shardFilesByChain } from './horcrux/read-shards.js';
-export { addSeed, sealKeyFile } from './keys/add-seed.js';
+export { addSeed, type SeedSource, sealedSeedText, writeSealedSeed } from './keys/add-seed.js';
 export { dealNextKey } from './keys/deal-next-key.js';
 export { horcruxSize } from './keys/export-formats.js';
 export { type ExportRequest, exportKeys, rehearseExport } from './keys/export-keys.js';

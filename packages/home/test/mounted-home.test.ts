@@ -59,13 +59,15 @@ it('a mounted share is still needed while the home does not have its key', async
   expect(await sharesOnlyMounted(made.from, made.home)).toEqual(['two']);
 });
 
+const SEED = expect.stringMatching(/^sealed-seed-/);
+
 describe('an empty volume', () => {
   it('gets the mounted shares, and a store that begins at the floor', async () => {
     await begin();
     const { marks, epoch } = await stored();
     expect(marks.map(({ chainId, height }) => [chainId, height])).toEqual([['one', 40n]]);
     expect(epoch.number).toBe(1);
-    expect(await readdir(join(made.home, 'shares'))).toEqual(['one.json', 'one.share']);
+    expect(await readdir(join(made.home, 'shares'))).toEqual(['one.json', 'one.share', SEED]);
   });
 
   it('gets a store without marks if the floor is 0', async () => {
@@ -97,7 +99,7 @@ describe('an empty volume', () => {
     await mkdir(join(made.home, 'store'), { recursive: true });
     await begin();
     expect((await stored()).marks).toHaveLength(1);
-    expect(await readdir(join(made.home, 'shares'))).toEqual(['one.json', 'one.share']);
+    expect(await readdir(join(made.home, 'shares'))).toEqual(['one.json', 'one.share', SEED]);
   });
 
   it('keeps the shares of another epoch that an operator has put there', async () => {
@@ -130,7 +132,7 @@ describe('a home with a store', () => {
     await rm(join(made.from, 'shares', 'one.share'));
     await begin();
     expect((await readStore(join(made.home, 'store'))).records).toEqual(before);
-    expect(await readdir(join(made.home, 'shares'))).toEqual(['one.json', 'one.share']);
+    expect(await readdir(join(made.home, 'shares'))).toEqual(['one.json', 'one.share', SEED]);
   });
 
   it('takes changed files, and says whether there were any', async () => {
@@ -152,10 +154,17 @@ describe('a home with a store', () => {
     const config = await loadConfig(made.home);
     const undo = await copyAddedShares({ ...made, config }, { number: 1, name: '' });
     await undo(new Error('a port is in use'));
-    expect(await readdir(join(made.home, 'shares'))).toEqual(['one.json', 'one.share', 'two.json', 'two.share']);
+    expect(await readdir(join(made.home, 'shares'))).toEqual([
+      'one.json',
+      'one.share',
+      SEED,
+      SEED,
+      'two.json',
+      'two.share',
+    ]);
     // A share for another cosigner makes room for the right one.
     await undo(new KeystoreError({ code: 'KEY_FILE_LOCKED', file: 'two.age', problem: 'no identity matched' }));
-    expect(await readdir(join(made.home, 'shares'))).toEqual(['one.json', 'one.share']);
+    expect(await readdir(join(made.home, 'shares'))).toEqual(['one.json', 'one.share', SEED, SEED]);
   });
 
   it('leaves shares of an epoch that is over where they are', async () => {
@@ -164,7 +173,7 @@ describe('a home with a store', () => {
     const later = join(made.home, 'shares', '2-0123456789abcdef');
     await cp(join(clusters.two, 'alpha', 'shares'), later, { recursive: true });
     await copyAddedShares(mounted, epoch);
-    expect(await readdir(later)).toEqual(['two.json', 'two.share']);
+    expect(await readdir(later)).toEqual([SEED, 'two.json', 'two.share']);
     expect((await readGroup(join(made.from, 'shares'), 'one')).epoch).toBe(1);
     expect(await hasMountedShares(made.from)).toBe(true);
   });

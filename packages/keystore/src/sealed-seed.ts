@@ -19,9 +19,9 @@ const SEED_AT = 1 + 32;
 const SIGNATURE_AT = SEED_AT + SEED_BYTES;
 export const SEALED_SEED_BYTES: number = SIGNATURE_AT + 64;
 
-const PAD_DOMAIN = 'quorumsign sealed seed 1: pad';
+const PAD_DOMAIN = 'quorumsign/sealed-seed/1/pad';
 /** Sign bytes of a chain begin with their length or with a letter, and never with a zero byte. */
-const SIGNATURE_DOMAIN = '\0quorumsign sealed seed 1: signature';
+const SIGNATURE_DOMAIN = '\0quorumsign/sealed-seed/1/signature';
 const ORIGIN = 'the sealed seed';
 
 /** @param seed - 32 bytes. @returns the same bytes for the same seed. They are no secret */

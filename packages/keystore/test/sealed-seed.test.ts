@@ -34,7 +34,7 @@ const flipped = (at: number): Uint8Array => sealed.with(at, (sealed[at] ?? 0) ^ 
 describe('a sealed seed', () => {
   it('keeps the bytes of version 1', () => {
     expect(Buffer.from(sealed).toString('base64')).toMatchInlineSnapshot(
-      `"AQOhB7/zzhC+HXDdGOdLwJln5NYwm6UNXx3chmQSVTG472Iz4qxqOuhrtdypVO2cEazJHZaMubomzyc1cJ1wsshOAUsYfXarOXpDFKvf0Sd5Yg/J3jecntCCWMbCTJM6RB11kSARxzog3QzzHGtPFbWRS+Ju4OK5B52r0eQhyWQL"`,
+      `"AQOhB7/zzhC+HXDdGOdLwJln5NYwm6UNXx3chmQSVTG4AwdbYhhHhjH6ZZEHmcOXYq4TU4+b8U6C36kgZGtOBrW8a4tmgK0d8Xis8HFhEJNIYLxF8tKB/WILT922X5q/O7kBTS4w9DOyytWWQdEcqnoWbpW3jPs4p6JpNJAqB/0N"`,
     );
   });
 
@@ -60,7 +60,7 @@ describe('a sealed seed', () => {
   });
 
   it('has a signature over bytes that are no vote or proposal', () => {
-    const signed = Buffer.concat([Buffer.from('\0quorumsign sealed seed 1: signature'), sealed.subarray(0, 65)]);
+    const signed = Buffer.concat([Buffer.from('\0quorumsign/sealed-seed/1/signature'), sealed.subarray(0, 65)]);
     expect(sign(null, signed, privateKeyOf(seed)).equals(sealed.subarray(65))).toBe(true);
     expect(() => parseSignBytes(signed)).toThrow();
   });

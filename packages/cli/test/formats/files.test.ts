@@ -43,6 +43,7 @@ const CASES: readonly Case[] = [
   { format: 'publicPart', file: 'shares/main-1.json', commands: [...ALL, 'keys show'] },
   { format: 'epoch', file: 'shares/2-0123456789abcdef/@epoch.json', commands: ALL },
   { format: 'switchHeights', file: 'next-keys.json', commands: ['start', 'keys show'] },
+  { format: 'sealedSeed', file: 'sealed.json', commands: ['keys add-seed --sealed FILE'] },
   { format: 'retirement', file: 'retired.json' },
   { format: 'encrypted', file: 'shares/main-1.age', isEncrypted: true, make: raiseAge('shares/main-1.age') },
   { format: 'encrypted', file: 'shares/home.key', isEncrypted: true, make: raiseAge('shares/home.key') },

@@ -7,10 +7,14 @@ import {
   keepSealedSeed,
   keyOfSealedSeed,
   listDiskShares,
+  parseSealedSeed,
+  readSavedFile,
+  renderSealedSeed,
+  writePrivateFile,
 } from '@quorumsign/keystore';
 import { chainOfKeyId } from '@quorumsign/sign-state';
 import { assertNotRootIn } from '../checks/assert-not-root.js';
-import { HomeError } from '../errors.js';
+import { HomeError, usageError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import { assertNotRetired } from '../retired.js';
 import { noSeedText } from './ways-out.js';
@@ -22,8 +26,31 @@ export interface AddedSeed {
   readonly isNew: boolean;
 }
 
-/** It needs no home. @throws HomeError `REFUSED`; KeystoreError */
-export async function sealKeyFile(keyFile: string): Promise<Uint8Array> {
+/** One of the two files. */
+export interface SeedSource {
+  readonly key?: string | undefined;
+  readonly sealed?: string | undefined;
+}
+
+/** The file of a sealed seed, for another machine. It needs no home. @throws as {@link addSeed} */
+export async function sealedSeedText(source: SeedSource): Promise<string> {
+  return renderSealedSeed(await sealedSeedOf(source));
+}
+
+/** Writes that file. @returns the key's address. @throws as {@link addSeed} */
+export async function writeSealedSeed(out: string, source: SeedSource): Promise<string> {
+  const sealed = await sealedSeedOf(source);
+  await writePrivateFile(out, renderSealedSeed(sealed));
+  return addressOf(keyOfSealedSeed(sealed));
+}
+
+async function sealedSeedOf({ key, sealed }: SeedSource): Promise<Uint8Array> {
+  if (key !== undefined && sealed === undefined) return await sealKeyFile(key);
+  if (sealed === undefined || key !== undefined) throw usageError('Give either --key FILE or --sealed FILE');
+  return parseSealedSeed(sealed, await readSavedFile(sealed, false, 'check the path'));
+}
+
+async function sealKeyFile(keyFile: string): Promise<Uint8Array> {
   const { half, sealedSeed } = await importValidatorKey(keyFile);
   half.fill(0);
   if (sealedSeed !== undefined) return sealedSeed;
@@ -31,7 +58,8 @@ export async function sealKeyFile(keyFile: string): Promise<Uint8Array> {
 }
 
 /** @throws HomeError `REFUSED`, `RETIRED`, `USAGE`; KeystoreError */
-export async function addSeed(home: string, sealed: Uint8Array): Promise<AddedSeed> {
+export async function addSeed(home: string, source: SeedSource): Promise<AddedSeed> {
+  const sealed = await sealedSeedOf(source);
   await assertNotRootIn(home);
   await assertNotRetired(home);
   const { shares } = homePaths(home);

@@ -1,14 +1,12 @@
 /** An ordinary command with `--file`: its question is asked here, and its flags go to the machines. */
 
 import { type Answer, forward } from '@quorumsign/cluster-file';
-import { readTextFile } from '@quorumsign/home';
-import { renderSealedSeed } from '@quorumsign/keystore';
+import { readTextFile, sealedSeedText } from '@quorumsign/home';
 import type { Command } from 'commander';
 import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../../context.js';
 import { CliError, usageError } from '../../errors.js';
 import { EXIT_FAILED, EXIT_OK, EXIT_UNREACHABLE, type ExitCode } from '../../exit-code.js';
 import { confirm } from '../confirm.js';
-import { sealedSeedOf } from '../keys/add-seed.js';
 import { printPaused } from '../pause.js';
 import { riskOfResume, WAITING, waitsForBlocks } from '../resume.js';
 import { doctorText } from './doctor-text.js';
@@ -47,8 +45,7 @@ export async function onMachines(
     );
   const ownRisk = name === 'resume' ? riskOfResume(`${command.args[0] ?? chainId}`) : RISKS[name];
   // The seed is sealed here, so that the key file stays on this computer.
-  const sealed =
-    name === 'keys add-seed' ? Buffer.from(renderSealedSeed(await sealedSeedOf(command.opts()))) : undefined;
+  const sealed = name === 'keys add-seed' ? Buffer.from(await sealedSeedText(command.opts())) : undefined;
   let exitCode: ExitCode = EXIT_OK;
   await forward(clusterContext(context), {
     file,

@@ -7,6 +7,7 @@ import type { CommandContext, GlobalOptions } from '../../context.js';
 /** Returns when the command may begin. */
 export async function tether(command: Command, { home }: GlobalOptions, context: CommandContext): Promise<void> {
   if (context.caller === undefined) return;
-  const state = await holdTether({ ...context, ...context.caller() });
-  if (state.length > 0) command.setOptionValue('state', inputAsFile(home, state));
+  const input = await holdTether({ ...context, ...context.caller() });
+  const flag = command.name() === 'add-seed' ? 'sealed' : 'state';
+  if (input.length > 0) command.setOptionValue(flag, inputAsFile(home, input));
 }

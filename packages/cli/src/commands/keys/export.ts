@@ -87,7 +87,7 @@ function nextSteps(request: Request, { out, chains }: Awaited<ReturnType<typeof 
       ].join('\n');
     case 'horcrux': {
       const { shards, threshold } = horcruxSize(request);
-      return `Copy all that is in ${out}/cosigner_N, with state/, into the home of the stopped Horcrux with shardID N. Its config.yaml must have ${shards} cosigners and the threshold ${threshold}`;
+      return `Copy all that is in ${out}/cosigner_N, with state/, into the home of the stopped Horcrux with the shard id N. Its config.yaml must have ${shards} cosigners and the threshold ${threshold}`;
     }
   }
 }
