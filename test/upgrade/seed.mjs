@@ -66,6 +66,7 @@ export async function addedSeed({ older, keep }) {
     await cluster.untilReady(old, last);
     chain.vote();
     await chain.blocks(cluster, 4);
+    await chain.contest('the refresh');
     const outcome = await chain.outcome();
     cluster.start(first);
     await cluster.untilReady(...NAMES);
