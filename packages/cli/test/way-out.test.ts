@@ -59,7 +59,7 @@ it('t − 1 shares do not', async () => {
   await split();
   expect((await cluster.command('alpha', ...exporting())).err).toContain('the key needs 2 of them');
   expect(existsSync(path('out'))).toBe(false);
-  const sealed = findSealedSeed(cluster.shares('alpha'), KEY.address).sealed ?? expect.fail();
+  const sealed = (await findSealedSeed(cluster.shares('alpha'), KEY.address)).sealed ?? expect.fail();
   const bytes = (base64: string): Buffer => Buffer.from(base64, 'base64');
   const { share } = JSON.parse(await readFile(join(cluster.shares('alpha'), 'side-1.share'), 'utf8'));
   expect(() => openSeed(sealed, bytes(share), bytes(KEY.pub_key.value))).toThrow('does not open it');
@@ -125,7 +125,7 @@ it('the seed survives a refresh, a change of all members, and a recovery from ba
 it("one member's wrong sealed seed does not lose the right one", async () => {
   await split();
   const right = await readFile(seedFile('beta'), 'utf8');
-  const sealed = findSealedSeed(cluster.shares('alpha'), KEY.address).sealed ?? expect.fail();
+  const sealed = (await findSealedSeed(cluster.shares('alpha'), KEY.address)).sealed ?? expect.fail();
   const wrong = sealed.with(40, (sealed[40] ?? 0) ^ 1);
   await writeFile(seedFile('alpha'), renderSealedSeed(wrong));
   await rm(seedFile('gamma'));

@@ -13,7 +13,7 @@ it('a cluster made by apply gives its key file back, on a machine that came late
   const { address, keyFile } = lab.addChain('one');
   const key = JSON.parse(readFileSync(keyFile, 'utf8'));
   await lab.apply();
-  for (const name of ALL) expect(findSealedSeed(cluster.shares(name), address).kind).toBe('good');
+  for (const name of ALL) expect((await findSealedSeed(cluster.shares(name), address)).kind).toBe('good');
   rmSync(keyFile);
   lab.file.cosigners[2] = { ...(await lab.entry('delta')), replaces: 'gamma' };
   await lab.apply();

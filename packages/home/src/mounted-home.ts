@@ -180,7 +180,7 @@ export async function copyAddedShares(
         const seedFile = mounted.get(seedFileName(key.address));
         if (seedFile !== undefined)
           await keepSealedSeed(homePaths(home).shares, key.address, [
-            findSealedSeed(dirname(seedFile), key.address).sealed,
+            (await findSealedSeed(dirname(seedFile), key.address)).sealed,
           ]);
         copied.push({ chainId, files: await copyShare(mounted, folder, keyId) });
       });

@@ -46,6 +46,7 @@ export {
   findSealedSeed,
   keepSealedSeed,
   parseSealedSeed,
+  readSealedSeeds,
   renderSealedSeed,
   seedFileName,
 } from './seed-files.js';

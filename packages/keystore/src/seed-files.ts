@@ -6,7 +6,7 @@
  * has no share. So they never read it, and their backups and restores carry it.
  */
 
-import { readFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { FORMATS, NewerFormatError } from '@quorumsign/runtime';
 import { z } from 'zod';
@@ -41,20 +41,30 @@ export function parseSealedSeed(file: string, content: Uint8Array): Uint8Array {
 }
 
 /**
- * Never throws, because no signature depends on this file. It is synchronous, so that a dealer
- * passes on what the disk has at that moment.
+ * Never throws, because no signature depends on this file.
  *
  * @param directory - the `shares` folder of a home
  */
-export function findSealedSeed(directory: string, address: string): FoundSeed {
+export async function findSealedSeed(directory: string, address: string): Promise<FoundSeed> {
   const file = join(directory, seedFileName(address));
   try {
-    const sealed = parseSealedSeed(file, readFileSync(file));
+    const sealed = parseSealedSeed(file, await readFile(file));
     return addressOf(keyOfSealedSeed(sealed)) === address ? { kind: 'good', sealed } : { kind: 'damaged' };
   } catch (error) {
     if (error instanceof NewerFormatError) return { kind: 'newer' };
     return { kind: error instanceof Error && 'code' in error && error.code === 'ENOENT' ? 'missing' : 'damaged' };
   }
+}
+
+/** The good ones, by address. @throws KeystoreError */
+export async function readSealedSeeds(directory: string): Promise<Map<string, Uint8Array>> {
+  const seeds = new Map<string, Uint8Array>();
+  for (const name of await readFolder(directory)) {
+    const [address = ''] = /[0-9A-F]{40}/.exec(name) ?? [];
+    const found = name === seedFileName(address) ? await findSealedSeed(directory, address) : undefined;
+    if (found?.kind === 'good') seeds.set(address, found.sealed);
+  }
+  return seeds;
 }
 
 /**
@@ -71,7 +81,7 @@ export async function keepSealedSeed(
   const named = offers
     .filter((each) => each !== undefined)
     .filter((each) => addressOf(keyOfSealedSeed(each)) === address);
-  if (named.length === 0 || ['good', 'newer'].includes(findSealedSeed(directory, address).kind)) return false;
+  if (named.length === 0 || ['good', 'newer'].includes((await findSealedSeed(directory, address)).kind)) return false;
   const sealed = named.find((each) => isSealedSeedOf(each, keyOfSealedSeed(each)));
   if (sealed === undefined) return false;
   await replacePrivateFile(join(directory, seedFileName(address)), renderSealedSeed(sealed));

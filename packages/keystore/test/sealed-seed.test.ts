@@ -82,7 +82,7 @@ describe('the file of a sealed seed', () => {
     expect(await keepSealedSeed(directory, address, wrong)).toBe(false);
     expect(await keepSealedSeed(directory, address, [...wrong, sealed])).toBe(true);
     expect(await keepSealedSeed(directory, address, wrong)).toBe(false);
-    expect(findSealedSeed(directory, address)).toEqual({ kind: 'good', sealed });
+    expect(await findSealedSeed(directory, address)).toEqual({ kind: 'good', sealed });
   });
 
   it('is replaced if it is damaged, and kept if it is newer', async () => {
@@ -101,14 +101,15 @@ describe('the file of a sealed seed', () => {
       await writeShare({ directory, chainId }, each.group, each.shares[0] ?? expect.fail());
       await keepSealedSeed(directory, each.address, [each.sealed]);
     }
-    const kinds = () => [key, next].map((each) => findSealedSeed(directory, each.address).kind);
+    const kinds = () =>
+      Promise.all([key, next].map(async (each) => (await findSealedSeed(directory, each.address)).kind));
     await removeKeyOfChain(directory, 'one', address);
-    expect(kinds()).toEqual(['good', 'good']);
+    expect(await kinds()).toEqual(['good', 'good']);
     await removeKeyOfChain(directory, 'two', address);
-    expect(kinds()).toEqual(['missing', 'good']);
+    expect(await kinds()).toEqual(['missing', 'good']);
     // As after a crash before the last step.
     await keepSealedSeed(directory, address, [sealed]);
     await finishKeyRemovals(directory);
-    expect(kinds()).toEqual(['missing', 'good']);
+    expect(await kinds()).toEqual(['missing', 'good']);
   });
 });

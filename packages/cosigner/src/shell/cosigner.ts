@@ -56,6 +56,8 @@ export async function createCosigner(config: CosignerConfig, deps: CosignerDeps)
     ));
   if (log.recovered.tornTail !== undefined)
     deps.logger.warn({ tornTail: log.recovered.tornTail }, 'store: cut an unfinished write');
+  // The store may have a change that is under way. A newcomer has no shares yet.
+  if (deps.shareSets.length > 0) await deps.shareFiles.readSeeds?.();
   return new CosignerShell(config, deps, log, frost);
 }
 
@@ -343,6 +345,7 @@ class CosignerShell implements Cosigner {
   async authoriseChange(change: EpochChange): Promise<void> {
     // An operator may apply a change again that the others have begun already.
     if (change.epoch > this.#core.status().epoch.number) await this.assertNoKeyAside();
+    await this.#shares.readSeeds();
     await this.#command(
       (core, durable) => this.#peers.problemOfAddresses(change, core) ?? core.changeEpoch(change, durable),
     );

@@ -16,6 +16,8 @@ const AGAIN_MS = 5000;
 
 /** The shares of a cosigner on its disk. */
 export interface ShareFiles extends SealedSeeds {
+  /** Reads what `sealedSeedOf` answers. That runs on the signing thread, which must wait for no disk. */
+  readSeeds?(): Promise<void>;
   /** Writes the shares of an epoch. @param members - the epoch's members, with their addresses */
   write(shareSet: DealtShareSet, members: readonly EpochMember[]): Promise<void>;
   /**
@@ -102,6 +104,10 @@ export class ShareKeeper {
     const { files, current } = this.#deps;
     const { epoch, sharedChainIds = [] } = current?.() ?? {};
     return (epoch && (await files.keysAside?.(epoch, sharedChainIds))) ?? [];
+  }
+
+  async readSeeds(): Promise<void> {
+    if (this.#deps.current?.().epoch.number !== 0) await this.#deps.files.readSeeds?.();
   }
 
   /** @throws Error that names each key on the disk that a change would not pass on */

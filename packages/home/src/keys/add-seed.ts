@@ -71,7 +71,7 @@ export async function addSeed(home: string, source: SeedSource): Promise<AddedSe
       `This is the key of ${address}, and this home has no share of it. Compare that address with quorumsign keys show. A node with a remote signer has a dummy key in its key file`,
     );
   const isNew = await keepSealedSeed(shares, address, [sealed]);
-  const found = findSealedSeed(shares, address);
+  const found = await findSealedSeed(shares, address);
   if (found.kind !== 'good') throw refused(noSeedText(found, chainIds.join(', '), address));
   return { address, chainIds, isNew };
 }

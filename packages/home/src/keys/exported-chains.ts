@@ -57,7 +57,7 @@ export async function openChains(
     const group = await readGroup(directory, chainId);
     tools.frost.checkGroup(group);
     const address = addressOf(group.groupKey);
-    const key = { chainId, groupKey: group.groupKey, seed: findSealedSeed(shares, address) };
+    const key = { chainId, groupKey: group.groupKey, seed: await findSealedSeed(shares, address) };
     const unchecked = format.check(key);
     const state = renderSignerState(markOf(chainId), format.signer);
     const share = await readShare({ directory, chainId, homeKey, passphrase, identifier, group }, tools.frost);

@@ -62,8 +62,8 @@ export async function listKeys({
   const keys: ListedKey[] = [];
   const { shares } = homePaths(home);
   const seedNotes: string[] = [];
-  const waysOf = (chainId: string, key: Uint8Array): WaysOut => {
-    const seed = findSealedSeed(shares, addressOf(key));
+  const waysOf = async (chainId: string, key: Uint8Array): Promise<WaysOut> => {
+    const seed = await findSealedSeed(shares, addressOf(key));
     if (seed.kind === 'damaged' || seed.kind === 'newer') seedNotes.push(noSeedText(seed, chainId, addressOf(key)));
     return waysOut(seed);
   };
@@ -88,8 +88,8 @@ export async function listKeys({
       threshold,
       identifier,
       shareFingerprint: createHash('sha256').update(share).digest('hex').slice(0, 16),
-      waysOut: waysOf(chainId, groupKey),
-      ...(next && { next: { ...nextKeyOf(next, chainId, switches), waysOut: waysOf(chainId, next) } }),
+      waysOut: await waysOf(chainId, groupKey),
+      ...(next && { next: { ...nextKeyOf(next, chainId, switches), waysOut: await waysOf(chainId, next) } }),
     });
   }
   const unlisted = (await listDiskShares(shares)).filter(

@@ -137,7 +137,8 @@ export async function dealAgain(
     });
     // A mounted share is taken only if it names the current epoch.
     const shares = made.map(({ share }) => inEpoch(share, epoch, frost));
-    const [sealedSeed] = files.flatMap(({ directory }) => findSealedSeed(directory, address).sealed ?? []);
+    const seeds = await Promise.all(files.map(({ directory }) => findSealedSeed(directory, address)));
+    const [sealedSeed] = seeds.flatMap(({ sealed }) => sealed ?? []);
     return { group: { ...(made[0]?.group ?? group), epoch }, shares, address, state: undefined, sealedSeed };
   } finally {
     for (const share of opened) share.destroy();

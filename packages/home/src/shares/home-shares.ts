@@ -5,7 +5,6 @@
  */
 
 import { basename, extname } from 'node:path';
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Epoch, ShareFiles } from '@quorumsign/cosigner';
 import type { Frost } from '@quorumsign/frost';
 import {
@@ -14,7 +13,6 @@ import {
   createHomeKey,
   encryptShares,
   type FurtherChain,
-  findSealedSeed,
   type HomeKey,
   hasHomeKey,
   holdShare,
@@ -24,6 +22,7 @@ import {
   listAllShares,
   listDiskShares,
   type OpenedKey,
+  readSealedSeeds,
   removeKeyOfChain,
   removeShareSet,
   restoreKeys,
@@ -95,6 +94,7 @@ export function createHomeShares(options: HomeSharesOptions): HomeShares {
   const { cluster, directory, isEncrypted, workFactor } = options;
   let homeKey: HomeKey | undefined;
   let backup: readonly string[] = [];
+  let seeds: ReadonlyMap<string, Uint8Array> = new Map();
   let running: Promise<unknown> = Promise.resolve();
   const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
     const next = running.then(work);
@@ -119,15 +119,15 @@ export function createHomeShares(options: HomeSharesOptions): HomeShares {
         homeKey = await createHomeKey({ directory, passphrase, workFactor });
       }),
     assertHasKey: () => void lock(),
-    sealedSeedOf: (groupKey) => findSealedSeed(directory, addressOf(groupKey)).sealed,
+    sealedSeedOf: (groupKey) => seeds.get(addressOf(groupKey)),
+    readSeeds: async () => {
+      seeds = await readSealedSeeds(directory);
+    },
     write: ({ epoch, threshold, chains }, members) =>
       inTurn(async () => {
         // First, because the dealers may leave as soon as this member holds its shares.
-        for (const { group, sealedSeeds = [] } of chains) {
+        for (const { group, sealedSeeds = [] } of chains)
           await keepSealedSeed(directory, addressOf(group.groupKey), sealedSeeds);
-          // Votes are signed between two keys.
-          await nextTurn();
-        }
         await writeShareSet(lock(), { cluster, epoch, threshold, members }, chains);
         await keepSpares(directory, epoch, chains.filter(isNextKey));
       }),
