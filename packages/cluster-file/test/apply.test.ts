@@ -259,7 +259,7 @@ describe('a cluster that runs', () => {
     const restart = (await lab.plan({ settings })).steps.find(
       ({ kind, name }) => kind === 'restart' && name === 'alpha',
     );
-    expect(restart?.waitsFor).toBe('2 cosigners beside alpha to sign main-1');
+    expect(restart?.waitsFor).toContain('main-1 needs 2 healthy others; gamma lacks');
     // gamma fails after the plan was approved.
     lab.file.settings = settings;
     let isLost = false;
