@@ -2,6 +2,7 @@
 //
 // `npm run test:apply`. `--only TEXT`: after the move, only the rows with this text, and with an archive
 // of the checkout in place of a real release. `--keep`: leaves the hosts' files and logs.
+// `--old-systemd DIR`: one of the rented machines runs this unpacked systemd package of Debian 11.
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -16,10 +17,14 @@ import { buildRelease } from '../support/releases.mjs';
 import { packTree } from './archives.mjs';
 
 const { values: flags } = parseArgs({
-  options: { only: { type: 'string', multiple: true }, keep: { type: 'boolean' } },
+  options: { only: { type: 'string', multiple: true }, keep: { type: 'boolean' }, 'old-systemd': { type: 'string' } },
 });
 /** When the story ends, so does every process that it has started. */
 const UNSHARE = ['--mount', '--net', '--pid', '--fork', '--kill-child', '--mount-proc'];
+const FOR_RENTED = [
+  ...['tcsh', 'swtpm', 'swtpm-libs', 'libtpms0', 'tpm2-tools'],
+  ...['esys-3.0.2-0', 'sys1', 'mu0', 'rc0', 'tcti-swtpm0', 'tctildr0'].map((part) => `libtss2-${part}`),
+];
 
 const reason = play();
 if (reason !== undefined) console.log(`!! SKIPPED all of it: ${reason}`);
@@ -46,7 +51,17 @@ function play() {
       ? packTree(state, root, VERSION)
       : join(state, 'release', `quorumsign-${VERSION}-${PLATFORM}.tar.gz`);
     const previous = (flags.only ?? ['0.2.0']).includes('0.2.0') ? buildRelease('5b62f30d') : {};
-    const given = { ...flags, state, cgroup, archive, previous, programs: programs.folder, cometbft: node.program };
+    const extras = installOnce('tcsh-swtpm', (folder) => fromDebian(folder, ...FOR_RENTED));
+    const given = {
+      ...flags,
+      extras,
+      state,
+      cgroup,
+      archive,
+      previous,
+      programs: programs.folder,
+      cometbft: node.program,
+    };
     const story = [process.execPath, join(import.meta.dirname, 'story.mjs'), JSON.stringify(given)];
     process.exitCode = spawnSync('unshare', [...UNSHARE, ...story], { stdio: 'inherit' }).status ?? 1;
   } finally {

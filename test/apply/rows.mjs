@@ -14,6 +14,7 @@ import { blocksOf } from '../support/pages.mjs';
 import { packTree } from './archives.mjs';
 import { OWN_ADDRESS, until } from './hosts.mjs';
 import { Operator } from './operator.mjs';
+import { rented } from './rented.mjs';
 
 const FILE = ['-f', 'cluster.yaml'];
 const NAMES = ['alpha', 'beta', 'gamma'];
@@ -209,4 +210,5 @@ export const ROWS = [
   { what: 'restarts: a killed run, then two at once', play: killed },
   { what: 'two administrators at once', play: twoAdministrators },
   { what: 'take over and upgrade a cluster of 0.2.0', play: takeOver, hasNoChain: true },
+  { what: 'rented machines: odd logins and secrets', play: rented, hasNoChain: true },
 ];

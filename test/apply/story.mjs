@@ -25,7 +25,7 @@ const problems = [];
 async function play({ what, play: steps, goal = undefined, mayMiss = false, hasNoChain = false }) {
   console.log(`\n${what}\n`);
   Object.assign(operator, { commands: 0, edits: 0 });
-  const [first, startMs] = [(await net.height()) + 1, performance.now()];
+  const [first, startMs] = [hasNoChain ? 0 : (await net.height()) + 1, performance.now()];
   await steps({ ...given, net, hosts, operator, keys });
   const time = `${Math.round((performance.now() - startMs) / 1000)} s`;
   if (hasNoChain) return void table.push([what, ...Array(6).fill('-'), time]);
@@ -52,11 +52,14 @@ try {
   configure(join(net.home(1), 'config/config.toml'), {
     'rpc.laddr': net.rpcUrl().replace('http://127.0.0.1', 'tcp://0.0.0.0'),
   });
-  await net.start(net.nodes.filter((at) => at !== SENTRIES[1]));
-  await until('the first blocks', async () => (await net.height()) >= 2);
-  for (const [at, row] of ROWS.entries())
-    if (at === 0 || (given.only ?? ['']).some((text) => row.what.includes(text))) await play(row);
-  console.log(`\nThe hosts ran ${hosts.shell('alpha', '/proc/1/exe --version | head -1')} as their first process.\n`);
+  const rows = ROWS.filter(({ what }) => (given.only ?? ['']).some((text) => what.includes(text)));
+  if (rows.length === 0 || rows.some(({ hasNoChain }) => !hasNoChain)) {
+    await net.start(net.nodes.filter((at) => at !== SENTRIES[1]));
+    await until('the first blocks', async () => (await net.height()) >= 2);
+    await play(ROWS[0]);
+    console.log(`\nThe hosts run ${hosts.shell('alpha', '/proc/1/exe --version | head -1')} as their first process.`);
+  }
+  for (const row of rows) if (row !== ROWS[0]) await play(row);
 } catch (error) {
   const logs = [...hosts.all.keys()].flatMap((name) =>
     ['console', 'quorumsign.log'].map((log) => hosts.path(name, `var/log/${log}`)),

@@ -171,6 +171,11 @@ const CLUSTER_FILE = [
     ['a signal ends the channel', "signal?.addEventListener('abort', interrupt);", ''],
     ['a late command does not begin', "isOpen ? undefined : 'late'", 'undefined'],
   ],
+  [
+    'cluster-file/src/plan/upkeep',
+    'machines',
+    ['a cosigner that cannot start is not stopped', 'if (isLost(machine))', 'if (false)'],
+  ],
   ['cluster-file/src/file/git-ignore', 'paths', ['secrets stay out of Git', ', ...inside]', ']']],
   [
     'home/src/apply/tether',

@@ -1,19 +1,32 @@
 /** Asks every machine what it has. Only the planner judges the answers. */
 
 import { X509Certificate } from 'node:crypto';
+import { setMaxListeners } from 'node:events';
 import { configSchema, decodeChange } from '@quorumsign/home';
 import { type HomeReport, parseChangeFile, parseWritten, reportSchema } from '@quorumsign/home/apply';
 import { z } from 'zod';
 import { type ClusterContext, messageOf, refused } from './context.js';
-import { releaseOf, serviceOf, type Wanted } from './file/schema.js';
+import { passphraseCommandFor, releaseOf, serviceOf, type Wanted } from './file/schema.js';
 import { Host, MachineError } from './machines/host.js';
+import { NO_ANSWER } from './machines/machine.js';
 import type { Observed, Seen } from './plan/types.js';
 
+const word = z.string().regex(/^[\w-]{1,32}$/);
 const probeSchema = z.object({
   id: z.string().max(64),
   linked: z.string().max(255),
   seconds: z.int().min(0),
   has: z.object({ program: z.boolean(), release: z.boolean(), user: z.boolean(), files: z.boolean() }),
+  fitness: z
+    .object({
+      systemd: z.int(),
+      cpu: word,
+      freeMb: z.int(),
+      lacks: z.array(word).max(16),
+      hasCommand: z.boolean(),
+      credential: z.enum(['opens', 'pcr7', 'only-in-use', 'lost', 'other']),
+    })
+    .optional(),
 });
 
 const NOTHING: HomeReport = {
@@ -35,14 +48,34 @@ export function hostsOf(context: ClusterContext, wanted: Wanted, only: readonly 
     .map((entry) => new Host(entry, context.connect(entry, wanted)));
 }
 
-/** @param run - its leases are renewed. Without it, nothing is written */
-export async function observe(
-  hosts: readonly Host[],
-  wanted: Pick<Wanted, 'release'>,
-  run?: string,
-): Promise<Observed> {
+export const LATE = 'it answers much later than the others, and this command does not need it';
+
+export interface LookOptions {
+  /** Its leases are renewed. */
+  readonly run: string;
+  readonly readsFitness: boolean;
+  /** When t ready cosigners have answered, the rest get only so much longer. Undefined: until their timeout. */
+  readonly patienceMs: number | undefined;
+}
+
+export async function observe(hosts: readonly Host[], wanted: Wanted, options: LookOptions): Promise<Observed> {
   const observed: Observed = { seen: [], away: [], unreadable: [] };
-  const answers = await Promise.allSettled(hosts.map((host) => look(host, wanted, run)));
+  const late = new AbortController();
+  setMaxListeners(hosts.length, late.signal);
+  let timer: NodeJS.Timeout | undefined;
+  let ready = 0;
+  const answers = await Promise.allSettled(
+    hosts.map(async (host) => {
+      const seen = await look(host, wanted, options, late.signal).catch((error: unknown) => {
+        throw late.signal.aborted ? new MachineError(host.name, { code: NO_ANSWER, stdout: '', stderr: LATE }) : error;
+      });
+      if (seen.status?.ready) ready++;
+      if (options.patienceMs !== undefined && ready >= (seen.epoch ?? wanted).threshold)
+        timer ??= setTimeout(() => late.abort(), options.patienceMs);
+      return seen;
+    }),
+  );
+  clearTimeout(timer);
   for (const [at, answer] of answers.entries()) {
     const name = hosts[at]?.name ?? '';
     if (answer.status === 'fulfilled') {
@@ -58,12 +91,21 @@ export async function observe(
   return observed;
 }
 
-async function look(host: Host, wanted: Pick<Wanted, 'release'>, run: string | undefined): Promise<Seen> {
+async function look(
+  host: Host,
+  wanted: Wanted,
+  { run, readsFitness }: LookOptions,
+  signal: AbortSignal,
+): Promise<Seen> {
   const { name, entry } = host;
-  const ask = async (): Promise<Seen> => decode(host, await host.part(reportSchema, { do: 'report', run }));
+  const ask = async (): Promise<Seen> => decode(host, await host.part(reportSchema, { do: 'report', run }, signal));
   if (serviceOf(entry) !== 'systemd') return await ask();
   const release = releaseOf(wanted, entry);
-  const probe = host.parse(probeSchema, await host.script('probe', [release?.name ?? 'quorumsign']));
+  const checks = readsFitness ? ['fitness', passphraseCommandFor(wanted, entry)?.[0] ?? ''] : [];
+  const probe = host.parse(
+    probeSchema,
+    await host.script('probe', [release?.name ?? 'quorumsign', ...checks], { signal }),
+  );
   if (release !== undefined && probe.has.release) host.program = `/opt/${release.name}/bin/quorumsign`;
   const unread: Seen = { ...NOTHING, name, entry, probe, isRead: false, proposals: [] };
   if (!probe.has.user || !(probe.has.release || probe.has.program)) return unread;

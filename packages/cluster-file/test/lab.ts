@@ -40,7 +40,7 @@ export interface Call {
 }
 
 export function changes({ what }: Call): boolean {
-  return !['probe', 'report', 'leader show', 'config check', 'is-failed quorumsign'].includes(what);
+  return !['probe', 'report', 'leader show', 'config check', 'as-service', 'is-failed quorumsign'].includes(what);
 }
 
 export class Lab {
@@ -73,7 +73,8 @@ export class Lab {
     },
     connect: ({ name, ssh: machine = name }) => ({
       name,
-      run: async (argv, options) => {
+      run: async (line, options) => {
+        const argv = line[3] === 'run' ? line.slice(4) : line;
         const stdin = String(Buffer.from(options.stdin ?? ''));
         const words = argv.slice(argv[0] === 'runuser' ? 5 : 1).filter((each) => !each.startsWith('-'));
         const what =
@@ -206,6 +207,8 @@ export class Lab {
       case 'secret':
         writeFileSync(passphrase, randomBytes(24).toString('hex'));
         return await this.#command(home, argv, readFileSync(passphrase, 'utf8'));
+      case 'as-service':
+        return await this.#command(home, [`--home=${home}`, 'cluster', 'part', '/dev/stdin'], stdin, passphrase);
       case 'activate':
         await cluster.stopOne(machine);
         cluster.launch(machine, ['--passphrase-file', passphrase]);
@@ -221,11 +224,12 @@ export class Lab {
     }
   }
 
-  async #command(home: string, argv: readonly string[], stdin: string): Promise<Outcome> {
+  async #command(home: string, argv: readonly string[], stdin: string, passphrase?: string): Promise<Outcome> {
     const input = join(this.cluster.folder, `input-${randomBytes(6).toString('hex')}`);
     writeFileSync(input, stdin);
     const args = argv.slice(argv.findIndex((each) => each.startsWith('--home=')));
     const context = testContext(undefined, {
+      ...(passphrase && { environment: { QUORUMSIGN_PASSPHRASE_FILE: passphrase } }),
       every: (ms, look) => {
         const timer = setInterval(look, ms);
         return () => clearInterval(timer);

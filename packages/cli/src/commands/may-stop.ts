@@ -40,5 +40,5 @@ async function verdictOf(
   if (name === undefined) throw usageError('with --file, name the cosigner: quorumsign may-stop NAME -f FILE');
   // No running cosigner should have this code in its memory.
   const { statuses } = await import('./cluster/file-commands.js');
-  return { cosigner: name, ...mayStop(name, await statuses({ file, only }, context)) };
+  return { cosigner: name, ...mayStop(name, await statuses({ file, only }, name, context)) };
 }

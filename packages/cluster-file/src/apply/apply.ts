@@ -10,11 +10,11 @@ import { plan } from '../plan/plan.js';
 import { stepText } from '../plan/text.js';
 import type { Plan, Step } from '../plan/types.js';
 import { BACKUPS_MAX } from './backups.js';
-import { LOOK_MS, perform, WAIT_MS_MAX } from './perform.js';
+import { assertStartsAgain, LOOK_MS, perform, WAIT_MS_MAX } from './perform.js';
 import { Session } from './session.js';
 
 /** These touch no cosigner that runs, so all machines take them at once. */
-const AT_ONCE: readonly Step['kind'][] = ['install', 'secret', 'start', 'backup'];
+const AT_ONCE: readonly Step['kind'][] = ['install', 'secret', 'reseal', 'start', 'backup'];
 /** No step of these kinds changes what the next one of its kind rests on. */
 const TOGETHER: readonly Step['kind'][] = [...AT_ONCE, 'backup-key', 'accept', 'settings', 'certificate'];
 /** Far above the steps and waits of the largest cluster. */
@@ -43,6 +43,8 @@ export async function applyFile(context: ClusterContext, request: ApplyRequest):
   await ignoreSecrets(context, request.file, [offline, backups, ...chains.map(({ keyFile }) => keyFile)]);
   const approved = new Set<string>();
   const done: Step[] = [];
+  /** The cosigners that were found able to start, since the last step. */
+  const tried = new Set<string>();
   let waiting: { readonly sinceMs: number; readonly text: string } | undefined;
   try {
     for (let round = 0; round < ROUNDS_MAX; round++, await session.look()) {
@@ -59,6 +61,12 @@ export async function applyFile(context: ClusterContext, request: ApplyRequest):
       }
       // The operator may have thought for an hour, and another run may have worked until the lock.
       if ((approved.size > 0 && (await session.lock())) || mustAsk) continue;
+      // The trial takes seconds, so another look decides on the stop.
+      if (first.kind === 'restart' && !tried.has(first.name)) {
+        await assertStartsAgain(session, first.name);
+        tried.add(first.name);
+        continue;
+      }
       if (first.kind === 'restart' && session.mayBeStale) continue;
       const waitsFor = first.waitsFor ?? awaitedReturn(session, first, done);
       if (waitsFor !== undefined) {
@@ -72,6 +80,7 @@ export async function applyFile(context: ClusterContext, request: ApplyRequest):
         continue;
       }
       waiting = undefined;
+      tried.clear();
       await take(session, steps);
       done.push(...steps);
     }
@@ -86,6 +95,7 @@ async function begin(
   { file, only, renewCertificates }: PlanRequest,
 ): Promise<{ session: Session; planNow(): Plan }> {
   const session = new Session(context, await withAddresses(context, await loadFile(file)), only);
+  session.readsFitness = true;
   const stray = resolve(dirname(file), '~');
   if (existsSync(stray))
     context.tell(

@@ -5,25 +5,24 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { fileProblem } from '@quorumsign/home';
-import { PREPARED_KEY_FILE } from '@quorumsign/home/apply';
 import { writePrivateFile } from '@quorumsign/keystore';
 import { z } from 'zod';
 import { refused } from '../context.js';
-import { releaseOf, serviceOf } from '../file/schema.js';
+import { releaseOf } from '../file/schema.js';
 import type { Host } from '../machines/host.js';
-import { SERVICE } from '../machines/scripts.js';
+import { SERVICE } from '../machines/service.js';
+import { isSame } from '../plan/settings.js';
 import type { Step } from '../plan/types.js';
 import { fetchBackup } from './backups.js';
 import { admit, approve, deal, settingsText } from './deliveries.js';
 import { issueCertificate, makeBackupKey } from './offline.js';
+import { makeSecret, trySecret } from './secret.js';
 import type { Session } from './session.js';
 
 export const LOOK_MS = 1000;
 export const WAIT_MS_MAX = 120_000;
 /** An archive has about 40 MB. */
 const UPLOAD_MS_MAX = 8 * 60_000;
-/** Where the Helm chart mounts it. */
-const POD_PASSPHRASE = '/run/quorumsign/passphrase';
 
 /** @throws HomeError, KeystoreError, PkiError, MachineError */
 export async function perform(session: Session, step: Step): Promise<void> {
@@ -33,7 +32,9 @@ export async function perform(session: Session, step: Step): Promise<void> {
     case 'install':
       return await install(session, host());
     case 'secret':
-      return await makeSecret(host());
+      return await makeSecret(session, host());
+    case 'reseal':
+      return void (await host().script('reseal', []));
     case 'backup-key':
       return await makeBackupKey(wanted, step.name);
     case 'deal':
@@ -46,8 +47,13 @@ export async function perform(session: Session, step: Step): Promise<void> {
       return await activate(session, host(), step.kind);
     case 'restart':
       return await activate(session, host(), step.kind, step.stopBySeconds);
-    case 'settings':
+    case 'settings': {
+      const command = step.settings.keys?.passphraseCommand;
+      // A reload takes any command, and only the next start would show a wrong one.
+      if (command && !isSame(command, session.seen(step.name)?.settings?.keys?.passphraseCommand))
+        await trySecret(session, host(), command);
       return await host().change({ do: 'settings', run, text: settingsText(step.settings), needs: step.needs });
+    }
     case 'certificate':
       return await host().change({ do: 'certificate', run, ...(await issueCertificate(session, step.name)) });
     case 'generate': {
@@ -66,6 +72,13 @@ export async function perform(session: Session, step: Step): Promise<void> {
   }
 }
 
+/** A cosigner that runs is not stopped if it could not start again. @throws HomeError `REFUSED`; MachineError */
+export async function assertStartsAgain(session: Session, name: string): Promise<void> {
+  const host = session.host(name);
+  await host.must(host.command(['config', 'check']));
+  await trySecret(session, host);
+}
+
 async function install({ wanted }: Session, host: Host): Promise<void> {
   const { archive = '', name = '' } = releaseOf(wanted, host.entry) ?? {};
   const stdin = await readFile(archive).catch((error: unknown) => {
@@ -78,18 +91,6 @@ async function install({ wanted }: Session, host: Host): Promise<void> {
   await host.script('install', [name], { stdin, timeoutMs: UPLOAD_MS_MAX });
 }
 
-async function makeSecret(host: Host): Promise<void> {
-  const init = (passphraseFile: string): string[] =>
-    host.command([
-      'keys',
-      'init',
-      `--passphrase-file=${passphraseFile}`,
-      `--out=${join(host.home, PREPARED_KEY_FILE)}`,
-    ]);
-  if (serviceOf(host.entry) === 'helm') await host.must(init(POD_PASSPHRASE));
-  else await host.script('secret', init('/dev/stdin'));
-}
-
 /** Returns when the cosigner answers. */
 async function activate(
   { context, wanted }: Session,
@@ -97,8 +98,6 @@ async function activate(
   verb: 'start' | 'restart',
   stopBySeconds?: number,
 ): Promise<void> {
-  // A cosigner that runs is not stopped for a program that would refuse its home.
-  if (verb === 'restart') await host.must(host.command(['config', 'check']));
   await host.script('activate', [verb, releaseOf(wanted, host.entry)?.name ?? '', String(stopBySeconds ?? '')]);
   const endMs = context.now().getTime() + WAIT_MS_MAX;
   while (context.now().getTime() < endMs) {

@@ -6,7 +6,7 @@ import { type ClusterContext, refused } from '../context.js';
 import { withLocalFiles } from '../file/load.js';
 import type { Wanted } from '../file/schema.js';
 import type { Host } from '../machines/host.js';
-import { hostsOf, observe } from '../observe.js';
+import { hostsOf, LATE, observe } from '../observe.js';
 import type { Observed, Seen } from '../plan/types.js';
 
 export class Session {
@@ -18,6 +18,10 @@ export class Session {
   observed: Observed = { seen: [], away: [], unreadable: [] };
   /** The last look lost a machine. That may have taken until a timeout, and the other answers are as old. */
   mayBeStale = false;
+  /** Each look checks the machines too. With a TPM, that takes a moment. */
+  readsFitness = false;
+  /** As in `LookOptions`. */
+  patienceMs: number | undefined;
   readonly #locked = new Set<string>();
 
   constructor(context: ClusterContext, wanted: Wanted, only: readonly string[] | undefined) {
@@ -42,9 +46,14 @@ export class Session {
     const { away } = this.observed;
     const hosts = this.hosts.filter(({ name }) => away.every((each) => each.name !== name));
     this.wanted = await withLocalFiles(this.wanted);
-    this.observed = await observe(hosts, this.wanted, this.run);
+    this.observed = await observe(hosts, this.wanted, this);
     this.mayBeStale = this.observed.away.length > 0;
     this.observed.away.push(...away);
+  }
+
+  /** The next look asks the machines again that were only late. */
+  forgetLate(): void {
+    this.observed = { ...this.observed, away: this.observed.away.filter(({ reason }) => reason !== LATE) };
   }
 
   /**

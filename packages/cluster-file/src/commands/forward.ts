@@ -15,6 +15,7 @@ import { NO_ANSWER } from '../machines/machine.js';
 import { isWantedChange } from '../plan/members.js';
 import { identityProblems } from '../plan/refusals.js';
 import type { Seen } from '../plan/types.js';
+import { withCredential } from './doctor.js';
 import { tellWhetherReleased } from './lost-resume.js';
 import { giveNextKey } from './next-key.js';
 import { hasTooFewRunning, pauseHomes } from './pause-homes.js';
@@ -23,16 +24,23 @@ import { type Answer, type ForwardRequest, flagOf, isUnclear, isUnconfirmed, REA
 
 /** After these, votes are missed until the operator's next step. */
 const URGENT: readonly string[] = ['pause', 'resume', 'recover'];
+/** A hung machine delays `pause` twice by this: before the pause, and before its backups. */
+const PATIENCE_MS = 2000;
 
 /** @throws HomeError, KeystoreError, MachineError */
 export async function forward(context: ClusterContext, request: ForwardRequest): Promise<void> {
   const session = new Session(context, await loadFile(request.file), request.only);
+  session.readsFitness = ['doctor', 'recover'].includes(request.command);
+  if (['pause', 'resume'].includes(request.command)) session.patienceMs = PATIENCE_MS;
   await session.look();
+  // After a resume, any machine may be the one that shows the chain as released.
+  if (request.command === 'resume') session.patienceMs = undefined;
   const { seen, away, unreadable } = session.observed;
   const problems = identityProblems(session.wanted, seen);
   if (problems.length > 0) throw refused(problems.join('\n'));
   for (const { name, reason } of away) context.tell(`!! ${name} is away: ${reason}`);
   for (const { name, reason } of unreadable) context.tell(`!! ${name}: ${reason}`);
+  session.forgetLate();
   // `recover` asks when it has a plan to show.
   if (request.command !== 'recover') await request.approve(session.wanted.cluster);
   try {
@@ -58,6 +66,9 @@ async function runCommand(session: Session, request: ForwardRequest): Promise<An
   const on = (name: string): Promise<Answer> => runOn(session, name, request);
   switch (request.command) {
     case 'doctor':
+      return await Promise.all(
+        session.hosts.map(async ({ name }) => withCredential(await on(name), session.seen(name))),
+      );
     case 'keys show':
       return await Promise.all(session.hosts.map(({ name }) => on(name)));
     case 'pause':

@@ -7,7 +7,8 @@ import { z } from 'zod';
 import type { Session } from '../apply/session.js';
 import { refused } from '../context.js';
 import { serviceOf } from '../file/schema.js';
-import { SERVICE } from '../machines/scripts.js';
+import { SERVICE } from '../machines/service.js';
+import { lockedOut } from '../plan/fitness.js';
 import { type Answer, type ForwardRequest, flagOf, runOn } from './request.js';
 
 const previewSchema = z.object({
@@ -98,6 +99,8 @@ async function attendance(session: Session, request: ForwardRequest): Promise<{ 
     throw refused(
       `${unnamed?.name ?? 'A cosigner'} cannot take part. Restore its backup there, or name it with --lost`,
     );
+  const locked = takers.flatMap((each) => (each.status && lockedOut(each)) ?? []);
+  if (locked.length > 0) throw refused(['Nothing was stopped.', ...locked].join('\n'));
   const running = seen.flatMap(({ name, entry, status }) => (serviceOf(entry) === 'systemd' && status ? name : []));
   return { takers: takers.map(({ name }) => name), running };
 }

@@ -104,7 +104,7 @@ async function read(host: Host): Promise<Found> {
     if (error instanceof MachineError && !error.isAway) return undefined;
     throw error;
   });
-  const text = report?.config ?? (await host.must(['cat', '--', join(host.home, 'quorumsign.yaml')]));
+  const text = report?.config ?? (await host.must(host.behindLogin(['cat', '--', join(host.home, 'quorumsign.yaml')])));
   const settings = parseWritten(configSchema, text, `${host.name}: quorumsign.yaml`);
   const name = settings.cosigner;
   const address = (report?.epoch?.members ?? settings.cosigners).find((each) => each.name === name)?.address ?? '';

@@ -147,3 +147,10 @@ function secretProblem(rpc: readonly RpcConfig[] = []): string | undefined {
   if (!rpc.some(hasSecret)) return undefined;
   return 'an RPC URL has a password or a query, and this file holds no secrets. Use passwordFile or headersFile';
 }
+
+export function passphraseCommandFor(
+  { settings }: Pick<Wanted, 'settings'>,
+  entry: CosignerEntry,
+): string[] | undefined {
+  return entry.settings?.keys?.passphraseCommand ?? settings?.keys?.passphraseCommand;
+}

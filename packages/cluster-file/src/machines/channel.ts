@@ -14,7 +14,7 @@ export interface RunOptions {
   readonly stdin?: string | Uint8Array | undefined;
   readonly timeoutMs: number;
   /** Ends the channel. On another machine, only a tethered command ends with it. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
   /** The command calls `holdTether`. */
   readonly isTethered?: boolean;
 }

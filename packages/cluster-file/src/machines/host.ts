@@ -4,11 +4,15 @@ import type { PartRequest } from '@quorumsign/home/apply';
 import { z } from 'zod';
 import { type CosignerEntry, serviceOf } from '../file/schema.js';
 import { type Machine, NO_ANSWER, type Outcome, type RunOptions } from './machine.js';
-import { PROGRAM, SCRIPTS, SERVICE, SERVICE_HOME } from './scripts.js';
+import { SCRIPTS } from './scripts.js';
+import { PROGRAM, SERVICE, SERVICE_HOME } from './service.js';
+import { inShell, withoutGreeting } from './shell.js';
 
 /** Above the longest wait of a command for its cosigner. */
 const COMMAND_MS_MAX = 90_000;
 const REASON_CHARACTERS_MAX = 1500;
+const OTHER_HOST_KEY =
+  'Its ssh host key has CHANGED, so this may be another machine. If you have reinstalled it, compare the fingerprint at its console, remove the old key with ssh-keygen -R, and log in once by hand';
 
 export class MachineError extends Error {
   override readonly name = 'MachineError';
@@ -22,10 +26,12 @@ export class MachineError extends Error {
       .replace(/\s+/g, ' ')
       .replace(/\p{C}/gu, '?')
       .trim();
-    const reason = said.replace(/^quorumsign: /, '') || `exit code ${code}`;
+    // No later run catches such a machine up.
+    const hasOtherKey = code === NO_ANSWER && /IDENTIFICATION HAS CHANGED.*Host key verification failed/s.test(stderr);
+    const reason = hasOtherKey ? OTHER_HOST_KEY : said.replace(/^quorumsign: /, '') || `exit code ${code}`;
     super(`${machine}: ${reason}`);
     this.reason = reason;
-    this.isAway = code === NO_ANSWER;
+    this.isAway = code === NO_ANSWER && !hasOtherKey;
   }
 }
 
@@ -47,11 +53,17 @@ export class Host {
 
   command(args: readonly string[]): string[] {
     const user = serviceOf(this.entry) === 'systemd' ? ['runuser', '-u', SERVICE, '--'] : [];
-    return [...user, this.program, `--home=${this.home}`, ...args];
+    return this.behindLogin([...user, this.program, `--home=${this.home}`, ...args]);
   }
 
-  run(argv: readonly string[], options: Partial<RunOptions> = {}): Promise<Outcome> {
-    return this.#machine.run(argv, { timeoutMs: COMMAND_MS_MAX, ...options });
+  /** For a program whose output is read. A pod has no login, and no shell. */
+  behindLogin(argv: readonly string[]): string[] {
+    return this.entry.kubectl === undefined ? inShell('run', 'exec "$@"', argv) : [...argv];
+  }
+
+  async run(argv: readonly string[], options: Partial<RunOptions> = {}): Promise<Outcome> {
+    const outcome = await this.#machine.run(argv, { timeoutMs: COMMAND_MS_MAX, ...options });
+    return { ...outcome, stdout: withoutGreeting(outcome.stdout) };
   }
 
   /** @returns the output. @throws MachineError */
@@ -64,17 +76,17 @@ export class Host {
 
   /** @throws MachineError */
   script(name: keyof typeof SCRIPTS, args: readonly string[], options?: Partial<RunOptions>): Promise<string> {
-    return this.must(['sh', '-ec', SCRIPTS[name], name, ...args], options);
+    return this.must(inShell(name, SCRIPTS[name], args), options);
   }
 
   /** @throws MachineError */
-  async ask<T>(schema: z.ZodType<T>, args: readonly string[], stdin?: string): Promise<T> {
-    return this.parse(schema, await this.must(this.command(['--output=json', ...args]), { stdin }));
+  async ask<T>(schema: z.ZodType<T>, args: readonly string[], stdin?: string, signal?: AbortSignal): Promise<T> {
+    return this.parse(schema, await this.must(this.command(['--output=json', ...args]), { stdin, signal }));
   }
 
   /** @throws MachineError */
-  part<T>(schema: z.ZodType<T>, request: PartRequest): Promise<T> {
-    return this.ask(schema, ['cluster', 'part', '/dev/stdin'], JSON.stringify(request));
+  part<T>(schema: z.ZodType<T>, request: PartRequest, signal?: AbortSignal): Promise<T> {
+    return this.ask(schema, ['cluster', 'part', '/dev/stdin'], JSON.stringify(request), signal);
   }
 
   /** @throws MachineError */
@@ -87,7 +99,7 @@ export class Host {
     try {
       return schema.parse(JSON.parse(text));
     } catch {
-      const stderr = 'Its answer cannot be read. Check that its login prints nothing, and that it runs this release';
+      const stderr = 'Its answer cannot be read. Check that it runs this release';
       throw new MachineError(this.name, { code: 1, stdout: '', stderr });
     }
   }

@@ -2,6 +2,7 @@
 
 import type { CosignerEntry, Wanted } from '../file/schema.js';
 import { NO_ANSWER, type Outcome, type RunOptions, runHere } from './channel.js';
+import { shareLogin } from './shared-login.js';
 
 export { NO_ANSWER, type Outcome, type RunOptions };
 
@@ -12,10 +13,13 @@ export interface Machine {
 }
 
 export function connect(entry: CosignerEntry, wanted: Pick<Wanted, 'sshConfig'>): Machine {
+  let sharing: Promise<string[]> | undefined;
   return {
     name: entry.name,
     run: async (argv, options) => {
-      const outcome = await runHere(commandLine(entry, wanted, argv), options);
+      const line = commandLine(entry, wanted, argv);
+      if (entry.ssh !== undefined) sharing ??= shareLogin(line);
+      const outcome = await runHere(line.toSpliced(1, 0, ...((await sharing) ?? [])), options);
       // kubectl ends with 1 for its own errors too. It prints this line only if the command has run.
       const ended = /^command terminated with exit code \d+\n/m;
       if (entry.kubectl === undefined || outcome.code === 0) return outcome;
@@ -48,7 +52,7 @@ export function commandLine(
   ];
 }
 
-/** ssh hands one line to the login shell. Backslashes stand outside the quotes, because fish reads them inside. */
+/** ssh hands one line to the login shell. Inside quotes, fish still reads a backslash, and tcsh a `!`. */
 function quote(text: string): string {
-  return `'${text.replace(/['\\]/g, (mark) => `'\\${mark}'`)}'`;
+  return `'${text.replace(/['\\!]/g, (mark) => `'\\${mark}'`)}'`;
 }

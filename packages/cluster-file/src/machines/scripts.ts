@@ -4,23 +4,33 @@
  * comes as an argument. Each can be repeated after a kill.
  */
 
-export const SERVICE = 'quorumsign';
-export const SERVICE_HOME = '/var/lib/quorumsign';
-export const PROGRAM = '/usr/bin/quorumsign';
-const CREDENTIAL = '/etc/credstore.encrypted/quorumsign.passphrase';
-const UNIT = `/etc/systemd/system/${SERVICE}.service`;
+import { CREDENTIAL_STATE, SECRET_SCRIPTS } from './secret-scripts.js';
+import { PROGRAM, SERVICE, SERVICE_HOME, UNIT } from './service.js';
 
 export const SCRIPTS = {
-  /** $1 names the wanted release. Clones of an image share a machine id, and containers a boot id. */
-  probe: `
+  /**
+   * $1 names the wanted release. With $2 it reads the machine's fitness too, and $3 is a program that it
+   * should have. Clones of an image share a machine id, and containers a boot id.
+   */
+  probe: `${CREDENTIAL_STATE}
     [ "$(id -u)" = 0 ] || { echo 'The login is not root. Log in as root, or set sudo: true' >&2; exit 1; }
     is() { if "$@" >/dev/null 2>&1; then echo true; else echo false; fi; }
-    printf '{"id":"%s","linked":"%s","seconds":%s,"has":{"program":%s,"release":%s,"user":%s,"files":%s}}' \\
+    printf '{"id":"%s","linked":"%s","seconds":%s,"has":{"program":%s,"release":%s,"user":%s,"files":%s}' \\
       "$(cat /etc/machine-id /proc/sys/kernel/random/boot_id | sha256sum | cut -c1-32)" \\
       "$(readlink -f ${PROGRAM} | cut -d/ -f3)" "$(date +%s)" \\
       "$(is test -x ${PROGRAM})" "$(is test -x "/opt/$1/bin/quorumsign")" \\
       "$(is runuser -u ${SERVICE} -- test -w ${SERVICE_HOME})" \\
-      "$(is test -e ${SERVICE_HOME}/store -o -e ${SERVICE_HOME}/shares)"`,
+      "$(is test -e ${SERVICE_HOME}/store -o -e ${SERVICE_HOME}/shares)"
+    if [ -n "$2" ]; then
+      systemd=0
+      [ ! -d /run/systemd/system ] || systemd=$(systemctl --version | sed -n '1s/^systemd \\([0-9]*\\).*/\\1/p')
+      lacks=
+      for each in tar gzip useradd runuser systemd-creds; do command -v $each >/dev/null || lacks="$lacks,\\"$each\\""; done
+      printf ',"fitness":{"systemd":%d,"cpu":"%s","freeMb":%d,"lacks":[%s],"hasCommand":%s,"credential":"%s"}' \\
+        "$systemd" "$(uname -m)" "$(df -m --output=avail /opt | tr -dc 0-9)" "\${lacks#,}" \\
+        "$(is test -x "\${3:-/bin/sh}")" "$(credential)"
+    fi
+    echo '}'`,
 
   /** $1 names the release, whose archive is the input. Nothing that runs is touched. */
   install: `
@@ -35,15 +45,7 @@ export const SCRIPTS = {
     sync -f "$work"
     mv -T "$work/$1" "/opt/$1"`,
 
-  /** The passphrase is only ever in these pipes. The arguments are the command that reads it. */
-  secret: `
-    umask 077
-    if [ ! -s ${CREDENTIAL} ]; then
-      mkdir -p "$(dirname ${CREDENTIAL})"
-      head -c 24 /dev/urandom | base64 | systemd-creds encrypt --name=passphrase - ${CREDENTIAL}
-      sync -f ${CREDENTIAL}
-    fi
-    systemd-creds decrypt --name=passphrase ${CREDENTIAL} - | "$@"`,
+  ...SECRET_SCRIPTS,
 
   /**
    * $1 is start or restart. $2 names the release, and $3 is the Unix time at which it is too late; both
@@ -57,8 +59,8 @@ export const SCRIPTS = {
       fi
       ln -sfT "/opt/$2" /opt/quorumsign
       ln -sfT /opt/quorumsign/bin/quorumsign ${PROGRAM}
-      systemctl daemon-reload
     fi
+    systemctl daemon-reload
     systemctl -q enable ${SERVICE}
     if [ -n "$3" ] && [ "$(date +%s)" -ge "$3" ]; then
       echo 'Its turn to restart has passed, so it was not stopped. Run this again' >&2

@@ -1,6 +1,6 @@
 /** Plans the homes of a new cluster, and what every new home needs first. */
 
-import { serviceOf } from '../file/schema.js';
+import { passphraseCommandFor, serviceOf } from '../file/schema.js';
 import { dealText, keyProblem } from './keys.js';
 import { firstEpoch, sharesCa } from './refusals.js';
 import { emptySettings, settingsFor } from './settings.js';
@@ -19,9 +19,14 @@ export function planPin({ wanted, steps }: Draft): void {
     steps.push({ kind: 'pin', name: '', text: `write the CA's certificate to ${wanted.pin.file}` });
 }
 
-export function planSecrets({ steps }: Draft, machines: readonly Seen[]): void {
-  for (const { name, homeKey } of machines)
-    if (homeKey === undefined) steps.push({ kind: 'secret', name, text: 'make its secret, which stays there' });
+export function planSecrets({ wanted, steps, notes }: Draft, machines: readonly Seen[]): void {
+  for (const { name, entry, probe } of machines.filter(({ homeKey }) => homeKey === undefined)) {
+    const isFetched = serviceOf(entry) === 'systemd' && passphraseCommandFor(wanted, entry) !== undefined;
+    const text = isFetched ? 'take its secret from keys.passphraseCommand' : 'make its secret, which stays there';
+    steps.push({ kind: 'secret', name, text });
+    if (!isFetched && probe?.fitness?.lacks.includes('systemd-creds'))
+      notes.push(`${name} has no systemd-creds, so its secret is a plain file that only root can read`);
+  }
 }
 
 export function needsBackupKey({ wanted }: Draft, { entry, settings }: Seen): boolean {

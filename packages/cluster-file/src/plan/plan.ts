@@ -8,6 +8,7 @@
 import { restartRank } from '@quorumsign/console/internal';
 import { safetyMarginWarning } from '@quorumsign/home';
 import { serviceOf, type Wanted } from '../file/schema.js';
+import { fitnessProblems, isLost, planCredential } from './fitness.js';
 import { acceptHome, awaitsFirstHome, needsBackupKey, planNewCluster, planPin, startStep } from './homes.js';
 import { acceptShares, planDelivered, planGenerated, planKeys } from './keys.js';
 import { planMembers } from './members.js';
@@ -34,6 +35,7 @@ export function plan(wanted: Wanted, observed: Observed, options: PlanOptions): 
     ...observed.unreadable.filter(isMeant).map(({ name, reason }) => `${name}: ${reason}`),
     ...identityProblems(wanted, seen),
     ...settingsProblems(wanted),
+    ...seen.flatMap((machine) => [...fitnessProblems(wanted, machine)]),
   ];
   if (refusals.length === 0) refusals.push(...homeProblems(wanted, seen), ...standbyProblems(wanted, seen));
   const draft: Draft = {
@@ -56,6 +58,7 @@ export function plan(wanted: Wanted, observed: Observed, options: PlanOptions): 
 
 function planSteps(draft: Draft): void {
   const { wanted, seen, steps, notes } = draft;
+  for (const machine of seen) planCredential(draft, machine);
   for (const machine of seen) planInstall(draft, machine);
   const halfDone = seen.filter(({ delivery }) => delivery?.isAccepted);
   steps.push(...halfDone.map(({ name, hasStore }) => (hasStore ? acceptShares(name) : acceptHome(name))));
@@ -124,6 +127,7 @@ function planStart(draft: Draft, machine: Seen, epoch: Epoch): void {
     [...keys, ...((accepts && delivery?.keys) || [])].map(({ keyId }) => keyId),
   );
   planCertificate(draft, machine);
+  if (isLost(machine)) return;
   if (serviceOf(entry) !== 'systemd') draft.later.push(`${name} does not run. Start it yourself`);
   else if (!wouldResume(draft, machine, epoch)) draft.steps.push(startStep(name));
   else

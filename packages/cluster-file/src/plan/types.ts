@@ -7,6 +7,23 @@ import type { CosignerEntry, Settings, Wanted } from '../file/schema.js';
 export type Change = Pick<ChangeFile, 'id' | 'change'>;
 export type Epoch = NonNullable<HomeReport['epoch']>;
 
+export interface Fitness {
+  /** Its version; 0: the machine does not run it. */
+  readonly systemd: number;
+  /** As `uname -m` prints it. */
+  readonly cpu: string;
+  readonly freeMb: number;
+  /** Programs that the scripts use. */
+  readonly lacks: readonly string[];
+  /** False if the file has a `keys.passphraseCommand` whose program is not there. */
+  readonly hasCommand: boolean;
+  /**
+   * `pcr7`: it opens until Secure Boot changes. `only-in-use`: it does not open, but the running service has
+   * the passphrase. `other`: the unit does not use the encrypted credential at its usual path.
+   */
+  readonly credential: 'opens' | 'pcr7' | 'only-in-use' | 'lost' | 'other';
+}
+
 /** A machine that has answered. */
 export interface Seen extends HomeReport {
   readonly name: string;
@@ -20,6 +37,7 @@ export interface Seen extends HomeReport {
     /** The machine's Unix time, read before its report. */
     readonly seconds: number;
     readonly has: Readonly<Record<'release' | 'user' | 'files', boolean>>;
+    readonly fitness?: Fitness | undefined;
   };
   readonly settings?: Settings | undefined;
   /** Why its quorumsign.yaml cannot be read. */
@@ -48,7 +66,7 @@ export interface MemberChange {
 }
 
 export type Action =
-  | { readonly kind: 'install' | 'secret' | 'backup-key' | 'accept' | 'pin' | 'start' }
+  | { readonly kind: 'install' | 'secret' | 'reseal' | 'backup-key' | 'accept' | 'pin' | 'start' }
   /** From `stopBySeconds` on, the machine refuses. It is missing for a run that needs no turn. */
   | { readonly kind: 'restart'; readonly stopBySeconds?: number | undefined }
   | { readonly kind: 'certificate' | 'backup' | 'wait' }

@@ -2,6 +2,7 @@
 
 import { mayStop } from '@quorumsign/console/internal';
 import { releaseOf, serviceOf } from '../file/schema.js';
+import { isLost } from './fitness.js';
 import { needsBackupKey } from './homes.js';
 import { awaitedEpoch, statusesOf, statusOf } from './quorum.js';
 import { differences, NEED_A_RESTART, settingsFor } from './settings.js';
@@ -37,6 +38,10 @@ function planRestart(draft: Draft, machine: Seen, text: string): boolean {
   const others = runningThen(draft).filter((each) => each !== name);
   if (serviceOf(entry) !== 'systemd') {
     draft.later.push(`${name} has to ${text}. Do that yourself, while the others sign`);
+    return false;
+  }
+  if (isLost(machine)) {
+    draft.later.push(`${name} has to ${text}, but could not start again. Keep it running`);
     return false;
   }
   const verdict = mayStop(name, statusesOf(draft.seen));

@@ -7,6 +7,7 @@ import { statusSchema } from '@quorumsign/console/internal';
 import { KEYS_MAX } from '@quorumsign/cosigner';
 import { z } from 'zod';
 import { CONFIG_BYTES_MAX } from '../config/parse-config.js';
+import { passphraseCommandEntry } from '../config/passphrase-command-entry.js';
 import { CHAINS_MAX, COSIGNERS_MAX, cosignerName } from '../config/schema.js';
 
 const word = z.string().max(300);
@@ -43,6 +44,8 @@ export const requestSchema = z.discriminatedUnion('do', [
   z.object({ do: z.literal('settings'), run: runId, text: configText, needs: z.enum(['reload', 'restart']) }),
   z.object({ do: z.literal('certificate'), run: runId, certificatePem: pem, keyPem: pem }),
   z.object({ do: z.literal('backup') }),
+  z.object({ do: z.literal('make-secret'), run: runId, command: passphraseCommandEntry.unwrap() }),
+  z.object({ do: z.literal('try-secret'), command: passphraseCommandEntry }),
 ]);
 
 const status = z.object({

@@ -15,6 +15,7 @@ import { assertLease, releaseLease, renewLease, takeLease } from './lease.js';
 import { type PartRequest, requestSchema } from './messages.js';
 import { reportHome } from './report.js';
 import { changeFiles } from './running.js';
+import { makeSecret, trySecret } from './secret.js';
 
 /** @param text - the request, as JSON. @throws HomeError, KeystoreError, PkiError, StoreError, ConsoleError */
 export async function doPart(context: HomeContext, home: string, text: string): Promise<object> {
@@ -28,7 +29,9 @@ export async function doPart(context: HomeContext, home: string, text: string): 
   if (request.do === 'backup') return await backUp(context, home);
   if (request.do === 'lock') await takeLease(home, request.run, request.replaces, now);
   else if (request.do === 'unlock') await releaseLease(home, request.run);
+  else if (request.do === 'try-secret') await trySecret(context, home, request.command);
   else await assertLease(home, request.run, now);
+  if (request.do === 'make-secret') await makeSecret(context, home, request.command);
   if (request.do === 'deliver') await storeDelivery(home, request.delivery);
   if (request.do === 'accept') await acceptDelivery(context, home);
   if (request.do === 'settings') await changeFiles(home, request.needs, () => writeSettings(home, request.text));

@@ -72,8 +72,8 @@ export async function apply(flags: PlanFlags, options: GlobalOptions, context: C
   return exitCodeOf(done);
 }
 
-export function statuses(flags: PlanFlags, context: CommandContext): Promise<AskedStatus[]> {
-  return readStatuses(clusterContext(context), flags);
+export function statuses(flags: PlanFlags, leaver: string, context: CommandContext): Promise<AskedStatus[]> {
+  return readStatuses(clusterContext(context), flags, leaver);
 }
 
 function exitCodeOf(found: Plan): ExitCode {

@@ -1,0 +1,110 @@
+/**
+ * What root does with a cosigner's passphrase. It is only ever in pipes and variables of the shell, and
+ * never an argument of a program. Each script can be repeated after a kill.
+ */
+
+import { SERVICE, SERVICE_HOME, UNIT } from './service.js';
+
+const CREDENTIAL = '/etc/credstore.encrypted/quorumsign.passphrase';
+/** Before release 250, systemd cannot encrypt a credential. */
+const PLAIN = '/etc/credstore/quorumsign.passphrase';
+/** systemd keeps the passphrase there for as long as the service runs. */
+const IN_USE = `/run/credentials/${SERVICE}.service/passphrase`;
+const DROP_IN = `${UNIT}.d/10-cluster-apply.conf`;
+/** The settings of a unit that give a secret, or decide what its command can reach. None runs a program. */
+const SURROUNDINGS =
+  'User|Group|SupplementaryGroups|UMask|LimitCORE|MemorySwapMax|NoNewPrivileges|StateDirectory(Mode)?|' +
+  '[A-Za-z]*(Environment|Credential|Paths)[A-Za-z]*|(Protect|Private|Restrict|Device)[A-Za-z]*';
+
+/**
+ * `seal` takes the passphrase in base64. By default systemd binds it to PCR 7, which an update of Secure
+ * Boot changes. A credential that does not open is kept, because the old firmware might open it.
+ */
+const FUNCTIONS = `
+    unseal() { systemd-creds decrypt --name=passphrase --transcode=base64 "$1" -; }
+    seal() {
+      mkdir -p "$(dirname ${CREDENTIAL})"
+      printf %s "$1" | base64 -d | systemd-creds encrypt --name=passphrase --tpm2-pcrs= - ${CREDENTIAL}.new
+      [ -n "$1" ] && [ "$(unseal ${CREDENTIAL}.new)" = "$1" ] || { echo 'A new credential does not open' >&2; exit 1; }
+      [ ! -e ${CREDENTIAL} ] || unseal ${CREDENTIAL} >/dev/null 2>&1 || cp --backup=numbered ${CREDENTIAL} ${CREDENTIAL}.old
+      sync ${CREDENTIAL}.new
+      mv ${CREDENTIAL}.new ${CREDENTIAL}
+      sync -f ${CREDENTIAL}
+    }
+    drop_in() {
+      install -d -m 755 ${UNIT}.d
+      printf '%s\\n' '[Service]' LoadCredentialEncrypted= "$@" >${DROP_IN}
+      chmod 644 ${DROP_IN}
+      sync -f ${DROP_IN}
+    }`;
+
+/**
+ * Defines `credential`, which prints a state of `Fitness`. No command of systemd shows the PCRs. With a TPM,
+ * their mask is the 8 bytes after the first 48 of the file (src/shared/creds-util.c). Without, those are ciphertext.
+ */
+export const CREDENTIAL_STATE = `
+    credential() {
+      case $(systemctl cat ${SERVICE} 2>/dev/null | grep -E '^LoadCredential(Encrypted)?=(passphrase:.*)?$' | tail -n 1) in
+        *:${CREDENTIAL}) command -v systemd-creds >/dev/null || { echo other; return; } ;;
+        *) echo other; return ;;
+      esac
+      if ! timeout 30 systemd-creds decrypt --name=passphrase ${CREDENTIAL} - >/dev/null 2>&1; then
+        if [ -s ${IN_USE} ]; then echo only-in-use; else echo lost; fi
+      elif [ "$(base64 -d ${CREDENTIAL} | od -An -tx1 -j48 -N8 | tr -d ' ')" = 8000000000000000 ]; then echo pcr7
+      else echo opens
+      fi
+    }`;
+
+export const SECRET_SCRIPTS = {
+  /** For an empty home. The arguments are the command that reads the passphrase. */
+  secret: `${FUNCTIONS}
+    umask 077
+    if command -v systemd-creds >/dev/null; then
+      seal "$(unseal ${CREDENTIAL} 2>/dev/null || head -c 24 /dev/urandom | base64 | base64)"
+      rm -f ${DROP_IN}
+      unseal ${CREDENTIAL} | base64 -d | "$@"
+    else
+      mkdir -p "$(dirname ${PLAIN})"
+      [ -s ${PLAIN} ] || head -c 24 /dev/urandom | base64 >${PLAIN}
+      sync -f ${PLAIN}
+      drop_in LoadCredential=passphrase:${PLAIN}
+      cat ${PLAIN} | "$@"
+    fi`,
+
+  /** For an empty home whose passphrase is in a secret store. $1 names the release. */
+  'no-credential': `${FUNCTIONS}
+    drop_in
+    [ -e ${UNIT} ] || install -m 644 "/opt/$1/${SERVICE}.service" ${UNIT}
+    systemctl daemon-reload`,
+
+  /** The passphrase stays the same, so the cosigner runs on. */
+  reseal: `${FUNCTIONS}
+    umask 077
+    seal "$(unseal ${CREDENTIAL} 2>/dev/null || base64 -w0 ${IN_USE})"`,
+
+  /**
+   * Runs `cluster part` of the program $1 with the service's user, environment and credentials. Only systemd
+   * can tell what those are. If memory runs out, the kernel ends this and not the cosigner.
+   */
+  'as-service': `
+    work=$(mktemp -d /run/${SERVICE}-trial.XXXXXX)
+    unit=\${work#/run/}.service
+    trap 'rm -rf "$work" "/run/systemd/system/$unit"' EXIT
+    cat >"$work/in"
+    systemctl daemon-reload
+    systemctl cat ${SERVICE} >"$work/unit"
+    sed -i -e :a -e '/\\\\$/N; s/\\\\\\n/ /; ta' "$work/unit"
+    umask 077
+    mkdir -p -m 755 /run/systemd/system
+    {
+      printf '%s\\n' '[Unit]' CollectMode=inactive-or-failed '[Service]' Type=oneshot TimeoutStartSec=80 OOMScoreAdjust=1000
+      grep -E '^ *(${SURROUNDINGS}) *=' "$work/unit"
+      grep '^ExecStart=' "$work/unit" | tail -n 1 |
+        sed -n 's/.*--passphrase-file[= ]*\\([^ ]*\\).*/Environment=QUORUMSIGN_PASSPHRASE_FILE=\\1/p'
+      printf '%s\\n' "StandardInput=file:$work/in" StandardOutput=null "StandardError=file:$work/out" \\
+        "ExecStart=$1 --home=${SERVICE_HOME} cluster part /dev/stdin"
+    } >"/run/systemd/system/$unit"
+    systemctl -q start "$unit" 2>/dev/null && exit
+    grep -s . "$work/out" >&2 || echo "systemd could not load a credential or another setting. See journalctl -u $unit" >&2
+    exit 1`,
+} as const;

@@ -1,0 +1,6 @@
+/** Where a cosigner lives under systemd, as in docs/operation/installing-as-a-service.md. */
+
+export const SERVICE = 'quorumsign';
+export const SERVICE_HOME = '/var/lib/quorumsign';
+export const PROGRAM = '/usr/bin/quorumsign';
+export const UNIT = `/etc/systemd/system/${SERVICE}.service`;

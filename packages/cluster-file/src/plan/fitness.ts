@@ -1,0 +1,54 @@
+/** Whether a machine can take the release, and whether its cosigner could start again. */
+
+import { passphraseCommandFor, releaseOf, type Wanted } from '../file/schema.js';
+import type { Draft, Seen } from './types.js';
+
+/** The first with LoadCredential=. */
+const SYSTEMD_MIN = 247;
+/** An unpacked release, with some room to spare. */
+const FREE_MB_MIN = 200;
+const CPUS: Readonly<Record<string, string>> = { x86_64: 'x64', aarch64: 'arm64' };
+
+/** A machine is refused only for what a step would need. One that runs as it is may be as old as it likes. */
+export function* fitnessProblems(wanted: Wanted, { name, entry, probe, isRead, hasTether }: Seen): Generator<string> {
+  if (probe?.fitness === undefined) return;
+  const { systemd, cpu, freeMb, lacks, hasCommand } = probe.fitness;
+  const release = releaseOf(wanted, entry);
+  const command = passphraseCommandFor(wanted, entry);
+  if (!hasCommand) yield `${name} lacks ${JSON.stringify(command?.[0])}, the program of keys.passphraseCommand`;
+  if (!probe.has.files && systemd < SYSTEMD_MIN)
+    yield `${name} needs systemd ${SYSTEMD_MIN} or newer, and runs ${systemd || 'none'}. See docs/operation/machines.md`;
+  if (!probe.has.files && command && isRead && !hasTether && (release === undefined || probe.has.release))
+    yield `${name} needs a release after 0.3.0 to make its home with keys.passphraseCommand`;
+  if (release === undefined || (probe.has.release && probe.has.user)) return;
+  const missing = lacks.filter((each) => each !== 'systemd-creds');
+  if (missing.length > 0) yield `${name} lacks ${missing.join(', ')}. Install that there`;
+  if (!release.name.endsWith(`-${CPUS[cpu]}`))
+    yield `${name} has the CPU ${cpu}, which cannot run ${release.name}. Give its entry a release of its own`;
+  if (freeMb < FREE_MB_MIN) yield `${name} has ${freeMb} MB free in /opt, and a release needs ${FREE_MB_MIN}`;
+}
+
+/** @returns undefined unless its credential keeps the cosigner from starting */
+export function lockedOut({ name, probe, hasShares }: Seen): string | undefined {
+  const state = probe?.fitness?.credential;
+  if (!hasShares || (state !== 'lost' && state !== 'only-in-use')) return undefined;
+  const next =
+    state === 'lost'
+      ? 'See docs/operation/backing-up.md#the-passphrase-is-lost'
+      : 'Do not stop it. Run quorumsign cluster apply, which makes it anew from the running service';
+  return `The credential of ${name} no longer opens, so its cosigner cannot start. ${next}`;
+}
+
+export function isLost({ probe, hasShares }: Seen): boolean {
+  return hasShares && probe?.fitness?.credential === 'lost';
+}
+
+export function planCredential({ steps, later }: Draft, machine: Seen): void {
+  const { name, probe } = machine;
+  const state = probe?.fitness?.credential;
+  if (state === 'pcr7')
+    steps.push({ kind: 'reseal', name, text: 'seal its credential anew, so that no update of Secure Boot locks it' });
+  if (state === 'only-in-use')
+    steps.push({ kind: 'reseal', name, text: 'its credential NO LONGER OPENS: make it anew from the running service' });
+  if (isLost(machine)) later.push(lockedOut(machine) ?? '');
+}
