@@ -100,14 +100,17 @@ async function lockedCredential({ operator, on, pid, fails }) {
   await operator.looks('may-stop', 'sealed', ...FILE);
 }
 
-/** In a container, systemd uses no TPM by itself. So a wrapper gives it a simulated one. */
+/**
+ * In a container, systemd uses no TPM by itself. So a wrapper gives it a simulated one. It also frees the
+ * sessions of the last caller, as the kernel does for a real TPM.
+ */
 async function secureBoot({ operator, on, pid }) {
   on(
     'sealed',
     `mkdir /var/tpm; swtpm socket -d --tpm2 --tpmstate dir=/var/tpm --flags not-need-init,startup-clear \\
       --server type=tcp,port=2321 --ctrl type=tcp,port=2322 </dev/null >/dev/null 2>&1
     cd /usr/bin; mv systemd-creds real-creds
-    printf '#!/bin/sh\\nexec real-creds --with-key=host+tpm2 --tpm2-device=${TPM} "$@"' >systemd-creds; chmod 755 systemd-creds
+    printf '#!/bin/sh\\nfor kind in -t -l -s; do tpm2_flushcontext -T ${TPM} $kind </dev/null; done\\nexec real-creds --with-key=host+tpm2 --tpm2-device=${TPM} "$@"' >systemd-creds; chmod 755 systemd-creds
     systemd-creds encrypt --name=passphrase /run/credentials/quorumsign.service/passphrase /root/default 2>&1
     cp /root/default ${CREDENTIAL}`,
   );

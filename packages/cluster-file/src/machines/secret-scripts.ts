@@ -18,13 +18,15 @@ const SURROUNDINGS =
 
 /**
  * `seal` takes the passphrase in base64. By default systemd binds it to PCR 7, which an update of Secure
- * Boot changes. A credential that does not open is kept, because the old firmware might open it.
+ * Boot changes. With no PCR at all, systemd 252 writes a credential that it cannot open. So this takes
+ * PCR 16, which is for debugging and stays zero through a boot.
+ * A credential that does not open is kept, because the old firmware might open it.
  */
 const FUNCTIONS = `
     unseal() { systemd-creds decrypt --name=passphrase --transcode=base64 "$1" -; }
     seal() {
       mkdir -p "$(dirname ${CREDENTIAL})"
-      printf %s "$1" | base64 -d | systemd-creds encrypt --name=passphrase --tpm2-pcrs= - ${CREDENTIAL}.new
+      printf %s "$1" | base64 -d | systemd-creds encrypt --name=passphrase --tpm2-pcrs=16 - ${CREDENTIAL}.new
       [ -n "$1" ] && [ "$(unseal ${CREDENTIAL}.new)" = "$1" ] || { echo 'A new credential does not open' >&2; exit 1; }
       [ ! -e ${CREDENTIAL} ] || unseal ${CREDENTIAL} >/dev/null 2>&1 || cp --backup=numbered ${CREDENTIAL} ${CREDENTIAL}.old
       sync ${CREDENTIAL}.new
