@@ -21,9 +21,9 @@ const probeSchema = z.object({
     .object({
       systemd: z.int(),
       cpu: word,
-      freeMb: z.int(),
+      megabytes: z.int(),
       lacks: z.array(word).max(16),
-      hasCommand: z.boolean(),
+      fetches: z.boolean(),
       credential: z.enum(['opens', 'pcr7', 'only-in-use', 'lost', 'other']),
     })
     .optional(),

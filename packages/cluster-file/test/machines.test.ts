@@ -8,7 +8,7 @@ import { LATE, observe } from '../src/observe.js';
 import type { Fitness, Seen } from '../src/plan/types.js';
 import { EMPTY, entryOf, kinds, machine, NAMES, planned, refusal, STOPPED, status, WANTED } from './planned.js';
 
-const FIT: Fitness = { systemd: 247, cpu: 'x86_64', freeMb: 200, lacks: [], hasCommand: true, credential: 'opens' };
+const FIT: Fitness = { systemd: 247, cpu: 'x86_64', megabytes: 200, lacks: [], fetches: true, credential: 'opens' };
 
 function probed(more: Partial<Fitness>, is = true): Partial<Seen> {
   const has = { release: is, user: is, files: is };
@@ -20,9 +20,9 @@ it.each<[Partial<Fitness>, string]>([
   [{ systemd: 246 }, 'needs systemd 247'],
   [{ systemd: 0 }, 'runs none'],
   [{ cpu: 'aarch64' }, 'cannot run quorumsign-1.0.0-linux-x64'],
-  [{ freeMb: 199 }, '199 MB free'],
+  [{ megabytes: 199 }, '199 MB free'],
   [{ lacks: ['tar'] }, 'lacks tar'],
-  [{ hasCommand: false }, 'keys.passphraseCommand'],
+  [{ fetches: false }, 'keys.passphraseCommand'],
 ])('the plan for a new machine with %j says: %s', (more, words) => {
   const machines = { alpha: { ...EMPTY, ...probed(more, false) }, beta: EMPTY, gamma: EMPTY };
   const file = { release: 'quorumsign-1.0.0-linux-x64.tar.gz', pin: { file: 'lab.ca.pem', ca: undefined } };
@@ -30,7 +30,7 @@ it.each<[Partial<Fitness>, string]>([
 });
 
 it('a machine that needs nothing is refused for nothing', () => {
-  expect(planned({ alpha: probed({ systemd: 239, freeMb: 1, lacks: ['tar'] }) }).refusals).toEqual([]);
+  expect(planned({ alpha: probed({ systemd: 239, megabytes: 1, lacks: ['tar'] }) }).refusals).toEqual([]);
 });
 
 it.each<[Fitness['credential'], string[]]>([

@@ -28,7 +28,7 @@ const FUNCTIONS = `
       mkdir -p "$(dirname ${CREDENTIAL})"
       printf %s "$1" | base64 -d | systemd-creds encrypt --name=passphrase --tpm2-pcrs=16 - ${CREDENTIAL}.new
       [ -n "$1" ] && [ "$(unseal ${CREDENTIAL}.new)" = "$1" ] || { echo 'A new credential does not open' >&2; exit 1; }
-      [ ! -e ${CREDENTIAL} ] || unseal ${CREDENTIAL} >/dev/null 2>&1 || cp --backup=numbered ${CREDENTIAL} ${CREDENTIAL}.old
+      [ ! -e ${CREDENTIAL} ] || unseal ${CREDENTIAL} >/dev/null 2>&1 || VERSION_CONTROL=numbered cp -b ${CREDENTIAL} ${CREDENTIAL}.old
       sync ${CREDENTIAL}.new
       mv ${CREDENTIAL}.new ${CREDENTIAL}
       sync -f ${CREDENTIAL}

@@ -12,10 +12,10 @@ const CPUS: Readonly<Record<string, string>> = { x86_64: 'x64', aarch64: 'arm64'
 /** A machine is refused only for what a step would need. One that runs as it is may be as old as it likes. */
 export function* fitnessProblems(wanted: Wanted, { name, entry, probe, isRead, hasTether }: Seen): Generator<string> {
   if (probe?.fitness === undefined) return;
-  const { systemd, cpu, freeMb, lacks, hasCommand } = probe.fitness;
+  const { systemd, cpu, megabytes, lacks, fetches } = probe.fitness;
   const release = releaseOf(wanted, entry);
   const command = passphraseCommandFor(wanted, entry);
-  if (!hasCommand) yield `${name} lacks ${JSON.stringify(command?.[0])}, the program of keys.passphraseCommand`;
+  if (!fetches) yield `${name} lacks ${JSON.stringify(command?.[0])}, the program of keys.passphraseCommand`;
   if (!probe.has.files && systemd < SYSTEMD_MIN)
     yield `${name} needs systemd ${SYSTEMD_MIN} or newer, and runs ${systemd || 'none'}. See docs/operation/machines.md`;
   if (!probe.has.files && command && isRead && !hasTether && (release === undefined || probe.has.release))
@@ -25,7 +25,7 @@ export function* fitnessProblems(wanted: Wanted, { name, entry, probe, isRead, h
   if (missing.length > 0) yield `${name} lacks ${missing.join(', ')}. Install that there`;
   if (!release.name.endsWith(`-${CPUS[cpu]}`))
     yield `${name} has the CPU ${cpu}, which cannot run ${release.name}. Give its entry a release of its own`;
-  if (freeMb < FREE_MB_MIN) yield `${name} has ${freeMb} MB free in /opt, and a release needs ${FREE_MB_MIN}`;
+  if (megabytes < FREE_MB_MIN) yield `${name} has ${megabytes} MB free in /opt, and a release needs ${FREE_MB_MIN}`;
 }
 
 /** @returns undefined unless its credential keeps the cosigner from starting */

@@ -12,11 +12,12 @@ export interface Fitness {
   readonly systemd: number;
   /** As `uname -m` prints it. */
   readonly cpu: string;
-  readonly freeMb: number;
+  /** Free in /opt. */
+  readonly megabytes: number;
   /** Programs that the scripts use. */
   readonly lacks: readonly string[];
   /** False if the file has a `keys.passphraseCommand` whose program is not there. */
-  readonly hasCommand: boolean;
+  readonly fetches: boolean;
   /**
    * `pcr7`: it opens until Secure Boot changes. `only-in-use`: it does not open, but the running service has
    * the passphrase. `other`: the unit does not use the encrypted credential at its usual path.
