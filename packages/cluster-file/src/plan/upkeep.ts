@@ -50,6 +50,7 @@ function planRestart(draft: Draft, machine: Seen, text: string): boolean {
     draft.later.push(`${name} has to ${text}, but the cluster cannot sign without it now`);
     return false;
   }
+  if (verdict.may) draft.notes.push(...(verdict.warnings ?? []).filter((each) => !draft.notes.includes(each)));
   const waitsFor =
     awaitedEpoch(draft) ?? (verdict.may ? undefined : `the others, before ${name} stops: ${verdict.reason}`);
   // A run that reaches every machine has every lease, so no other run stops a cosigner.
