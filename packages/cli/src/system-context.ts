@@ -8,11 +8,11 @@ import { homedir } from 'node:os';
 import { createInterface } from 'node:readline/promises';
 import tls from 'node:tls';
 import { createCosigner } from '@quorumsign/cosigner';
+import { logOutput, withoutBlocking } from '@quorumsign/daemon';
 import type { CommandContext } from './context.js';
 import { usageError } from './errors.js';
 import { EXIT_FAILED, EXIT_UNREACHABLE, type ExitCode } from './exit-code.js';
 import { assertUnexposed } from './exposure.js';
-import { logOutput, withoutBlocking } from './log-output.js';
 import { outputOf } from './output.js';
 import { promptSecret } from './prompt-secret.js';
 

@@ -14,6 +14,7 @@ export { explanationOf, type HeightReports, reportsOfStopped } from './explain/e
 export { wordsOf } from './explain/story.js';
 export { type Height, type HeightReport, heightReportSchema, heightSchema } from './history/questions.js';
 export { type Claimed, claimedBy, signedMark } from './history/signed-mark.js';
+export { logOutput, withoutBlocking } from './log/log-output.js';
 export { type Names, openNames } from './names.js';
 export { grantFloor } from './offline/grant-floor.js';
 export { removeStoppedKey } from './offline/remove-stopped-key.js';

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { PassThrough, Writable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
-import { createLogger } from '../../daemon/src/log/create-logger.js';
-import { logOutput, withoutBlocking } from '../src/log-output.js';
+import { createLogger } from '../src/log/create-logger.js';
+import { logOutput, withoutBlocking } from '../src/log/log-output.js';
 
 it('a log whose file hangs stops nothing, stays small, and says later what it has dropped', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'quorumsign-log-'));
