@@ -6,7 +6,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
+import { type AddressInfo, createServer, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { systemClock } from '@quorumsign/runtime';
@@ -271,6 +271,18 @@ describe('two signers and one node', () => {
     dialer.stop();
     await vi.waitUntil(() => errors.length > 0, { timeout: 5_000 });
     expect(errors).toMatchObject([{ code: 'ECONNRESET' }]);
+  });
+
+  it('a node that waits for an answer gets an end of stream, because a reset may be lost', async () => {
+    const { node, first } = await setUp();
+    const reset = vi.spyOn(Socket.prototype, 'resetAndDestroy');
+    cleanups.push(() => reset.mockRestore());
+    vi.spyOn(first.backend, 'sign').mockReturnValue(new Promise(() => {}));
+    const signed = node.signVote(precommit);
+    await vi.waitUntil(() => first.dialer.pending() > 0, { timeout: 5_000 });
+    first.dialer.giveUp('it is sick');
+    expect(reset).not.toHaveBeenCalled();
+    expect(await signed).toMatchObject({ kind: 'signed' });
   });
 
   it('the node uses the second when the first gives up, and the first again when the second gives up', async () => {

@@ -37,8 +37,10 @@ export interface NodeChannel {
   /**
    * Ends the connection at once, in both directions. It sends a reset if the transport has one. A
    * half-closed connection would cost the node seconds.
+   *
+   * @param how - `reliably`: with an end of stream. TCP sends that again if it is lost, but never a reset
    */
-  destroy(): void;
+  destroy(how?: 'reliably'): void;
 }
 
 /** Begins to connect. A failure comes as `onClosed`, never synchronously. */

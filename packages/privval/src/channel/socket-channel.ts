@@ -66,10 +66,10 @@ class SocketChannel implements NodeChannel {
    * for 100 ms. Unix sockets have no reset. They need none, because the first write to a closed one
    * fails.
    */
-  destroy(): void {
+  destroy(how?: 'reliably'): void {
     this.#ended = true;
     this.#cancelOpen();
-    if (this.#opener.isTcp) this.#socket?.resetAndDestroy();
+    if (this.#opener.isTcp && how === undefined) this.#socket?.resetAndDestroy();
     else this.#socket?.destroy();
   }
 

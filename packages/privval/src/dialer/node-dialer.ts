@@ -131,7 +131,8 @@ export class NodeDialer {
    */
   giveUp(reason: string, level: 'info' | 'warn' = 'warn'): void {
     if (this.#state !== 'standby' && this.#state !== 'serving') return;
-    this.#release();
+    // A node that waits for an answer sends nothing. If a reset is lost, it waits for 5 s.
+    this.#release(this.pending() > 0 ? 'reliably' : undefined);
     this.#logOnce(level, {
       label: `gave-up:${level}`,
       message: 'disconnected, so that the node uses another signer',
@@ -275,11 +276,11 @@ export class NodeDialer {
    * Ends the session, the channel and the timer, if there are any. The session ends before the
    * channel, so that its request is withdrawn first.
    */
-  #release(): void {
+  #release(how?: 'reliably'): void {
     this.#clearTimer();
     this.#session?.end();
     this.#session = undefined;
-    this.#channel?.destroy();
+    this.#channel?.destroy(how);
     this.#channel = undefined;
     this.#connectedAtMs = undefined;
     this.#securedAtMs = undefined;
