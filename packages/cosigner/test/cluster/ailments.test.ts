@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { BlockTimes } from '../../src/core/cluster/block-times.js';
 import { DelayMeter } from '../../src/core/cluster/delay-meter.js';
+import { Vitals } from '../../src/core/cluster/vitals.js';
 import { oneView } from './one-view.js';
 
 it.each([
@@ -61,4 +62,20 @@ it.each([
   const times = new BlockTimes();
   for (let height = 1; height <= 6; height++) times.asked('x', BigInt(height), height * blockMs);
   expect(times.slowMs(6 * blockMs)).toBe(slowMs);
+});
+
+it.each([
+  ['both links stall by turns', 'bcb', 1, 1000, 220],
+  ['one link stalls', 'bbb', 1, 1000, 0],
+  ['the peers have stalled themselves', 'bcb', 200, 1000, 0],
+  ['one hiccup holds up all links', 'bcb', 1, 0, 0],
+])('packet loss is told from other delays: %s', (_, peers, latestMs, apartMs, scatteredMs) => {
+  let nowMs = 1000;
+  const vitals = new Vitals({ options: { name: 'a', threshold: 2, tickMs: 10 }, outbox: {}, nowMs: () => nowMs });
+  for (const peer of 'bc') vitals.heard(peer, { sentMs: nowMs, echoMs: nowMs, latestMs: 0 });
+  for (const peer of peers) {
+    nowMs += apartMs;
+    vitals.heard(peer, { sentMs: nowMs, echoMs: nowMs - 220, latestMs });
+  }
+  expect(vitals.scatteredMs).toBe(scatteredMs);
 });

@@ -36,6 +36,8 @@ export interface Circumstances {
   readonly slowMs: number;
   /** For how long this cosigner has waited for quick echoes of t − 1 peers. */
   readonly unheardMs?: number;
+  /** The delay that its links have shown by turns. */
+  readonly scatteredMs?: number;
   /** The cluster signs so much that any leader would lack CPU time. */
   readonly isLoaded: boolean;
   /** The leader, if requests have waited too long for any signature. */
@@ -74,7 +76,7 @@ export class Ailments {
       : this.#within(Math.min(ailment.delayMs, HUNG_MS) / QUICKER_TO_STAY, member, longestMs);
   }
 
-  /** The members that were quick at their last pulse; none unless this cosigner's echoes are overdue. */
+  /** The members that were quick at their last pulse; none unless this cosigner's links stall. */
   beyondReach(self: string): string[] {
     return this.#overdueMs === undefined ? [] : this.#within(this.#overdueMs / QUICKER_TO_BEGIN, self, worstMs);
   }
@@ -90,9 +92,10 @@ export class Ailments {
     this.#verdicts.delete(member);
   }
 
-  judge({ slowMs, isLoaded, silent, unheardMs = 0 }: Circumstances): void {
+  judge({ slowMs, isLoaded, silent, unheardMs = 0, scatteredMs = 0 }: Circumstances): void {
     const limitMs = OVERDUE_FACTOR * slowMs;
-    this.#overdueMs = unheardMs >= limitMs && !isLoaded ? limitMs : undefined;
+    const stallMs = unheardMs >= limitMs ? limitMs : scatteredMs;
+    this.#overdueMs = stallMs >= slowMs && !isLoaded ? stallMs : undefined;
     const nowMs = this.#deps.nowMs();
     for (const { name } of this.#deps.options.members) {
       const delays = this.#deps.delays(name);

@@ -76,9 +76,11 @@ export class Checkup {
     const leader = pulsing.find(
       (name) => name === this.#deps.leader() && !withholds && !vitals.pulseOf(name)?.withholds,
     );
+    const { unheardMs, scatteredMs } = vitals;
     view.judge({
       slowMs,
-      unheardMs: vitals.unheardMs,
+      unheardMs,
+      scatteredMs,
       isLoaded: this.#isLoaded(nowMs),
       silent: this.#silent(leader, slowMs),
     });

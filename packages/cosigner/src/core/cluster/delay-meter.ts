@@ -30,6 +30,11 @@ export class DelayMeter {
     return this.#lastMs.at(-1) ?? 0;
   }
 
+  /** The longest recent wait, even if it was the only one. */
+  peakMs(nowMs: number): number {
+    return Math.max(0, ...this.#recent(nowMs).map(({ tookMs }) => tookMs));
+  }
+
   add(tookMs: number, endMs: number): void {
     if (endMs - tookMs >= this.#lastEndMs) {
       this.#lastMs.shift();

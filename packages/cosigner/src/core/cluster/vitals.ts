@@ -55,6 +55,8 @@ export class Vitals {
   readonly #links = new Map<string, Link>();
   /** They outlast a connection, because a lossy link often breaks, and would then look perfect. */
   readonly #roundTrips = new Map<string, DelayMeter>();
+  /** The round trips of all links together, but for those that a peer's own delay explains. */
+  readonly #anyLink = new DelayMeter();
   readonly #writes: { readonly ticket: bigint; readonly awakeMs: number }[] = [];
   #own: Delays = { diskMs: 0, cpuMs: 0, linkMs: undefined, latestMs: 0 };
   #last: Pick<Beat, 'unmeasured' | 'slowMs'> = { unmeasured: 0, slowMs: SLOW_MS_MIN };
@@ -120,6 +122,7 @@ export class Vitals {
     if (pulse.echoMs === undefined) return;
     const tookMs = Math.max(0, (nowMs - pulse.echoMs) | 0);
     link.roundTrips.add(tookMs, nowMs);
+    if (2 * pulse.latestMs < tookMs) this.#anyLink.add(tookMs, nowMs);
     if (tookMs < this.#last.slowMs) link.awaitedMs = undefined;
   }
 
@@ -128,6 +131,13 @@ export class Vitals {
     const awakeMs = this.awakeMs();
     const waitsMs = [...this.#links.values()].map(({ awaitedMs = awakeMs }) => awakeMs - awaitedMs);
     return this.#forThreshold(waitsMs) ?? 0;
+  }
+
+  /** Packet loss stalls one link after the other. Together they show it seconds before each one does. */
+  get scatteredMs(): number {
+    const nowMs = this.#deps.nowMs();
+    const peakMs = this.#forThreshold([...this.#links.values()].map(({ roundTrips }) => roundTrips.peakMs(nowMs)));
+    return peakMs ? Math.min(peakMs, this.#anyLink.delayMs(nowMs)) : 0;
   }
 
   disconnected(peer: string): void {
