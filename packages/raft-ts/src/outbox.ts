@@ -2,7 +2,7 @@
  * Messages that wait for the next Ready, and the rule that says when each may leave.
  *
  * - `at-once`: pre-votes and granted pre-vote replies. They name a term that nobody has entered
- *   yet, and promise nothing.
+ *   yet, and promise nothing. A grant waits only while the sender's own term is not on disk.
  * - `term-durable`: a leader's appends and heartbeats, refusals, heartbeat replies, and others. The
  *   sender's term must be on disk. Otherwise the sender could restart in an older term and send
  *   something different in the same term. If the term is on disk, these messages leave at once, in

@@ -44,7 +44,10 @@ export function handlePreVote(state: RaftState, message: VoteRequest): void {
     retrySoon(state);
   }
   if (granted) {
-    send(state, { type: 'pre-vote-reply', ...head(state, message.from, message.term), granted }, 'at-once');
+    // A member whose disk hangs never gives the vote. Its pre-votes would let a candidate that cannot win
+    // begin term after term, and each term restarts the timers of those who could.
+    const departure = state.journal.durableTerm < state.term ? 'after-persist' : 'at-once';
+    send(state, { type: 'pre-vote-reply', ...head(state, message.from, message.term), granted }, departure);
   } else {
     refuseVote(state, 'pre-vote-reply', message.from);
   }

@@ -20,6 +20,18 @@ describe('messages and the disk', () => {
     expect(solo.raft.status().role).toBe('leader');
   });
 
+  it('a member that has not stored its term grants no further pre-vote until it has', () => {
+    const solo = new Solo();
+    solo.receive('vote', 'b', 1n);
+    const hanging = solo.take();
+    solo.receive('pre-vote', 'b', 2n);
+    const held = solo.take();
+    expect(held).toMatchObject({ messages: [], messagesAfterPersist: [{ type: 'pre-vote-reply', granted: true }] });
+    solo.raft.persisted(hanging.ticket);
+    solo.receive('pre-vote', 'b', 2n);
+    expect(solo.take().messages).toMatchObject([{ type: 'pre-vote-reply', granted: true }]);
+  });
+
   it('a granted vote and an acknowledgement wait for the write, and a refusal waits only for the term', () => {
     const solo = new Solo({ term: 1n, log: [1n] });
     solo.receive('vote', 'b', 2n, { lastIndex: 1n, lastTerm: 1n });
