@@ -131,7 +131,11 @@ const CLUSTER_FILE = [
   [
     'cluster-file/src/commands/forward',
     'approvals',
-    ['a forwarded command needs an approval', "request.command !== 'recover'", 'false'],
+    ['a forwarded command needs an approval', "operation.do !== 'recover'", 'false'],
+  ],
+  [
+    'cluster-file/src/commands/keys',
+    'approvals',
     ['a refresh is compared with the file', 'if (!isWantedChange(', 'if (false && !isWantedChange('],
   ],
   [
@@ -154,12 +158,20 @@ const CLUSTER_FILE = [
     ['no delivery replaces one that is owed', 'assertNothingOwed(session);', ''],
   ],
   [
-    'cluster-file/src/commands/forward',
+    'cluster-file/src/commands/keys',
     'mishaps',
     ['no refresh leaves a delivery behind', 'assertNothingOwed(session);', ''],
-    ['a lost resume is looked into', 'answers.some(isUnclear)', 'false'],
   ],
-  ['cluster-file/src/commands/request', 'mishaps', ['a resume is tethered', 'session.seen(name)?.hasTether', 'false']],
+  [
+    'cluster-file/src/commands/holds',
+    'mishaps',
+    ['a lost resume is looked into', 'if (isUnclear(answer))', 'if (false)'],
+  ],
+  [
+    'cluster-file/src/machines/host',
+    'channel',
+    ['a request that has begun is not sent again', "end.stage !== 'begun' && ", ''],
+  ],
   [
     'cluster-file/src/commands/next-key',
     'mishaps',
@@ -167,9 +179,9 @@ const CLUSTER_FILE = [
   ],
   [
     'cluster-file/src/machines/channel',
-    'tether',
+    'channel',
     ['a signal ends the channel', "signal?.addEventListener('abort', interrupt);", ''],
-    ['a late command does not begin', "isOpen ? undefined : 'late'", 'undefined'],
+    ['a late command does not begin', 'this.#child.stdin.writableEnded', 'false'],
   ],
   [
     'cluster-file/src/plan/upkeep',
@@ -178,11 +190,11 @@ const CLUSTER_FILE = [
   ],
   ['cluster-file/src/file/git-ignore', 'paths', ['secrets stay out of Git', ', ...inside]', ']']],
   [
-    'home/src/apply/tether',
-    'tether',
-    ['a closed channel cancels', ".on('end', cancel)", ''],
+    'home/src/channel/serve',
+    'channel',
+    ['a closed channel cancels', ".on('end', loseCaller)", ''],
     ['a silent channel cancels', 'unanswered++', 'unanswered'],
-    ['a command begins only with an answer', "!line.includes('\\n')", 'false'],
+    ['a command begins only with an answer in time', ' || isCallerGone', ''],
   ],
   [
     'home/src/apply/running',

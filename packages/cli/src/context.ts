@@ -8,6 +8,8 @@
 
 import type { Readable } from 'node:stream';
 import type { Cosigner, CosignerConfig, CosignerDeps } from '@quorumsign/cosigner';
+import type { NextStep } from '@quorumsign/home/channel';
+import { nextStepLines, type Place } from './next-steps.js';
 
 export interface CommandContext {
   readonly environment: Readonly<Record<string, string | undefined>>;
@@ -33,10 +35,9 @@ export interface CommandContext {
   readonly onStop?: ((callback: () => void) => () => void) | undefined;
   /** Calls `callback` at every SIGHUP, until the returned function is called. */
   onHangup(callback: () => void): () => void;
-  /**
-   * For a command that an operator has sent here with `--file`: the standard input, and a way to
-   * end the process at once. Without it, such a command runs to its end.
-   */
+  /** Takes the answer in place of `stdout`, for an operator who is on another computer and was asked there. */
+  answer?(answer: CommandAnswer): void;
+  /** For `cluster serve`: the standard input, and a way to end the process at once. */
   caller?(): { readonly input: Readable; cancel(): void };
   createCosigner(config: CosignerConfig, deps: CosignerDeps): Promise<Cosigner>;
   /**
@@ -70,19 +71,31 @@ export interface GlobalOptions {
    */
   readonly home: string;
   readonly output: 'text' | 'json';
+  readonly place?: Place;
   readonly yes: boolean;
   /** Undefined: use the value from quorumsign.yaml. */
   readonly logLevel: string | undefined;
   readonly logFormat: string | undefined;
 }
 
+export interface CommandAnswer {
+  readonly json: unknown;
+  readonly text: string;
+  readonly next?: NextStep[] | undefined;
+}
+
 /** Writes an answer in the requested form. */
 export function printAnswer(
   context: CommandContext,
-  options: Pick<GlobalOptions, 'output'>,
-  answer: { readonly json: unknown; readonly text: string },
+  options: Pick<GlobalOptions, 'output' | 'place'>,
+  answer: CommandAnswer,
 ): void {
-  const text = options.output === 'json' ? jsonText(answer.json) : withoutControls(answer.text);
+  if (context.answer !== undefined) {
+    context.answer(answer);
+    return;
+  }
+  const lines = [answer.text, ...nextStepLines(answer.next ?? [], options.place)];
+  const text = options.output === 'json' ? jsonText(answer.json) : withoutControls(lines.join('\n'));
   context.stdout.write(text.endsWith('\n') ? text : `${text}\n`);
 }
 

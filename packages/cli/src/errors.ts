@@ -54,6 +54,13 @@ function describe(detail: CliErrorDetail): string {
   }
 }
 
+/** An error as data. Its code is the most exact one that it has, such as `UNCONFIRMED`. */
+export function refusalOf(error: unknown): { readonly code: string; readonly message: string } {
+  if (!(error instanceof Error)) return { code: 'FAILED', message: String(error) };
+  const { detail } = error as { readonly detail?: { readonly code?: string; readonly reason?: string } };
+  return { code: (detail?.code === 'REFUSED' && detail.reason) || (detail?.code ?? 'FAILED'), message: error.message };
+}
+
 /** The exit code for any error that ends a command. */
 export function exitCodeOf(error: unknown): ExitCode {
   if (error instanceof CliError || error instanceof HomeError || error instanceof DaemonError)

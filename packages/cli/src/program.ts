@@ -101,6 +101,7 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
         );
       },
       output: output === 'json' ? 'json' : 'text',
+      place: command.getOptionValueSourceWithGlobals('home') === 'cli' ? { home: String(home) } : undefined,
       yes: yes === true,
       logLevel: typeof logLevel === 'string' ? logLevel : undefined,
       logFormat: typeof logFormat === 'string' ? logFormat : undefined,

@@ -1,7 +1,8 @@
 export { applyFile, type PlanRequest, planFile } from './apply/apply.js';
 export { forward } from './commands/forward.js';
-export type { Answer } from './commands/request.js';
+export type { Answer, ForwardRequest } from './commands/request.js';
 export { readStatuses } from './commands/statuses.js';
+export type { Forwarded } from './commands/table.js';
 export type { ClusterContext } from './context.js';
 export { initFile } from './file/init.js';
 export { clusterJsonSchema } from './file/schema.js';

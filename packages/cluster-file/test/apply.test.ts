@@ -188,7 +188,7 @@ describe('a cluster that runs', () => {
 
   it('prints the key for a transaction', async () => {
     expect(await lab.forward('keys pubkey', '--chain-id=main-1')).toMatchObject([
-      { code: 0, stdout: expect.stringContaining('ed25519.PubKey') },
+      { code: 0, text: expect.stringContaining('ed25519.PubKey') },
     ]);
   });
 
@@ -394,7 +394,7 @@ describe('a cluster that runs', () => {
     await expect(give(next)).rejects.toThrow('no route');
     lab.between = (_call, pass) => pass();
     await expect(give(other)).rejects.toThrow(`has the next key ${next.address}`);
-    expect(await give(next)).toMatchObject([{ code: 0, stdout: expect.stringContaining(next.address) }]);
+    expect(await give(next)).toMatchObject([{ code: 0, result: { address: next.address } }]);
     for (const name of ALL) expect(JSON.stringify(await chainOf(name, 'main-1'))).toContain(next.address);
     expect(lab.calls.filter(({ what }) => what === 'deliver')).toHaveLength(3);
     expect(JSON.stringify(lab.calls)).not.toContain(next.seed.subarray(3, 30).toString('base64'));
@@ -412,7 +412,7 @@ describe('a cluster that runs', () => {
     const removed = await lab.forward('keys remove', chain, `--address=${key.address}`, '--without-votes');
     expect(removed).toMatchObject(ALL.map((name) => ({ name, code: 0 })));
     expect(configOf('beta')).not.toContain('nextKey');
-    expect(await lab.forward('keys refresh')).toMatchObject([{ stdout: expect.stringContaining('"epoch":2') }]);
+    expect(await lab.forward('keys refresh')).toMatchObject([{ result: { epoch: 2 } }]);
     expect(backups().filter((name) => name.includes('epoch-2-2'))).toHaveLength(3);
   });
 
@@ -471,12 +471,10 @@ describe('a cluster that runs', () => {
     };
     expect(await lab.forward('recover', ...floors, '--lost=beta')).toMatchObject([
       { code: 1 },
-      { stderr: expect.stringContaining('not the plan that was shown') },
+      { refusal: { message: expect.stringContaining('not the plan that was shown') } },
     ]);
     await lab.cluster.configure('delta', () => before);
-    expect(await lab.forward('recover', ...floors, '--lost=beta')).toMatchObject(
-      Array(2).fill({ code: 0, stderr: expect.not.stringMatching(/waiting for|The plan for/) }),
-    );
+    expect(await lab.forward('recover', ...floors, '--lost=beta')).toMatchObject(Array(2).fill({ code: 0 }));
     expect([lab.questions, retired().length]).toEqual([2, 2]);
     expect(lab.told).not.toContain('A backup is missing');
     for (const name of ['alpha', 'delta']) lab.cluster.launch(name, ['--passphrase-file', lab.passphraseFile(name)]);

@@ -105,9 +105,9 @@ it('doctor names each fault once, with its machines', () => {
       { grade: 'bad', what: 'main-1', code: 'no-node', text },
       { grade: 'fine', what: 'disk', text: 'fast' },
     ];
-    return { name, code: 1, stdout: JSON.stringify({ findings }), stderr: 'CHECK_FAILED: 2 errors found' };
+    return { name, code: 1, result: { findings } };
   };
-  const away = { name: 'delta', code: 255, stdout: '', stderr: 'no route' };
+  const away = { name: 'delta', code: 255, refusal: { message: 'no route' } };
   const { text, errors } = doctorText([
     answer('alpha', 'refused'),
     answer('beta', 'refused'),

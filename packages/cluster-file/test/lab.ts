@@ -7,9 +7,12 @@ import { generateKeyPairSync, randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { requestSchema } from '@quorumsign/home/channel';
 import { addressOf } from '@quorumsign/keystore';
 import { stringify } from 'yaml';
-import { run } from '../../cli/src/program.js';
+import { operationOf } from '../../cli/src/commands/cluster/operation-of.js';
+import { perform } from '../../cli/src/commands/cluster/perform.js';
+import { build, run } from '../../cli/src/program.js';
 import { testContext } from '../../cli/test/context.js';
 import { freePort } from '../../cli/test/ports.js';
 import { ALL, RunningCluster } from '../../cli/test/running-cluster.js';
@@ -23,6 +26,7 @@ import {
   type PlanRequest,
   planFile,
 } from '../src/index.js';
+import { commandOf, replyOf } from '../src/machines/as-command.js';
 import type { Outcome } from '../src/machines/machine.js';
 
 export const VERSION: string = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8')).version;
@@ -41,6 +45,16 @@ export interface Call {
 
 export function changes({ what }: Call): boolean {
   return !['probe', 'report', 'leader show', 'config check', 'as-service', 'is-failed quorumsign'].includes(what);
+}
+
+function contextThere(passphrase?: string) {
+  return testContext(undefined, {
+    ...(passphrase && { environment: { QUORUMSIGN_PASSPHRASE_FILE: passphrase } }),
+    every: (ms, look) => {
+      const timer = setInterval(look, ms);
+      return () => clearInterval(timer);
+    },
+  });
 }
 
 export class Lab {
@@ -63,6 +77,8 @@ export class Lab {
   clockSeconds = 0;
   /** The operator of a command with `--file`. */
   approve = async (_risk: string | undefined): Promise<void> => {};
+  /** What a machine without `cluster serve` answers. */
+  noChannel = undefined;
   /** Stands between the operator and the machines. */
   between = (_call: Call, pass: () => Promise<Outcome>): Promise<Outcome> => pass();
   readonly context: ClusterContext = {
@@ -73,18 +89,26 @@ export class Lab {
     },
     connect: ({ name, ssh: machine = name }) => ({
       name,
-      run: async (line, options) => {
-        const argv = line[3] === 'run' ? line.slice(4) : line;
-        const stdin = String(Buffer.from(options.stdin ?? ''));
-        const words = argv.slice(argv[0] === 'runuser' ? 5 : 1).filter((each) => !each.startsWith('-'));
-        const what =
-          argv[0] === 'sh' ? argv[3] : argv.includes('part') ? JSON.parse(stdin).do : words.slice(0, 2).join(' ');
-        const call = { machine, argv, stdin, what };
-        this.calls.push(call);
-        const outcome = await this.between(call, () => this.#answer(call));
-        this.heard += outcome.stdout + outcome.stderr;
-        return outcome;
-      },
+      run: (line, options) =>
+        this.#pass(machine, line[3] === 'run' ? line.slice(4) : line, options.stdin, (call) => this.#answer(call)),
+      open: async () => ({
+        close: () => {},
+        call: async (request, { onSays = () => {} }) => {
+          if (this.noChannel) return this.noChannel;
+          // `between` sees a request and its reply in the form of a command, so that one hook serves for all.
+          const { args, stdin } = commandOf(request);
+          let [reply, shown] = [];
+          const outcome = await this.#pass(machine, ['quorumsign', ...args], stdin, async () => {
+            const sent = requestSchema.parse(JSON.parse(JSON.stringify(request)));
+            reply = JSON.parse(JSON.stringify(await perform(sent, onSays, this.cluster.home(machine), contextThere())));
+            const stdout = (request.output !== 'text' && JSON.stringify(reply.result, null, 2)) || reply.text;
+            shown = { code: reply.code, stdout, stderr: reply.refusal?.message ?? '' };
+            return shown;
+          });
+          if (outcome.code === GONE.code) return { ...outcome, stage: 'begun' };
+          return outcome === shown ? reply : replyOf(outcome);
+        },
+      }),
     }),
   };
 
@@ -133,13 +157,18 @@ export class Lab {
   }
 
   async forward(command: string, ...flags: string[]): Promise<Answer[]> {
-    const keyFile = flags.find((each) => each.startsWith('--key='))?.slice('--key='.length);
-    const args = flags.filter((each) => each !== `--key=${keyFile}`);
     const answers: Answer[] = [];
-    const request = { file: this.save(), only: [], command, args, globals: ['--output=json', '--yes'] };
+    const program = build(testContext(undefined), () => {});
+    const parsed = command
+      .split(' ')
+      .reduce((parent, word) => parent.commands.find((each) => each.name() === word), program);
+    parsed.args = parsed.parseOptions(flags).operands;
+    parsed.processedArgs = [parsed.args[0] ?? parsed.opts().chainId];
     await forward(this.context, {
-      ...request,
-      keyFile,
+      ...(await operationOf(command, parsed)),
+      file: this.save(),
+      only: [],
+      output: 'json',
       approve: (_cluster, risk) => this.approve(risk),
       show: (all) => answers.push(...all),
     });
@@ -187,6 +216,18 @@ export class Lab {
     rmSync(this.cluster.home(machine), { recursive: true });
   }
 
+  async #pass(machine, argv, input, answer): Promise<Outcome> {
+    const stdin = String(Buffer.from(input ?? ''));
+    const words = argv.slice(argv[0] === 'runuser' ? 5 : 1).filter((each) => !each.startsWith('-'));
+    const what =
+      argv[0] === 'sh' ? argv[3] : argv.includes('part') ? JSON.parse(stdin).do : words.slice(0, 2).join(' ');
+    const call = { machine, argv, stdin, what };
+    this.calls.push(call);
+    const outcome = await this.between(call, () => answer(call));
+    this.heard += outcome.stdout + outcome.stderr;
+    return outcome;
+  }
+
   async #answer({ machine, argv, stdin, what }: Call): Promise<Outcome> {
     const { cluster } = this;
     const home = cluster.home(machine);
@@ -228,13 +269,7 @@ export class Lab {
     const input = join(this.cluster.folder, `input-${randomBytes(6).toString('hex')}`);
     writeFileSync(input, stdin);
     const args = argv.slice(argv.findIndex((each) => each.startsWith('--home=')));
-    const context = testContext(undefined, {
-      ...(passphrase && { environment: { QUORUMSIGN_PASSPHRASE_FILE: passphrase } }),
-      every: (ms, look) => {
-        const timer = setInterval(look, ms);
-        return () => clearInterval(timer);
-      },
-    });
+    const context = contextThere(passphrase);
     const code = await run(
       args.map((each) => each.replace('/dev/stdin', input).replace('/var/lib/quorumsign', home)),
       context,

@@ -10,7 +10,7 @@ const child = spawn(program, rest, { detached: true });
 process.stdin.pipe(child.stdin).on('error', () => {});
 child.stdout.pipe(process.stdout);
 child.stderr.pipe(process.stderr);
-child.stderr.on('data', (text) => {
+child.stdout.on('data', (text) => {
   if (text.includes('this waits')) appendFileSync(`${desk}/resume`, `${process.pid} ${child.pid}\n`);
 });
 child.on('close', (code) => {

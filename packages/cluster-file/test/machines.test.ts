@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { Host, MachineError } from '../src/machines/host.js';
-import { commandLine, connect, type Machine } from '../src/machines/machine.js';
+import { commandLine, connect } from '../src/machines/machine.js';
 import { inShell, withoutGreeting } from '../src/machines/shell.js';
 import { LATE, observe } from '../src/observe.js';
 import type { Fitness, Seen } from '../src/plan/types.js';
@@ -68,14 +68,16 @@ it.each([
   [false, 'its own timeout'],
 ])('an urgent look gives up a hung machine only if t others are ready: %s', async (ready, reason) => {
   const run =
-    (name: string): Machine['run'] =>
+    (name: string) =>
     async (_argv, { signal }) => {
       const report = { ...machine(name), ...status(name, { ready: ready || name === 'alpha' }) };
-      if (name !== 'gamma') return { code: 0, stdout: JSON.stringify(report), stderr: '' };
+      if (name !== 'gamma') return { code: 0, result: report };
       await new Promise((resolve) => (ready ? signal?.addEventListener('abort', resolve) : setTimeout(resolve, 200)));
-      return { code: 255, stdout: '', stderr: 'its own timeout' };
+      return { code: 255, stdout: '', stderr: 'its own timeout', stage: 'begun' };
     };
-  const hosts = NAMES.map((name) => new Host({ ...entryOf(name), home: '/home' }, { name, run: run(name) }));
+  const hosts = NAMES.map(
+    (name) => new Host({ ...entryOf(name), home: '/home' }, { name, open: async () => ({ call: run(name) }) }),
+  );
   const { seen, away } = await observe(hosts, WANTED, { run: 'test', readsFitness: false, patienceMs: 0 });
   expect([seen.length, away]).toEqual([2, [{ name: 'gamma', reason }]]);
 });

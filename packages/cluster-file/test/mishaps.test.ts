@@ -38,13 +38,9 @@ it('says whether the chain was released', async () => {
 
 it.each(['release 0.3.0', 'holds input back'])('resumes with a warning where it cannot cancel: %s', async (why) => {
   const isOld = why === 'release 0.3.0';
-  lab.between = async ({ argv }, pass) => {
-    if (argv.includes('--tethered')) return { ...GONE, notBegun: isOld ? 'unheard' : 'late' };
-    const outcome = await pass();
-    return isOld ? { ...outcome, stdout: outcome.stdout.replace('"hasTether": true,', '') } : outcome;
-  };
+  lab.noChannel = { ...GONE, ...(isOld ? { code: 2, stage: 'not sent' } : { stage: 'held back' }) };
   expect(await lab.forward('resume', '--floor=5', 'main-1')).toMatchObject([{ code: 0 }]);
-  expect(lab.told).toMatch(new RegExp(`Ctrl-C will NOT stop .*${why}.*quorumsign pause main-1`));
+  expect(lab.told).toMatch(new RegExp(`Ctrl-C will NOT stop .*${why}`));
 });
 
 /** A key file that no chain of the file names. */

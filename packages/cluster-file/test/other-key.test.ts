@@ -35,8 +35,8 @@ it("a keyFile of another key than the cluster's is never passed over", async () 
     return mock.close();
   });
   const must = async (command: string, ...flags: string[]) => {
-    for (const { code, stderr } of await lab.forward(command, '--chain-id=main-1', ...flags))
-      expect(code, stderr).toBe(0);
+    for (const { code, refusal } of await lab.forward(command, '--chain-id=main-1', ...flags))
+      expect(code, refusal?.message).toBe(0);
   };
   lab.file.chains = [{ chainId: 'main-1', keyFile: right.keyFile }];
   expect((await lab.apply()).later.join()).toMatch(new RegExp(`${key.address}.*${right.address}.*KEEP THE FILE`));

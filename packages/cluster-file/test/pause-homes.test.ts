@@ -9,7 +9,13 @@ import { EPOCH, machine, STOPPED, status } from './planned.js';
 
 function said(name: string, height: bigint, epoch = 1): Answer {
   const mark = Buffer.from(encodeMarkRecord(floorMark(height, 'main-1', 1))).toString('base64');
-  return { name, code: 1, stderr: 'UNCONFIRMED', stdout: JSON.stringify({ stopped: true, epoch, mark }) };
+  return {
+    name,
+    code: 1,
+    refusal: { code: 'UNCONFIRMED', message: '' },
+    text: '',
+    result: { stopped: true, epoch, mark },
+  };
 }
 
 function count(beta: Partial<Seen>, answer: Partial<Answer>, gamma: Partial<Seen> = {}): Answer['paused'] {
@@ -27,16 +33,16 @@ const running = { ...status('beta', { chains: [{ ...chain, pause: { cause: 'oper
 it('the highest mark counts, of a stopped or a running cosigner', () => {
   expect(count({}, {})).toMatchObject({ mark: { height: 9n }, missing: ['gamma'] });
   expect(count({}, said('beta', 5n))?.mark?.height).toBe(7n);
-  expect(count(running, { stdout: '' })?.mark).toMatchObject({ height: 8n, round: 1, step: 'proposal' });
+  expect(count(running, { result: undefined })?.mark).toMatchObject({ height: 8n, round: 1, step: 'proposal' });
 });
 
 it.each<[string, Partial<Seen>, Partial<Answer>, Partial<Seen>]>([
-  ['refuses', running, { stdout: '', stderr: 'NOT_SERVED' }, {}],
-  ['garbles its answer', {}, { stdout: '{' }, {}],
+  ['refuses', running, { result: undefined, refusal: { code: 'NOT_SERVED', message: 'UNCONFIRMED' } }, {}],
+  ['garbles its answer', {}, { result: undefined, text: '{' }, {}],
   ['has paused another epoch', {}, said('beta', 9n, 2), {}],
   ['has another reset number', { resets: [{ chainId: 'main-1', resetNumber: 1 }] }, {}, {}],
-  ['has not written the hold', { ...running, held: [] }, { stdout: '' }, {}],
-  ['signs again', { ...running, ...status('beta', { chains: [chain] }) }, { stdout: '' }, {}],
+  ['has not written the hold', { ...running, held: [] }, { result: undefined }, {}],
+  ['signs again', { ...running, ...status('beta', { chains: [chain] }) }, { result: undefined }, {}],
   ['is in a later epoch', {}, {}, { epoch: { ...EPOCH, number: 2, name: 'ab' } }],
 ])('two homes are not enough if a machine %s', (_what, beta, answer, gamma) => {
   expect(() => count(beta, answer, gamma)).toThrow('do not start another signer');

@@ -127,7 +127,8 @@ async function answerTo(options: AdminServerOptions, request: IncomingMessage, g
     try {
       return { status: 200, body: await command(await readBody(request), gone) };
     } catch (error) {
-      return { status: 409, body: { error: error instanceof Error ? error.message : String(error) } };
+      const coded = error instanceof Error && 'code' in error ? { code: String(error.code) } : {};
+      return { status: 409, body: { error: error instanceof Error ? error.message : String(error), ...coded } };
     }
   }
   const known = 'GET /status, POST /leader/transfer, POST /config/reload or POST /state/allow-jump';

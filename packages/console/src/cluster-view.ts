@@ -2,6 +2,7 @@
  * One view of the whole cluster, from what each cosigner says of itself. Pure. Any of them may lie.
  */
 
+import { shellWord } from '@quorumsign/runtime/internal';
 import { badEntryLines } from './bad-entries.js';
 import { type Finding, hiderAmong } from './findings.js';
 import { type Judged, judge } from './headline.js';
@@ -83,7 +84,7 @@ export interface ClusterView {
 
 /** For a chain whose cosigners have not made its key yet. */
 export function noKeyYet(chainId: string): string {
-  return `no key yet: quorumsign keys generate --chain-id ${chainId}`;
+  return `no key yet: quorumsign keys generate --chain-id ${shellWord(chainId)}`;
 }
 
 export function viewCluster(own: StatusJson, others: readonly Answered[]): ClusterView {

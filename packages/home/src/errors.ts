@@ -26,7 +26,7 @@ export type HomeErrorDetail =
   /** `keys.passphraseCommand` gave no passphrase, and may give one later. */
   | { readonly code: 'PASSPHRASE_COMMAND'; readonly problem: string; readonly isStopped: boolean }
   /** It would not be safe, or the cosigner is not in the state for it. */
-  | { readonly code: 'REFUSED'; readonly problem: string };
+  | { readonly code: 'REFUSED'; readonly problem: string; readonly reason?: string | undefined };
 
 export class HomeError extends Error {
   override readonly name = 'HomeError';

@@ -127,6 +127,8 @@ function send(options: GlobalOptions, request: AdminRequest): Promise<Answer> {
 
 function bodyOf(answer: Answer): unknown {
   if (answer.status === 200 || answer.status === 202) return answer.body;
-  const problem = z.object({ error: z.string() }).safeParse(answer.body).data?.error ?? `answer ${answer.status}`;
-  throw new CliError({ code: 'REFUSED', problem: problem.replace(/^REFUSED: /, '') });
+  const said = z.object({ error: z.string(), code: z.string().optional() }).safeParse(answer.body).data;
+  const problem = (said?.error ?? `answer ${answer.status}`).replace(/^REFUSED: /, '');
+  // A cosigner of release 0.3.0 has the code only at the beginning of its text.
+  throw new CliError({ code: 'REFUSED', problem, reason: said?.code ?? /^[A-Z_]+(?=:)/.exec(problem)?.[0] });
 }

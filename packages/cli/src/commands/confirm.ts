@@ -10,7 +10,7 @@ export async function confirm(
   options: GlobalOptions,
   context: CommandContext,
 ): Promise<void> {
-  context.stderr.write(`!! ${risk}\n`);
+  if (context.answer === undefined) context.stderr.write(`!! ${risk}\n`);
   if (options.yes) return;
   const typed = await context.prompt?.(`Type ${chainId} to go on: `);
   if (typed === chainId) return;

@@ -35,7 +35,7 @@ export function printPaused(
     mark,
     missing,
   }: { readonly chainId: string; readonly mark: MarkRecord | undefined; readonly missing: readonly string[] },
-  options: GlobalOptions,
+  options: Pick<GlobalOptions, 'output' | 'place'>,
   context: CommandContext,
 ): void {
   const state = handOverStates(mark);
@@ -54,6 +54,7 @@ export function printPaused(
       ...(missing.length === 0 ? [] : [away]),
       ...handOverLines(mark),
     ].join('\n'),
+    next: [{ text: 'To sign again, when no other signer has the key', command: ['resume', chainId] }],
   });
 }
 
@@ -76,7 +77,7 @@ async function pauseStoppedHome(chainId: string, options: GlobalOptions, context
     `Count the homes yourself: start no other signer until ${threshold} homes of ${alike} have said this, this one included`,
     'The highest of their marks counts: give that state to the other signer, unless its own is higher',
   ].join('. ');
-  throw new CliError({ code: 'REFUSED', problem });
+  throw new CliError({ code: 'REFUSED', problem, reason: 'UNCONFIRMED' });
 }
 
 function handOverLines(mark: MarkRecord | undefined): string[] {

@@ -10,7 +10,7 @@ import { usageError } from '../errors.js';
 import { ask } from './admin.js';
 import { confirm } from './confirm.js';
 
-export const WAITING = `Unless the cluster signs already, this waits for 2 to 20 blocks without a signature of this key.
+const WAITING = `Unless the cluster signs already, this waits for 2 to 20 blocks without a signature of this key.
 If the chain has halted without you, press Ctrl-C, and give the old signer's --state FILE.
 `;
 
@@ -79,7 +79,7 @@ export async function resume(
   });
 }
 
-export function waitsForBlocks({ state, floor, neverSigned }: ResumeFlags): boolean {
+function waitsForBlocks({ state, floor, neverSigned }: ResumeFlags): boolean {
   return state === undefined && floor === undefined && !neverSigned;
 }
 

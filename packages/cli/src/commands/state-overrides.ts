@@ -30,6 +30,7 @@ export async function stateAllowJump(
   await ask(options, { method: 'POST', path: '/state/allow-jump', body: { chainId, height: height.toString() } });
   printAnswer(context, options, {
     json: { chainId, height: height.toString() },
-    text: `${chainId} is now assumed to be at height ${height}, or where this cosigner has signed, if that is higher. Run the same on every other cosigner`,
+    text: `${chainId} is now assumed to be at height ${height}, or where this cosigner has signed, if that is higher`,
+    next: [{ text: 'Run the same on every other cosigner', onlyByHand: true }],
   });
 }

@@ -2,8 +2,8 @@
 
 import { type ResetClaim, type ResetPlan, type ResetRefusal, refusalText } from '@quorumsign/cosigner';
 import { resetChain } from '@quorumsign/daemon';
-import { findResetTarget, shellWord } from '@quorumsign/home';
-import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
+import { findResetTarget } from '@quorumsign/home';
+import { type CommandAnswer, type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
 import { parseHeight } from '../create/floor.js';
 import { CliError, usageError } from '../errors.js';
 import { confirm } from './confirm.js';
@@ -60,7 +60,7 @@ export async function stateReset(
       repeated: life === from,
       forgotten: forgets?.toString() ?? null,
     },
-    text: resultOf(plan, claim, cosigner),
+    ...resultOf(plan, claim, cosigner),
   });
 }
 
@@ -94,25 +94,36 @@ function resultOf(
   { from, life, forgets, mark }: ResetPlan,
   { chainId, floor }: Pick<ResetClaim, 'chainId' | 'floor'>,
   cosigner: string,
-): string {
+): Omit<CommandAnswer, 'json'> {
   const forgotten = forgets === undefined ? '' : `, and has forgotten its votes up to height ${forgets}`;
   const state = `${cosigner} ${life === from ? 'keeps' : 'has'} reset number ${life} for ${chainId}${forgotten}`;
   const begins =
     mark === undefined
       ? 'If the genesis has an initial_height above 1, run this again with --floor one below it'
       : `Its high-water mark is at height ${mark.height}`;
+  const text = `${state}\n${begins}`;
   if (life <= from)
-    return [state, begins, `Start ${cosigner}. quorumsign status says if another cosigner has another number`].join(
-      '\n',
-    );
-  return [
-    state,
-    begins,
+    return {
+      text,
+      next: [
+        { text: `Start ${cosigner}. quorumsign status says if another cosigner has another number`, onlyByHand: true },
+      ],
+    };
+  const others = {
+    text: `Start ${cosigner}. They sign ${chainId} together only with the same number, so run exactly this on every other cosigner`,
     // With the number, the command does no harm on a cosigner that was reset already.
-    `Start ${cosigner}. They sign ${chainId} together only with the same number, so run exactly this on every other cosigner:`,
-    `  quorumsign state reset ${shellWord(chainId)} --reset-number ${life}${floor === undefined ? '' : ` --floor ${floor}`}`,
-    `Start the nodes of ${chainId} when all cosigners that run are reset. Then back up again, because a backup has the number`,
-  ].join('\n');
+    command: [
+      'state',
+      'reset',
+      chainId,
+      '--reset-number',
+      `${life}`,
+      ...(floor === undefined ? [] : ['--floor', `${floor}`]),
+    ],
+    onlyByHand: true,
+  };
+  const last = `Start the nodes of ${chainId} when all cosigners that run are reset. Then back up again, because a backup has the number`;
+  return { text, next: [others, { text: last }] };
 }
 
 function refusalError(refusal: ResetRefusal, chainId: string, cosigner: string): CliError {

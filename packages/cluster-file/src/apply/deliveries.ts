@@ -9,7 +9,6 @@ import { type Delivery, dealingOf, parseChangeFile } from '@quorumsign/home/appl
 import { backupKeyProblem, chainFileName, writeShare } from '@quorumsign/keystore';
 import { chainOfKeyId } from '@quorumsign/sign-state';
 import { stringify } from 'yaml';
-import { z } from 'zod';
 import { refused } from '../context.js';
 import { type Settings, serviceOf } from '../file/schema.js';
 import { owedKeys } from '../plan/keys.js';
@@ -152,23 +151,21 @@ export async function approve(session: Session, { name, change }: StepOf<'approv
 }
 
 export async function approveOn(session: Session, name: string, change: Change): Promise<void> {
-  await session
-    .host(name)
-    .ask(z.object({}), ['members', 'apply', '/dev/stdin', '--detach', '--yes'], changeText(change));
+  await session.host(name).perform({ do: 'members apply', change: changeText(change), detach: true });
 }
 
 async function changeOf(session: Session, change: MemberChange): Promise<Change> {
   if (change.known !== undefined) return change.known;
   const { wanted } = session;
   const host = session.host(change.proposer);
-  const flags = [
-    ...wanted.cosigners.flatMap(({ name, address }) => (change.add.includes(name) ? `--add=${name}=${address}` : [])),
-    ...change.renew.map((name) => `--renew=${name}`),
-    ...change.remove.map((name) => `--remove=${name}`),
-  ];
-  const text = await host.must(
-    host.command(['members', 'change', `--threshold=${wanted.threshold}`, '--out=-', ...flags]),
-  );
+  const text = await host.perform({
+    do: 'members change',
+    add: wanted.cosigners.flatMap(({ name, address }) => (change.add.includes(name) ? `${name}=${address}` : [])),
+    renew: [...change.renew],
+    remove: [...change.remove],
+    threshold: String(wanted.threshold),
+    out: '-',
+  });
   const proposed = parseChangeFile(text, `the answer of ${host.name}`);
   if (isWantedChange(wanted, change, proposed)) return proposed;
   throw refused(

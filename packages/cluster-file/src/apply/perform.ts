@@ -58,7 +58,7 @@ export async function perform(session: Session, step: Step): Promise<void> {
       return await host().change({ do: 'certificate', run, ...(await issueCertificate(session, step.name)) });
     case 'generate': {
       const made = z.object({ address: z.hex().length(40) });
-      const { address } = await host().ask(made, ['keys', 'generate', `--chain-id=${step.chainId}`]);
+      const { address } = await host().ask(made, { do: 'keys generate', chainId: step.chainId });
       return session.context.tell(`The validator of ${step.chainId} has the address ${address}`);
     }
     case 'admit':
@@ -75,7 +75,7 @@ export async function perform(session: Session, step: Step): Promise<void> {
 /** A cosigner that runs is not stopped if it could not start again. @throws HomeError `REFUSED`; MachineError */
 export async function assertStartsAgain(session: Session, name: string): Promise<void> {
   const host = session.host(name);
-  await host.must(host.command(['config', 'check']));
+  await host.perform({ do: 'config check' });
   await trySecret(session, host);
 }
 
@@ -102,7 +102,7 @@ async function activate(
   const endMs = context.now().getTime() + WAIT_MS_MAX;
   while (context.now().getTime() < endMs) {
     await context.sleep(LOOK_MS);
-    if ((await host.run(host.command(['leader', 'show']))).code === 0) return;
+    if ((await host.call({ operation: { do: 'leader show' }, output: 'json' })).code === 0) return;
     if ((await host.run(['systemctl', '-q', 'is-failed', SERVICE])).code === 0) break;
   }
   throw refused(

@@ -12,11 +12,9 @@ export function withCredential(answer: Answer, machine: Seen | undefined): Answe
   const locked = machine && lockedOut(machine);
   if (locked === undefined && machine?.probe?.fitness?.credential !== 'pcr7') return answer;
   const finding = { grade: locked ? 'bad' : 'slow', what: 'credential', code: 'credential', text: locked ?? AT_RISK };
-  try {
-    const said = answerSchema.parse(JSON.parse(answer.stdout));
-    const stdout = JSON.stringify({ ...said, ...(locked && { ok: false }), findings: [...said.findings, finding] });
-    return { ...answer, stdout, code: answer.code || (locked ? 1 : 0) };
-  } catch {
-    return { ...answer, stderr: `${answer.stderr}\n${finding.text}` };
-  }
+  const said = answerSchema.safeParse(answer.result).data;
+  if (said === undefined)
+    return { ...answer, refusal: { code: 'FAILED', message: `${answer.refusal?.message ?? ''}\n${finding.text}` } };
+  const result = { ...said, ...(locked && { ok: false }), findings: [...said.findings, finding] };
+  return { ...answer, result, code: answer.code || (locked ? 1 : 0) };
 }

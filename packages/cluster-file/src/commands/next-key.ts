@@ -39,7 +39,7 @@ export async function giveNextKey(
       await host.change({ do: 'accept', run: session.run });
     // A plain reload is refused while a restart waits.
     if (needs === 'restart' && text) await host.change({ do: 'settings', run: session.run, text, needs });
-    else await host.must(host.command(['config', 'reload']));
+    else await host.perform({ do: 'config reload' });
   }
   await session.look();
   const lacking = seen.find(

@@ -11,7 +11,7 @@ import { refused } from '../context.js';
 import { MachineError } from '../machines/host.js';
 import { isSameEpoch } from '../plan/refusals.js';
 import type { Epoch, Seen } from '../plan/types.js';
-import { type Answer, chainOf, type ForwardRequest, isUnconfirmed, runOn } from './request.js';
+import { type Answer, type ForwardRequest, isUnconfirmed, runOn } from './request.js';
 
 const stoppedSchema = z.object({ stopped: z.literal(true), epoch: z.int(), mark: z.base64().nullable() });
 
@@ -26,10 +26,11 @@ export function hasTooFewRunning({ observed: { seen }, wanted }: Session): boole
 }
 
 /** @throws HomeError `REFUSED` unless t members of the newest epoch have stored it */
-export async function pauseHomes(session: Session, request: ForwardRequest): Promise<Answer> {
-  const asJson = { ...request, globals: ['--output=json'] };
+export async function pauseHomes(session: Session, { operation, output }: ForwardRequest<'pause'>): Promise<Answer> {
   const answers = await Promise.all(
-    session.observed.seen.map(({ name, status }) => runOn(session, name, status ? request : asJson)),
+    session.observed.seen.map(({ name, status }) =>
+      runOn(session, name, operation, { output: status ? output : 'json' }),
+    ),
   );
   // A cosigner may reach others that this computer does not.
   const confirmed = answers.find(({ name, code }) => code === 0 && session.seen(name)?.status);
@@ -38,7 +39,7 @@ export async function pauseHomes(session: Session, request: ForwardRequest): Pro
   await session.look();
   // A machine that goes away now has still shown its epoch. But its old status has no final mark.
   const seen = before.map((each) => session.seen(each.name) ?? { ...each, status: undefined });
-  return countPaused(chainOf(request), seen, answers);
+  return countPaused(operation.chainId, seen, answers);
 }
 
 /** @param seen - after the answers. @throws HomeError `REFUSED` */
@@ -51,8 +52,7 @@ export function countPaused(chainId: string, seen: readonly Seen[], answers: rea
   for (const answer of answers) {
     const machine = seen.find(({ name }) => name === answer.name);
     const found = machine && storedOn(machine, answer, chainId);
-    if (machine === undefined || found === undefined)
-      problems.push(new MachineError(answer.name, { ...answer, stdout: '' }).message);
+    if (machine === undefined || found === undefined) problems.push(MachineError.of(answer.name, answer).message);
     else if (epoch && isSameEpoch(machine.epoch, epoch) && resetOf(machine) === reset) stored.push(found);
     else problems.push(`${answer.name} does not count: it has another epoch or reset number`);
   }
@@ -67,8 +67,7 @@ export function countPaused(chainId: string, seen: readonly Seen[], answers: rea
   return {
     name: names.join(', '),
     code: 0,
-    stdout: '',
-    stderr: '',
+    text: '',
     paused: { chainId, mark: highestMark(stored), missing },
   };
 }
@@ -80,8 +79,8 @@ function newestEpoch(seen: readonly Seen[]): Epoch | undefined {
 function storedOn({ name, status, epoch, held }: Seen, answer: Answer, chainId: string): Stored | undefined {
   if (answer.code !== 0 && !isUnconfirmed(answer)) return undefined;
   try {
-    if (answer.stdout !== '') {
-      const said = stoppedSchema.parse(JSON.parse(answer.stdout));
+    if (answer.result !== undefined || answer.text !== '') {
+      const said = stoppedSchema.parse(answer.result);
       const mark = said.mark === null ? undefined : decodeMarkRecord(Buffer.from(said.mark, 'base64'));
       return said.epoch === epoch?.number ? { name, mark } : undefined;
     }

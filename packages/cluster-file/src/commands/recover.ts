@@ -9,7 +9,7 @@ import { refused } from '../context.js';
 import { serviceOf } from '../file/schema.js';
 import { SERVICE } from '../machines/service.js';
 import { lockedOut } from '../plan/fitness.js';
-import { type Answer, type ForwardRequest, flagOf, runOn } from './request.js';
+import { type Answer, type ForwardRequest, runOn } from './request.js';
 
 const previewSchema = z.object({
   planId: z.hex().min(1).max(64),
@@ -17,36 +17,24 @@ const previewSchema = z.object({
   floors: z.array(z.object({ chainId: z.string(), height: z.string().regex(/^\d{1,19}$/) })),
 });
 
-/** Warnings, and where a height is from. The rest of a machine's progress is for an operator at its terminal. */
-const NOTABLE = /^!! .*|^.*, say its RPC endpoints$/gm;
-
 /** @throws HomeError `REFUSED`; MachineError */
-export async function recover(session: Session, request: ForwardRequest): Promise<Answer[]> {
+export async function recover(session: Session, request: ForwardRequest<'recover'>): Promise<Answer[]> {
   const { context, wanted } = session;
-  if (flagOf(request, 'plan-id') !== '')
-    throw refused('With --file, the command shows its plan and asks. Leave out --plan-id');
-  const names = await stopCosigners(session, request);
   // All begin at once here, so nobody has to be waited for as long as by hand.
-  const wait = `--wait=${flagOf(request, 'wait') || '2m'}`;
-  const given = request.args.filter((each) => each !== wait && each !== '--dry-run');
+  const { planId, dryRun, wait = '2m', ...given } = request.operation;
+  if (planId !== undefined) throw refused('With --file, the command shows its plan and asks. Leave out --plan-id');
+  const names = await stopCosigners(session, request);
   // One machine gets the answers and makes the plan. The others compute it again.
-  const meet = (
-    globals: readonly string[],
-    answers: readonly string[],
-    flagAt: (at: number) => string,
-  ): Promise<Answer[]> =>
+  const meet = (output: 'text' | 'json', answers: object, fieldsAt: (at: number) => object): Promise<Answer[]> =>
     Promise.all(
       names.map((name, at) =>
-        runOn(session, name, { ...request, globals, args: [wait, flagAt(at), ...(at === 0 ? answers : [])] }),
+        runOn(session, name, { do: 'recover', wait, ...fieldsAt(at), ...(at === 0 && answers) }, { output }),
       ),
     );
   context.tell('The machines make a plan. Without --floor, that takes 2 to 20 blocks');
-  if (request.args.includes('--dry-run')) return await meet(request.globals, given, () => '--dry-run');
-  const tried = await meet(['--output=json', '--yes'], given, () => '--dry-run');
-  if (tried.some(({ code }) => code !== 0)) return tried.map((each) => ({ ...each, stdout: '' }));
-  const previews = tried.map(({ name, stdout }) => ({ name, ...session.host(name).parse(previewSchema, stdout) }));
-  for (const { name, stderr } of tried)
-    for (const line of stderr.match(NOTABLE) ?? []) context.tell(`${name}: ${line}`);
+  const tried = await meet(dryRun ? request.output : 'json', given, () => ({ dryRun: true }));
+  if (dryRun || tried.some(({ code }) => code !== 0)) return tried;
+  const previews = tried.map(({ name, result }) => ({ name, ...session.host(name).check(previewSchema, result) }));
   for (const text of new Set(previews.map((each) => each.text)))
     context.tell(`\nOn ${previews.flatMap((each) => (each.text === text ? each.name : [])).join(', ')}:\n${text}`);
   await request.approve(wanted.cluster);
@@ -54,21 +42,13 @@ export async function recover(session: Session, request: ForwardRequest): Promis
   await session.look();
   await session.lock();
   // The chains have gone on, and the approved heights stay. Of two heights the last counts, which is the operator's.
-  const floors = (previews[0]?.floors ?? []).map(({ chainId, height }) => `--floor=${chainId}=${height}`);
-  const done = await meet(request.globals, [...floors, ...given], (at) => `--plan-id=${previews[at]?.planId}`);
-  const shown = [...tried.map(({ stderr }) => stderr), ...previews.map(({ text }) => text)].join('\n');
-  return done.map((answer) => (answer.code === 0 ? forThisTerminal(answer, shown) : answer));
-}
-
-/** Leaves out what the operator has read already, and the steps of a recovery by hand. */
-function forThisTerminal(answer: Answer, shown: string): Answer {
-  const news = (answer.stderr.match(NOTABLE) ?? []).filter((line) => !shown.includes(line));
-  const next = `Next: start this cosigner (under systemd: systemctl start ${SERVICE}). When the cluster signs, run quorumsign cluster apply`;
-  return { ...answer, stderr: news.join('\n'), stdout: answer.stdout.replace(/^Next: .*/m, next) };
+  const floors = (previews[0]?.floors ?? []).map(({ chainId, height }) => `${chainId}=${height}`);
+  const floor = [...floors, ...(given.floor ?? [])];
+  return await meet(request.output, { ...given, floor }, (at) => ({ planId: previews[at]?.planId }));
 }
 
 /** Only stopped cosigners can make a plan. @returns the machines that take part */
-async function stopCosigners(session: Session, request: ForwardRequest): Promise<string[]> {
+async function stopCosigners(session: Session, request: ForwardRequest<'recover'>): Promise<string[]> {
   const { takers, running } = await attendance(session, request);
   if (running.length === 0) return takers;
   await request.approve(
@@ -82,18 +62,19 @@ async function stopCosigners(session: Session, request: ForwardRequest): Promise
   return now.takers;
 }
 
-async function attendance(session: Session, request: ForwardRequest): Promise<{ takers: string[]; running: string[] }> {
+async function attendance(
+  session: Session,
+  { operation: { lost = [], destroyed = [] } }: ForwardRequest<'recover'>,
+): Promise<{ takers: string[]; running: string[] }> {
   if (await session.lock()) await session.look();
   const { seen } = session.observed;
   if (seen.some(({ status }) => status?.ready))
     throw refused(
       'The cluster can sign, so nothing was stopped. To replace a lost cosigner, run quorumsign cluster apply',
     );
-  const takers = seen.filter(({ name, hasShares }) => hasShares && !request.args.includes(`--lost=${name}`));
+  const takers = seen.filter(({ name, hasShares }) => hasShares && !lost.includes(name));
   const unnamed = session.wanted.cosigners.find(
-    ({ name }) =>
-      takers.every((each) => each.name !== name) &&
-      !request.args.some((arg) => [`--lost=${name}`, `--destroyed=${name}`].includes(arg)),
+    ({ name }) => takers.every((each) => each.name !== name) && ![...lost, ...destroyed].includes(name),
   );
   if (unnamed !== undefined || takers.length === 0)
     throw refused(

@@ -1,95 +1,106 @@
-/** A command that the operator has given with `--file`, and how it runs on one machine. */
+/** An operation that the operator has given with the cluster's file, and how it runs on one machine. */
 
 import { parseDurationMs, shellWord } from '@quorumsign/home';
+import type { Operation, OperationOf } from '@quorumsign/home/channel';
 import type { MarkRecord } from '@quorumsign/sign-state';
 import type { Session } from '../apply/session.js';
-import { NO_ANSWER, type Outcome } from '../machines/machine.js';
+import { refused } from '../context.js';
+import type { Asked } from '../machines/host.js';
+import { NO_ANSWER } from '../machines/machine.js';
+import type { Seen } from '../plan/types.js';
 
 /** `resume` may wait for 20 slow blocks. */
 const COMMAND_MS_MAX = 15 * 60_000;
-/** These change nothing. */
-export const READS: readonly string[] = ['status', 'explain', 'doctor', 'keys show', 'keys pubkey'];
-/** The exit codes with which a command says what it has done. With 4, it has lost its cosigner or caller. */
+/** The command gives up on its cosigner before that. */
+const PAUSE_MS_MAX = 45_000;
+/** The exit codes with which a command says what it has done. With 4, it has lost its cosigner. */
 const CLEAR_ENDS: readonly number[] = [0, 1, 2, 3, 5];
 
-export interface ForwardRequest {
+export interface ForwardRequest<Name extends Operation['do'] = Operation['do']> {
   readonly file: string;
   readonly only: readonly string[];
-  /** Such as `keys next`. */
-  readonly command: string;
-  /** The global flags. */
-  readonly globals: readonly string[];
-  /** The command's own flags, each as `--name=value`, and then its arguments. */
-  readonly args: readonly string[];
-  readonly stdin?: Uint8Array | undefined;
+  readonly operation: OperationOf<Name>;
+  readonly output: 'text' | 'json';
   /** For `keys next`: a file on this computer. Only its key shares leave it. */
-  readonly keyFile?: string | undefined;
+  readonly nextKey?: { readonly keyFile: string; readonly whileHeld: boolean } | undefined;
   /** Asks the operator, once for all machines. It throws to say no. @param risk - in place of the command's usual one */
   approve(cluster: string, risk?: string): Promise<void>;
   /** Gets the answers before any backup is fetched. `isEach`: every machine has its own. */
   show(answers: readonly Answer[], isEach: boolean): void;
 }
 
-export interface Answer extends Outcome {
+export interface Answer extends Asked {
   readonly name: string;
-  /** In place of the output, for a pause whose homes were counted on this computer. */
+  /** The operator wants the whole command to end. */
+  readonly isInterrupted?: boolean;
+  /** In place of the result, for a pause whose homes were counted on this computer. */
   readonly paused?: { readonly chainId: string; readonly mark: MarkRecord | undefined; readonly missing: string[] };
 }
 
-/** If a change gets no clear answer, the operator is told what is known of it. */
-export async function runOn(session: Session, name: string, request: ForwardRequest): Promise<Answer> {
-  const { context } = session;
-  const { command, globals, args, stdin } = request;
+export interface RunOnOptions {
+  readonly output?: ForwardRequest['output'];
+  /** In place of telling the operator the machine's warnings and progress. */
+  readonly onSays?: (text: string) => void;
+}
+
+/** For an operation that changes nothing. A signal ends this process at once. */
+export async function readOn(
+  session: Session,
+  name: string,
+  operation: Operation,
+  { output = 'json', ...options }: RunOnOptions & { readonly signal?: AbortSignal } = {},
+): Promise<Answer> {
   if (session.observed.away.some((each) => each.name === name))
-    return { name, code: NO_ANSWER, stdout: '', stderr: '' };
-  const host = session.host(name);
-  const timeoutMs = COMMAND_MS_MAX + (parseDurationMs(flagOf(request, 'wait')) ?? 0);
+    return { name, code: NO_ANSWER, text: '', fate: 'has not begun there' };
+  const waitMs = ('wait' in operation && parseDurationMs(operation.wait ?? '')) || 0;
+  const timeoutMs = operation.do === 'pause' ? PAUSE_MS_MAX : COMMAND_MS_MAX + waitMs;
+  const onSays = (text: string): void => session.context.tell(text.trimEnd().replace(/^/gm, `${name}: `));
+  return { name, ...(await session.host(name).call({ operation, output }, { timeoutMs, onSays, ...options })) };
+}
+
+/** A signal cancels the operation. If it gets no clear answer, the operator is told what is known of it. */
+export async function runOn(
+  session: Session,
+  name: string,
+  operation: Operation,
+  options: RunOnOptions = {},
+): Promise<Answer> {
+  const { context } = session;
+  const why = session.host(name).whyNoChannel;
+  if (why !== undefined && operation.do !== 'pause')
+    context.tell(`!! Ctrl-C will NOT stop this command on ${name}, because ${why}`);
   const stop = new AbortController();
-  const run = (isTethered: boolean): Promise<Outcome> => {
-    const argv = host.command([...globals, ...command.split(' '), ...(isTethered ? ['--tethered'] : []), ...args]);
-    return host.run(argv, { stdin, timeoutMs, signal: stop.signal, isTethered });
-  };
-  // A pause should get through even on a bad connection.
-  if (READS.includes(command) || command === 'pause') return { name, ...(await run(false)) };
-  // At any other time, a signal ends this process at once.
   const listeners = [context.onStop?.(() => stop.abort()), context.onHangup?.(() => stop.abort())];
-  try {
-    let outcome = session.seen(name)?.hasTether ? await run(true) : undefined;
-    let fate = 'is cancelled there, but may have taken effect before';
-    if (outcome === undefined || outcome.notBegun === 'late') {
-      const why = outcome === undefined ? 'it has release 0.3.0' : 'its login is very slow, or holds input back';
-      const advice = command === 'resume' ? ` If you interrupt it: ${pauseFirst(request)}` : '';
-      context.tell(`!! Ctrl-C will NOT stop this command on ${name}, because ${why}.${advice}`);
-      outcome = await run(false);
-      fate = 'MAY STILL RUN there';
-    }
-    if (isUnclear(outcome))
-      context.tell(`!! No result from ${name}: ${command} ${outcome.notBegun ? 'has not begun there' : fate}`);
-    return { name, ...outcome };
-  } finally {
-    for (const remove of listeners) remove?.();
-  }
+  const answer = await readOn(session, name, operation, { ...options, signal: stop.signal });
+  for (const remove of listeners) remove?.();
+  if (answer.fate !== undefined) context.tell(`!! No result from ${name}: ${operation.do} ${answer.fate}`);
+  return { ...answer, ...(stop.signal.aborted && { isInterrupted: true }) };
 }
 
 /** This cosigner has done its part, and too few others have. */
-export function isUnconfirmed({ code, stderr }: Outcome): boolean {
-  return code !== 0 && /\bUNCONFIRMED\b/.test(stderr);
+export function isUnconfirmed({ refusal }: Answer): boolean {
+  return refusal?.code === 'UNCONFIRMED';
 }
 
-export function isUnclear({ code }: Outcome): boolean {
+export function isUnclear({ code }: Answer): boolean {
   return !CLEAR_ENDS.includes(code);
 }
 
 /** A pause also ends a resume that still waits, because that one is for the hold before it. */
-export function pauseFirst(request: ForwardRequest): string {
-  return `Start no other signer before this has succeeded: quorumsign pause ${shellWord(chainOf(request))} -f ${shellWord(request.file)}`;
+export function pauseFirst({ operation, file }: ForwardRequest<'resume'>): string {
+  return `Start no other signer before this has succeeded: quorumsign pause ${shellWord(operation.chainId)} -f ${shellWord(file)}`;
 }
 
-/** The chain of `pause` or `resume`. */
-export function chainOf(request: ForwardRequest): string {
-  return flagOf(request, 'chain-id') || (request.args.at(-1) ?? '');
+/** The cosigners that know most come first. */
+export function ranked({ observed }: Session): string[] {
+  const rank = ({ status, hasStore }: Seen): number =>
+    status?.ready ? 3 + status.chains.length : status ? 2 : Number(hasStore);
+  return observed.seen.toSorted((a, b) => rank(b) - rank(a)).map(({ name }) => name);
 }
 
-export function flagOf({ args }: ForwardRequest, name: string): string {
-  return args.find((each) => each.startsWith(`--${name}=`))?.slice(name.length + 3) ?? '';
+/** @throws HomeError `REFUSED` */
+export function best(session: Session): string {
+  const [name] = ranked(session);
+  if (name === undefined) throw refused('No machine of the cluster can be used. Run the command on a cosigner itself');
+  return name;
 }

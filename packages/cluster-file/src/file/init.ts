@@ -99,7 +99,7 @@ function example(): ClusterFile {
 /** It uses commands of older releases where it can, so that the file can then upgrade them. */
 async function read(host: Host): Promise<Found> {
   const shown = z.object({ threshold: z.int(), members: z.array(z.object({ name: z.string() })) });
-  const { threshold, members } = await host.ask(shown, ['members', 'show']);
+  const { threshold, members } = await host.ask(shown, { do: 'members show' });
   const report = await host.part(reportSchema, { do: 'report' }).catch((error: unknown) => {
     if (error instanceof MachineError && !error.isAway) return undefined;
     throw error;

@@ -1,89 +1,148 @@
-/** The process on this computer that carries one command, and the operator's end of its tether. */
+/** The operator's end of the channel: ssh or kubectl, with the one process that serves this run on a machine. */
 
-import { spawn } from 'node:child_process';
-import { BEGIN, PING } from '@quorumsign/home/apply';
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import { Socket } from 'node:net';
+import {
+  fromMachineSchema,
+  HELLO,
+  LINE_CHARACTERS_MAX,
+  outlastsCaller,
+  parseJson,
+  type Reply,
+  type Request,
+  readLines,
+} from '@quorumsign/home/channel';
+import { NO_ANSWER, type Outcome } from './run-here.js';
 
-/** The backup of the largest cluster is about half of this. */
-const ANSWER_BYTES_MAX = 32 * 1024 * 1024;
-/** Twice the time that ssh has to connect. A command that hears nothing ends itself after 6 s. */
+/** Twice the time that ssh has to connect. A machine that hears nothing cancels after 6 s. */
 export const SILENCE_MS_MAX = 20_000;
-/** The exit code of ssh for its own errors. Here it is also that of any program that gives no answer. */
-export const NO_ANSWER = 255;
+const STDERR_CHARACTERS_MAX = 4096;
 
-export interface RunOptions {
-  readonly stdin?: string | Uint8Array | undefined;
+export interface CallOptions {
   readonly timeoutMs: number;
-  /** Ends the channel. On another machine, only a tethered command ends with it. */
+  /** Ends the channel. */
   readonly signal?: AbortSignal | undefined;
-  /** The command calls `holdTether`. */
-  readonly isTethered?: boolean;
+  /** Gets warnings and progress as they come. */
+  readonly onSays?: ((text: string) => void) | undefined;
 }
 
-export interface Outcome {
-  readonly code: number;
-  readonly stdout: string;
-  readonly stderr: string;
+/** The channel has ended before the reply. */
+export interface Cut extends Outcome {
   /**
-   * A tethered command has not begun, and never will. `late`: the channel started it only after its
-   * input was closed, as a gateway does that first reads all input.
+   * How far the request has come. Unless it has `begun`, it never will. `held back`: the process came only
+   * after its input was closed, as behind a gateway that first reads all input.
    */
-  readonly notBegun?: 'unheard' | 'late';
+  readonly stage: 'not sent' | 'held back' | 'sent' | 'begun';
+  /** This side has ended it: after a timeout, or a signal. */
+  readonly isGivenUp?: boolean;
 }
 
-/** Never rejects. */
-export function runHere([program = '', ...args]: readonly string[], options: RunOptions): Promise<Outcome> {
-  const { stdin, timeoutMs, signal, isTethered } = options;
-  return new Promise((resolve) => {
-    if (signal?.aborted) return resolve({ code: NO_ANSWER, stdout: '', stderr: 'interrupted', notBegun: 'unheard' });
+export interface Channel {
+  /** Never rejects. */
+  call(request: Request, options: CallOptions): Promise<Reply | Cut>;
+  close(): void;
+}
+
+interface Call extends CallOptions {
+  readonly request: Request;
+  stage: Cut['stage'];
+  saidCharacters: number;
+  silence?: NodeJS.Timeout;
+  settle(end: Reply | Cut): void;
+}
+
+export class ProcessChannel implements Channel {
+  readonly #child: ChildProcessWithoutNullStreams;
+  readonly #calls = new Map<number, Call>();
+  #lastId = 0;
+  #isGreeted = false;
+  #ended: Omit<Cut, 'stage'> | undefined;
+
+  /** @param judge - tells the carrier's own errors from those of the machine */
+  constructor([program = '', ...args]: readonly string[], judge: (outcome: Outcome) => Outcome = (each) => each) {
     const child = spawn(program, args);
-    const chunks: Record<'stdout' | 'stderr', Buffer[]> = { stdout: [], stderr: [] };
-    let bytes = 0;
-    let notBegun: Outcome['notBegun'] = isTethered ? 'unheard' : undefined;
-    let silence: NodeJS.Timeout | undefined;
-    const end = (outcome: Outcome): void => {
-      clearTimeout(timer);
-      clearTimeout(silence);
-      signal?.removeEventListener('abort', interrupt);
-      resolve({ ...outcome, ...(notBegun && { notBegun }) });
-    };
-    const giveUp = (stderr: string): void => {
-      child.kill('SIGKILL');
-      for (const stream of [child.stdin, child.stdout, child.stderr]) stream.destroy();
-      end({ code: NO_ANSWER, stdout: '', stderr });
-    };
-    const interrupt = (): void => giveUp('interrupted');
-    const awaitPing = (ms: number = SILENCE_MS_MAX): void => {
-      clearTimeout(silence);
-      silence = setTimeout(() => {
-        if (!notBegun || child.stdin.writableEnded) return giveUp(`no answer within ${ms / 1000} s`);
-        child.stdin.end();
-        // Nothing can begin any more, so a slow machine may take its time.
-        awaitPing(3 * SILENCE_MS_MAX);
-      }, ms);
-    };
-    const answerPing = (): void => {
-      const isOpen = !child.stdin.writableEnded;
-      if (isOpen) child.stdin.write(`${notBegun ? BEGIN + Buffer.from(stdin ?? '').toString('base64') : ''}\n`);
-      notBegun = isOpen ? undefined : 'late';
-      awaitPing();
-    };
-    const timer = setTimeout(() => giveUp(`no answer within ${timeoutMs / 1000} s`), timeoutMs);
-    signal?.addEventListener('abort', interrupt);
-    for (const name of ['stdout', 'stderr'] as const)
-      child[name].on('data', (chunk: Buffer) => {
-        bytes += chunk.length;
-        if (bytes > ANSWER_BYTES_MAX) return giveUp(`its answer is longer than ${ANSWER_BYTES_MAX} bytes`);
-        chunks[name].push(chunk);
-        if (isTethered && chunk.includes(PING)) answerPing();
-      });
-    child.on('error', (error) => giveUp(`${program} cannot be run on this computer (${error.message})`));
-    child.on('close', (code) => {
-      const [stdout, stderr] = [String(Buffer.concat(chunks.stdout)), String(Buffer.concat(chunks.stderr))];
-      end({ code: code ?? NO_ANSWER, stdout, stderr: stderr.replaceAll(PING, '') });
+    this.#child = child;
+    let stderr = '';
+    child.stderr.on('data', (chunk: Buffer) => {
+      stderr = (stderr + String(chunk)).slice(-STDERR_CHARACTERS_MAX);
     });
-    // A program may end without reading its input. Its exit code says why.
+    child.on('error', (error) => this.#giveUp(`${program} cannot be run on this computer (${error.message})`));
+    child.on('close', (code) => this.#end(judge({ code: code || NO_ANSWER, stdout: '', stderr })));
     child.stdin.on('error', () => {});
-    if (isTethered) awaitPing();
-    else child.stdin.end(stdin);
-  });
+    readLines(
+      child.stdout,
+      (line) => this.#hear(line),
+      () => this.#giveUp('its answer is too long'),
+    );
+    // Only the timers of a call keep this process alive. Its end closes the channel.
+    child.unref();
+    for (const stream of child.stdio) if (stream instanceof Socket) stream.unref();
+  }
+
+  call(request: Request, options: CallOptions): Promise<Reply | Cut> {
+    const { timeoutMs, signal } = options;
+    const interrupt = (): void => this.#giveUp('interrupted');
+    if (signal?.aborted) interrupt();
+    return new Promise((resolve) => {
+      if (this.#ended !== undefined) return resolve({ ...this.#ended, stage: 'not sent' });
+      const id = ++this.#lastId;
+      const timer = setTimeout(() => this.#giveUp(`no answer within ${timeoutMs / 1000} s`), timeoutMs);
+      const settle = (end: Reply | Cut): void => {
+        for (const each of [timer, call.silence]) clearTimeout(each);
+        signal?.removeEventListener('abort', interrupt);
+        this.#calls.delete(id);
+        resolve(end);
+      };
+      const call: Call = { ...options, request, stage: 'not sent', saidCharacters: 0, settle };
+      this.#calls.set(id, call);
+      signal?.addEventListener('abort', interrupt);
+      if (this.#isGreeted) this.#offer(id, call);
+      else call.silence = setTimeout(() => this.#child.stdin.end(), SILENCE_MS_MAX);
+    });
+  }
+
+  close(): void {
+    this.#giveUp('closed');
+  }
+
+  #offer(id: number, call: Call): void {
+    if (this.#child.stdin.writableEnded) call.stage = 'held back';
+    else this.#send(call, 'sent', { id, request: call.request });
+  }
+
+  #send(call: Call, stage: Cut['stage'], message: object): void {
+    call.stage = stage;
+    this.#child.stdin.write(`${JSON.stringify(message)}\n`);
+    clearTimeout(call.silence);
+    if (outlastsCaller(call.request)) return;
+    call.silence = setTimeout(() => this.#giveUp(`no answer within ${SILENCE_MS_MAX / 1000} s`), SILENCE_MS_MAX);
+  }
+
+  #hear(line: string): void {
+    if (!this.#isGreeted) {
+      // A login may print anything before.
+      this.#isGreeted = line === HELLO;
+      if (this.#isGreeted) for (const [id, call] of this.#calls) this.#offer(id, call);
+      return;
+    }
+    const { id = 0, says, reply } = parseJson(fromMachineSchema, line) ?? {};
+    const call = this.#calls.get(id);
+    if (call === undefined) return;
+    call.saidCharacters += reply === undefined ? line.length : 0;
+    if (call.saidCharacters > LINE_CHARACTERS_MAX) this.#giveUp('its answer is too long');
+    else if (reply !== undefined) call.settle(reply);
+    else if (says !== undefined) call.onSays?.(says);
+    else this.#send(call, 'begun', { id });
+  }
+
+  #giveUp(stderr: string): void {
+    this.#child.kill('SIGKILL');
+    for (const stream of this.#child.stdio) stream?.destroy();
+    this.#end({ code: NO_ANSWER, stdout: '', stderr, isGivenUp: true });
+  }
+
+  #end(outcome: Omit<Cut, 'stage'>): void {
+    this.#ended ??= outcome;
+    for (const { settle, stage } of this.#calls.values()) settle({ ...this.#ended, stage });
+  }
 }

@@ -1,38 +1,30 @@
 /** The `quorumsign` command of one cosigner, run as the user of its home. Every answer is checked. */
 
 import type { PartRequest } from '@quorumsign/home/apply';
+import { type Operation, outlastsCaller, parseJson, type Reply, type Request } from '@quorumsign/home/channel';
 import { z } from 'zod';
 import { type CosignerEntry, serviceOf } from '../file/schema.js';
+import { commandOf, replyOf } from './as-command.js';
+import type { CallOptions, Channel, Cut } from './channel.js';
 import { type Machine, NO_ANSWER, type Outcome, type RunOptions } from './machine.js';
+import { MachineError } from './machine-error.js';
 import { SCRIPTS } from './scripts.js';
 import { PROGRAM, SERVICE, SERVICE_HOME } from './service.js';
 import { inShell, withoutGreeting } from './shell.js';
 
 /** Above the longest wait of a command for its cosigner. */
 const COMMAND_MS_MAX = 90_000;
-const REASON_CHARACTERS_MAX = 1500;
-const OTHER_HOST_KEY =
-  'Its ssh host key has CHANGED, so this may be another machine. If you have reinstalled it, compare the fingerprint at its console, remove the old key with ssh-keygen -R, and log in once by hand';
+/** The exit code for an unknown command. */
+const EXIT_USAGE = 2;
 
-export class MachineError extends Error {
-  override readonly name = 'MachineError';
-  readonly isAway: boolean;
-  readonly reason: string;
+export { MachineError };
 
-  constructor(machine: string, { code, stderr, stdout }: Outcome) {
-    // One line, so that a machine cannot print what looks like a step of the plan.
-    const said = `${stdout} ${stderr}`
-      .slice(-REASON_CHARACTERS_MAX)
-      .replace(/\s+/g, ' ')
-      .replace(/\p{C}/gu, '?')
-      .trim();
-    // No later run catches such a machine up.
-    const hasOtherKey = code === NO_ANSWER && /IDENTIFICATION HAS CHANGED.*Host key verification failed/s.test(stderr);
-    const reason = hasOtherKey ? OTHER_HOST_KEY : said.replace(/^quorumsign: /, '') || `exit code ${code}`;
-    super(`${machine}: ${reason}`);
-    this.reason = reason;
-    this.isAway = code === NO_ANSWER && !hasOtherKey;
-  }
+export interface Asked extends Reply {
+  /** What is known of a request that got no reply. */
+  readonly fate?:
+    | 'has not begun there'
+    | 'is cancelled there, but may have taken effect before'
+    | 'MAY STILL RUN there';
 }
 
 export class Host {
@@ -42,6 +34,9 @@ export class Host {
   /** The wanted release answers as soon as it is unpacked, because an older one has no `cluster part`. */
   program: string;
   readonly #machine: Machine;
+  #channel: { readonly program: string; readonly opened: Promise<Channel> } | undefined;
+  /** By program: why it takes each request as a command of its own. */
+  readonly #noChannel = new Map<string, string>();
 
   constructor(entry: CosignerEntry, machine: Machine) {
     this.entry = entry;
@@ -70,8 +65,7 @@ export class Host {
   async must(argv: readonly string[], options?: Partial<RunOptions>): Promise<string> {
     const outcome = await this.run(argv, options);
     if (outcome.code === 0) return outcome.stdout;
-    // Half an answer in JSON says nothing to a reader, and may have settings with a password.
-    throw new MachineError(this.name, outcome.stdout.startsWith('{') ? { ...outcome, stdout: '' } : outcome);
+    throw MachineError.of(this.name, replyOf(outcome));
   }
 
   /** @throws MachineError */
@@ -79,14 +73,72 @@ export class Host {
     return this.must(inShell(name, SCRIPTS[name], args), options);
   }
 
-  /** @throws MachineError */
-  async ask<T>(schema: z.ZodType<T>, args: readonly string[], stdin?: string, signal?: AbortSignal): Promise<T> {
-    return this.parse(schema, await this.must(this.command(['--output=json', ...args]), { stdin, signal }));
+  /** Known after the first request. Without a channel, nothing can be cancelled. */
+  get whyNoChannel(): string | undefined {
+    return this.#noChannel.get(this.program);
+  }
+
+  /** Never rejects. */
+  async call(request: Request, given: Partial<CallOptions> = {}): Promise<Asked> {
+    const options = { timeoutMs: COMMAND_MS_MAX, ...given };
+    if (this.whyNoChannel !== undefined) return await this.#asCommand(request, options);
+    const wasOpen = this.#channel?.program === this.program;
+    let end = await this.#send(request, options);
+    // The connection may have ended while the operator was reading a plan.
+    if (wasOpen && 'stage' in end && end.stage !== 'begun' && !end.isGivenUp) end = await this.#send(request, options);
+    if (!('stage' in end)) return end;
+    const isOld = end.stage === 'not sent' && end.code === EXIT_USAGE;
+    if (!wasOpen && (isOld || end.stage === 'held back')) {
+      this.#noChannel.set(this.program, isOld ? 'it has release 0.3.0' : 'its login is very slow, or holds input back');
+      return await this.#asCommand(request, options);
+    }
+    const cut = replyOf(
+      end.stage === 'not sent' ? end : { ...end, code: NO_ANSWER, stderr: end.stderr || 'the connection has ended' },
+    );
+    if (end.stage !== 'begun') return { ...cut, fate: 'has not begun there' };
+    return {
+      ...cut,
+      fate: outlastsCaller(request) ? 'MAY STILL RUN there' : 'is cancelled there, but may have taken effect before',
+    };
+  }
+
+  async #send(request: Request, options: CallOptions): Promise<Reply | Cut> {
+    const { program } = this;
+    if (this.#channel?.program !== program) {
+      void this.#channel?.opened.then((old) => old.close());
+      this.#channel = { program, opened: this.#machine.open(this.command(['cluster', 'serve'])) };
+    }
+    const used = this.#channel;
+    const end = await (await used.opened).call(request, options);
+    if ('stage' in end && this.#channel === used) this.#channel = undefined;
+    return end;
+  }
+
+  async #asCommand(request: Request, options: CallOptions): Promise<Asked> {
+    const { args, stdin } = commandOf(request);
+    const reply = replyOf(await this.run(this.command(args), { ...options, stdin }), options.onSays);
+    return reply.code === NO_ANSWER ? { ...reply, fate: 'MAY STILL RUN there' } : reply;
+  }
+
+  async #succeed(request: Request, signal?: AbortSignal): Promise<Reply> {
+    const reply = await this.call(request, { signal });
+    if (reply.code === 0) return reply;
+    throw MachineError.of(this.name, reply);
+  }
+
+  /** @returns what the command would print. @throws MachineError */
+  async perform(operation: Operation): Promise<string> {
+    return (await this.#succeed({ operation, output: 'text' })).text;
   }
 
   /** @throws MachineError */
-  part<T>(schema: z.ZodType<T>, request: PartRequest, signal?: AbortSignal): Promise<T> {
-    return this.ask(schema, ['cluster', 'part', '/dev/stdin'], JSON.stringify(request), signal);
+  async ask<T>(schema: z.ZodType<T>, operation: Operation): Promise<T> {
+    return this.check(schema, (await this.#succeed({ operation, output: 'json' })).result);
+  }
+
+  /** @throws MachineError */
+  async part<T>(schema: z.ZodType<T>, part: PartRequest, signal?: AbortSignal): Promise<T> {
+    return this.check(schema, (await this.#succeed({ part }, signal)).result);
   }
 
   /** @throws MachineError */
@@ -96,11 +148,14 @@ export class Host {
 
   /** @throws MachineError */
   parse<T>(schema: z.ZodType<T>, text: string): T {
-    try {
-      return schema.parse(JSON.parse(text));
-    } catch {
-      const stderr = 'Its answer cannot be read. Check that it runs this release';
-      throw new MachineError(this.name, { code: 1, stdout: '', stderr });
-    }
+    return this.check(schema, parseJson(z.unknown(), text));
+  }
+
+  /** @throws MachineError */
+  check<T>(schema: z.ZodType<T>, result: unknown): T {
+    const checked = schema.safeParse(result);
+    if (checked.success) return checked.data;
+    const stderr = 'Its answer cannot be read. Check that it runs this release';
+    throw new MachineError(this.name, { code: 1, stdout: '', stderr });
   }
 }

@@ -1,7 +1,8 @@
 /** Runs a program on a cosigner's machine: through the operator's own ssh, through kubectl, or here. */
 
 import type { CosignerEntry, Wanted } from '../file/schema.js';
-import { NO_ANSWER, type Outcome, type RunOptions, runHere } from './channel.js';
+import { type Channel, ProcessChannel } from './channel.js';
+import { NO_ANSWER, type Outcome, type RunOptions, runHere } from './run-here.js';
 import { shareLogin } from './shared-login.js';
 
 export { NO_ANSWER, type Outcome, type RunOptions };
@@ -10,22 +11,27 @@ export interface Machine {
   readonly name: string;
   /** Each element of `argv` arrives as one argument, whatever it contains. */
   run(argv: readonly string[], options: RunOptions): Promise<Outcome>;
+  /** Starts a program that serves requests. */
+  open(argv: readonly string[]): Promise<Channel>;
 }
 
 export function connect(entry: CosignerEntry, wanted: Pick<Wanted, 'sshConfig'>): Machine {
   let sharing: Promise<string[]> | undefined;
+  const lineOf = async (argv: readonly string[]): Promise<string[]> => {
+    const line = commandLine(entry, wanted, argv);
+    if (entry.ssh !== undefined) sharing ??= shareLogin(line);
+    return line.toSpliced(1, 0, ...((await sharing) ?? []));
+  };
+  const judge = (outcome: Outcome): Outcome => {
+    if (entry.kubectl === undefined || outcome.code === 0) return outcome;
+    // kubectl ends with 1 for its own errors too. It prints this line only if the command has run.
+    const stderr = outcome.stderr.replace(/^command terminated with exit code \d+\n/m, '');
+    return { ...outcome, stderr, code: stderr === outcome.stderr ? NO_ANSWER : outcome.code };
+  };
   return {
     name: entry.name,
-    run: async (argv, options) => {
-      const line = commandLine(entry, wanted, argv);
-      if (entry.ssh !== undefined) sharing ??= shareLogin(line);
-      const outcome = await runHere(line.toSpliced(1, 0, ...((await sharing) ?? [])), options);
-      // kubectl ends with 1 for its own errors too. It prints this line only if the command has run.
-      const ended = /^command terminated with exit code \d+\n/m;
-      if (entry.kubectl === undefined || outcome.code === 0) return outcome;
-      const stderr = outcome.stderr.replace(ended, '');
-      return { ...outcome, stderr, code: stderr === outcome.stderr ? NO_ANSWER : outcome.code };
-    },
+    run: async (argv, options) => judge(await runHere(await lineOf(argv), options)),
+    open: async (argv) => new ProcessChannel(await lineOf(argv), judge),
   };
 }
 

@@ -6,7 +6,7 @@
 import { spawn } from 'node:child_process';
 import { mkdtemp } from 'node:fs/promises';
 import { Socket } from 'node:net';
-import { runHere } from './channel.js';
+import { runHere } from './run-here.js';
 
 const CONFIG_MS_MAX = 10_000;
 /** The open login is as good as the key. Its input closes when this process ends, also after SIGKILL. */

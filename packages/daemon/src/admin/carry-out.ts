@@ -6,12 +6,13 @@ export interface OrderDeps {
   readonly cosigner: Pick<Cosigner, 'status' | 'order'>;
 }
 
-/** @throws Error that begins with the refusal's code */
+/** @throws Error with the refusal's `code` */
 export async function carryOut(order: Order, { cosigner }: OrderDeps): Promise<OrderDone> {
   const known = cosigner.status().chains.map(({ chainId }) => chainId);
   if (!known.includes(order.chainId) || cosigner.order === undefined)
     throw new Error(`${order.chainId} is no chain of quorumsign.yaml (${known.join(', ')})`);
   const outcome = await cosigner.order(order);
   if (outcome.kind === 'done') return outcome;
-  throw new Error(`${outcome.code}: ${outcome.text}${outcome.code === 'UNCONFIRMED' ? '' : '. Nothing was changed'}`);
+  const { code, text } = outcome;
+  throw Object.assign(new Error(`${code}: ${text}${code === 'UNCONFIRMED' ? '' : '. Nothing was changed'}`), { code });
 }

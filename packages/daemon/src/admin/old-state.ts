@@ -1,5 +1,6 @@
 /** Judges a state file by the date that its signer has signed. Pure. */
 
+import { shellWord } from '@quorumsign/runtime/internal';
 import type { ParsedSignBytes } from '@quorumsign/sign-state';
 
 /** A move takes minutes. An older state may be a copy from an earlier day. */
@@ -26,6 +27,6 @@ export function judgeStateAge(
   const age = `this state was signed ${Math.floor(ageMs / 3_600_000)} h ago, at height ${height}`;
   if (tip !== undefined && tip > height + SHOWN_BLOCKS)
     return { isOutrun: true, warning: `${age}. The chain has gone on, so the floor was taken from its blocks` };
-  const warning = `${age}. That is right only if the chain or the validator has stood still since. If it is an old copy, run quorumsign pause ${chainId} now`;
+  const warning = `${age}. That is right only if the chain or the validator has stood still since. If it is an old copy, run quorumsign pause ${shellWord(chainId)} now`;
   return { isOutrun: false, warning };
 }

@@ -1,6 +1,7 @@
 /** Explains the events at a height from the histories of the cosigners. The functions are pure. */
 
 import { type HistoryEntry, isRequest, type RequestEvent } from '@quorumsign/history';
+import { shellWord } from '@quorumsign/runtime/internal';
 import { equalExceptTimestamp, tryParseSignBytes } from '@quorumsign/sign-state';
 import type { HeightReport } from '../history/questions.js';
 import { type Known, unaskedVerdict } from './unasked.js';
@@ -95,7 +96,7 @@ function refusedAgain(asked: readonly Request[]): Request | undefined {
 }
 
 function adviceAfterReset(refused: readonly Request[]): string {
-  return `this height was asked for again, and refused. If the chain has begun again under the same id, see quorumsign state reset ${refused[0]?.chain}. Otherwise the node went back to an old height, and must catch up`;
+  return `this height was asked for again, and refused. If the chain has begun again under the same id, see quorumsign state reset ${shellWord(refused[0]?.chain ?? '')}. Otherwise the node went back to an old height, and must catch up`;
 }
 
 /** A validator that has moved here has no history of the first heights of its chain. */
@@ -103,7 +104,7 @@ function adviceBelowMark(wanted: readonly Request[]): string[] {
   const refused = wanted.find((each) => reasonOf(each).some((reason) => BELOW_MARK.test(reason)));
   if (refused === undefined || wanted.some(({ kind }) => kind === 'signed')) return [];
   return [
-    `a higher height was signed before. If the chain has begun again under the same id, see quorumsign state reset ${refused.chain}. Otherwise the node is behind, and must catch up`,
+    `a higher height was signed before. If the chain has begun again under the same id, see quorumsign state reset ${shellWord(refused.chain)}. Otherwise the node is behind, and must catch up`,
   ];
 }
 

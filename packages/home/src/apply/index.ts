@@ -16,4 +16,3 @@ export {
 } from './messages.js';
 export { doPart } from './part.js';
 export { NEED_A_RESTART } from './running.js';
-export { BEGIN, holdTether, inputAsFile, PING } from './tether.js';

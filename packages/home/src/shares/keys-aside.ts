@@ -15,6 +15,7 @@ import {
   listShares,
   shareSetFolder,
 } from '@quorumsign/keystore';
+import { shellWord } from '@quorumsign/runtime/internal';
 import { chainOfKeyId } from '@quorumsign/sign-state';
 import { HomeError } from '../errors.js';
 
@@ -107,10 +108,7 @@ export function keyName({ chainId, address }: Pick<DiskShare, 'chainId' | 'addre
   return `${chainId} (${address ?? 'its public part is missing or damaged'})`;
 }
 
-/** A chain id may have any character, and operators paste our commands. */
-export function shellWord(text: string): string {
-  return /^[\w.:/@%+=,-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
-}
+export { shellWord };
 
 function unopenedText(share: DiskShare): string {
   return `This cosigner has not opened the key share of ${keyName(share)} in ${share.folder}, so it cannot pass that key on. Add the chain to quorumsign.yaml and run quorumsign config reload, or restart this cosigner and read its log`;

@@ -3,19 +3,32 @@
  * so that no cosigner has it in its memory.
  */
 
-import { type Command, CommanderError, Option } from 'commander';
+import type { Forwarded } from '@quorumsign/cluster-file';
+import { type Command, CommanderError, type Option } from 'commander';
 import type { CommandContext } from '../../context.js';
 import { usageError } from '../../errors.js';
 import type { ExitCode } from '../../exit-code.js';
+import { nextStepLines } from '../../next-steps.js';
 import { type CommandMaker, listOption } from '../command-maker.js';
 import type { InitFlags, PlanFlags } from './file-commands.js';
+import { DEFAULT_FILE, fileHere } from './file-here.js';
 
 const FILE = '-f, --file <file>';
 /** With `--file`, these run on the machines of the cluster in place of this one. */
-const FORWARDED: readonly string[] = [
-  ...['status', 'doctor', 'explain', 'pause', 'resume', 'recover'],
-  ...['show', 'pubkey', 'generate', 'refresh', 'next', 'switch', 'remove', 'add-seed'].map((verb) => `keys ${verb}`),
+const FORWARDED: readonly Forwarded[] = [
+  ...(['status', 'doctor', 'explain', 'history', 'audit verify', 'pause', 'resume', 'recover'] as const),
+  ...(['backup create', 'certs show', 'config check', 'config reload', 'leader show', 'leader transfer'] as const),
+  ...(['members show', 'members withdraw', 'state show', 'state allow-jump', 'state reset'] as const),
+  ...(['keys show', 'keys pubkey', 'keys generate', 'keys refresh', 'keys next', 'keys switch'] as const),
+  ...(['keys remove', 'keys add-seed'] as const),
 ];
+/** The file says what these would change, and the next `cluster apply` would undo it. */
+const APPLIED: Readonly<Record<string, { readonly first: string; readonly flag?: string }>> = {
+  'members change': { first: 'Edit the cosigners in the file. A lost disk needs no edit' },
+  'members apply': { first: 'Get the file with the new members' },
+  'keys split': { first: 'Add the chain to the file, with keyFile' },
+  'certs renew': { first: 'Bring the CA back', flag: '--renew-certificates' },
+};
 
 /** Call it when all other commands are defined. */
 export function addClusterFile(
@@ -28,7 +41,7 @@ export function addClusterFile(
   const load = () => import('./file-commands.js');
   const only = (): Option => listOption('--only <name>', 'log in only to this cosigner of the file; repeatable');
   const withFile = (name: string, description: string): Command =>
-    verb(cluster, name, description).option(FILE, 'the file of the cluster', 'cluster.yaml');
+    verb(cluster, name, description).option(FILE, 'the file of the cluster', DEFAULT_FILE);
   withFile('init', 'write a cluster.yaml: an example, or that of a running cluster')
     .addOption(listOption('--ssh <destination>', 'a machine of a running cluster; once for each'))
     .option('--sudo', 'those logins are not root')
@@ -46,12 +59,27 @@ export function addClusterFile(
       .action(async (flags: PlanFlags, command: Command) =>
         end(await (await load())[name](flags, globals(command), context)),
       );
-  verb(cluster, 'part', 'what cluster apply runs on each machine; not for use by hand')
+  verb(cluster, 'part', 'one step of cluster apply on a machine; not for use by hand')
     .argument('<request>', 'a file')
     .action(async (file: string, _flags: object, command: Command) =>
       (await import('./part.js')).part(file, globals(command), context),
     );
-  find(program, 'may-stop').option(FILE, 'ask the machines of this cluster.yaml').addOption(only());
+  verb(cluster, 'serve', 'answers the requests of a command with --file; not for use by hand').action(
+    async (_flags: object, command: Command) => (await import('./serve.js')).serveCaller(globals(command), context),
+  );
+  find(program, 'may-stop')
+    .option(FILE, 'ask the machines of this cluster.yaml')
+    .addOption(only())
+    .hook('preAction', (command) => void command.setOptionValue('file', command.opts().file ?? fileHere(command)));
+  for (const [name, { first, flag }] of Object.entries(APPLIED))
+    find(program, name)
+      .option(FILE, 'says how cluster apply does this job')
+      .hook('preAction', (command) => {
+        // A certificate is also renewed away from any home.
+        const file = command.opts().file ?? (command.opts().certificate ? undefined : fileHere(command));
+        const step = { text: `${first}. Then run`, command: ['cluster', 'apply', ...(flag ? [flag] : [])] };
+        if (file !== undefined) throw usageError(nextStepLines([step], { file }).join('\n'));
+      });
   find(program, 'keys export')
     .option(FILE, 'refused: the whole key is written only on its own machine')
     .on('option:file', () => {
@@ -63,16 +91,17 @@ export function addClusterFile(
     .option('--while-held', 'with --key and --file: the key has signed elsewhere, and the cluster holds the chain')
     .hook('preAction', (command) => {
       const { whileHeld, key, file } = command.opts();
-      if (whileHeld && !(key && file)) throw usageError('--while-held needs --key and --file');
+      if (whileHeld && !(key && (file ?? fileHere(command)))) throw usageError('--while-held needs --key and --file');
     });
   for (const name of FORWARDED)
     find(program, name)
       .option(FILE, 'run it on the machines of this cluster.yaml')
       .addOption(only())
-      .addOption(new Option('--tethered', 'what --file adds on a machine; not for use by hand').hideHelp())
       .hook('preAction', async (command) => {
-        const flags = command.opts<{ file?: string; only: string[]; tethered?: boolean }>();
-        if (flags.tethered) await (await import('./tethered.js')).tether(command, globals(command), context);
+        const here = command.opts().file === undefined ? fileHere(command) : undefined;
+        if (here !== undefined && !(await import('./operation-of.js')).inputForAHome(name, command))
+          command.setOptionValue('file', here);
+        const flags = command.opts<{ file?: string; only: string[] }>();
         if (flags.file === undefined && flags.only.length > 0) throw usageError('--only needs --file');
         if (flags.file === undefined) return;
         end(await (await import('./on-machines.js')).onMachines(name, command, globals(command), context));

@@ -32,13 +32,9 @@ export function doctorText(answers: readonly Answer[]): { readonly text: string;
   return { text: lines.join('\n'), errors: bad.filter(({ row }) => row.code).length || bad.length };
 }
 
-function rowsOf({ name, stdout, stderr }: Answer): Row[] {
-  try {
-    return answerSchema.parse(JSON.parse(stdout)).findings;
-  } catch {
-    const text = `not checked. ${stderr || 'It gave no answer that can be read. Run quorumsign doctor there'}`;
-    return [{ grade: 'bad', what: name, text, code: 'check-failed' }];
-  }
+function rowsOf({ name, result, refusal }: Answer): Row[] {
+  const text = `not checked. ${refusal?.message || 'It gave no answer that can be read. Run quorumsign doctor there'}`;
+  return answerSchema.safeParse(result).data?.findings ?? [{ grade: 'bad', what: name, text, code: 'check-failed' }];
 }
 
 /** A machine must not print what looks like the line of another. */

@@ -57,6 +57,7 @@ export async function keysGenerate(chainId: string, options: GlobalOptions, cont
   const { address } = publicKeyForms(Buffer.from(publicKey, 'base64'));
   printAnswer(context, options, {
     json: { chainId, address, publicKey },
-    text: `the cosigners have made the key of ${chainId}, and sign with it\naddress    ${address}\npublic key ${publicKey}\nBack up every home now with quorumsign backup: the key exists nowhere else`,
+    text: `the cosigners have made the key of ${chainId}, and sign with it\naddress    ${address}\npublic key ${publicKey}`,
+    next: [{ text: 'Back up every home now, because the key exists nowhere else', command: ['backup'] }],
   });
 }

@@ -8,6 +8,7 @@ import {
   loadConfig,
   passphraseCommandOf,
 } from '@quorumsign/home';
+import { shellWord } from '@quorumsign/runtime/internal';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { parseHeight } from '../../create/floor.js';
 import { passphraseForShares } from '../../create/share-locks.js';
@@ -76,6 +77,6 @@ function floorLine(height: ImportedShard['height']): string {
 }
 
 function standbyLine(chainId: string, mayGoOn: boolean): string {
-  if (!mayGoOn) return `it stands by until you run quorumsign resume ${chainId}`;
-  return `Horcrux may go on: the cluster stands by until you stop Horcrux everywhere, and run quorumsign resume ${chainId}`;
+  if (!mayGoOn) return `it stands by until you run quorumsign resume ${shellWord(chainId)}`;
+  return `Horcrux may go on: the cluster stands by until you stop Horcrux everywhere, and run quorumsign resume ${shellWord(chainId)}`;
 }

@@ -36,9 +36,9 @@ export async function keysNextFromFile(
     readme: readme(chainId, isHelm),
     onWritten: (name) => context.stderr.write(`${name}: share written\n`),
   });
-  const { json, text } = describeNextKey(chainId, dealt.group.groupKey);
+  const { json, text, next } = describeNextKey(chainId, dealt.group.groupKey);
   const first = `shares of the next key of ${chainId} written to ${out}; do what ${join(out, 'README.txt')} says before the transaction`;
-  printAnswer(context, options, { json: { out, ...json }, text: `${first}\n${text}` });
+  printAnswer(context, options, { json: { out, ...json }, text: `${first}\n${text}`, next });
 }
 
 function readme(chainId: string, helm: boolean): string {

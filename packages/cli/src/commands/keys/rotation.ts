@@ -1,8 +1,14 @@
 /** `keys next`, `keys switch` and `keys remove`: a chain gets another consensus key (ADR 28). */
 
-import { publicKeyForms, shellWord } from '@quorumsign/home';
+import { publicKeyForms } from '@quorumsign/home';
 import { z } from 'zod';
-import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../../context.js';
+import {
+  type CommandAnswer,
+  type CommandContext,
+  type GlobalOptions,
+  printAnswer,
+  withoutControls,
+} from '../../context.js';
 import { usageError } from '../../errors.js';
 import { ask } from '../admin.js';
 import { confirm } from '../confirm.js';
@@ -27,17 +33,18 @@ export async function keysNext(chainId: string, options: GlobalOptions, context:
   const { publicKey, warnings } = z
     .object({ publicKey: z.string(), warnings: z.array(z.string()).default([]) })
     .parse(body);
-  const { json, text } = describeNextKey(chainId, Buffer.from(publicKey, 'base64'));
-  const backUp = 'Back up every home before you send the transaction: the key exists nowhere else';
+  const { json, text, next = [] } = describeNextKey(chainId, Buffer.from(publicKey, 'base64'));
+  const backUp = 'Back up every home before you send the transaction, because the key exists nowhere else';
   printAnswer(context, options, {
     json: { ...json, warnings },
-    text: `all cosigners have the next key of ${chainId}\n${text}\n${backUp}`,
+    text: `all cosigners have the next key of ${chainId}\n${text}`,
+    next: [...next, { text: backUp, command: ['backup'] }],
   });
   for (const warning of warnings) context.stderr.write(`!! ${withoutControls(warning)}\n`);
 }
 
 /** The key in the forms that a rotation takes, and what comes next. */
-export function describeNextKey(chainId: string, key: Uint8Array): { readonly json: object; readonly text: string } {
+export function describeNextKey(chainId: string, key: Uint8Array): CommandAnswer & { readonly json: object } {
   const { address, publicKey, cosmosPublicKey } = publicKeyForms(key);
   const lines = [
     `address    ${address}`,
@@ -45,11 +52,11 @@ export function describeNextKey(chainId: string, key: Uint8Array): { readonly js
     '',
     'The transaction, with the binary of your chain (Cosmos SDK 0.55 or later):',
     `  simd tx staking rotate-cons-pub-key '${JSON.stringify(cosmosPublicKey)}' --from OPERATOR`,
-    'With rpc, the cluster switches by itself. Without it, run on one cosigner:',
-    `  quorumsign keys switch --chain-id ${shellWord(chainId)} --height HEIGHT`,
     'Do not go back to release 0.1.0 while the chain has two keys.',
   ];
-  return { json: { chainId, address, publicKey, cosmosPublicKey }, text: lines.join('\n') };
+  const command = ['keys', 'switch', '--chain-id', chainId, '--height', 'HEIGHT'];
+  const next = [{ text: 'With rpc, the cluster switches by itself. Without it, run once', command }];
+  return { json: { chainId, address, publicKey, cosmosPublicKey }, text: lines.join('\n'), next };
 }
 
 /** @throws CliError `USAGE`, `REFUSED`; ConsoleError `ADMIN_UNREACHABLE` */
@@ -119,6 +126,10 @@ export async function keysRemove(flags: RemoveFlags, options: GlobalOptions, con
   const { json, text } = await describeRemoval(options.home, chainId, address);
   printAnswer(context, options, {
     json: { chainId, address, removed, ...json },
-    text: `${text}\nDo the same on every cosigner, and take nextKey out of quorumsign.yaml. Then back up again: older backups still have that key`,
+    text,
+    next: [
+      { text: 'Do the same on every cosigner, and take nextKey out of quorumsign.yaml', onlyByHand: true },
+      { text: 'Then back up again, because older backups still have that key', command: ['backup'] },
+    ],
   });
 }

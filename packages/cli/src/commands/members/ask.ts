@@ -150,7 +150,8 @@ export async function membersWithdraw(options: GlobalOptions, context: CommandCo
   await ask(options, { method: 'POST', path: '/members/withdraw', body: {}, timeoutMs: COMMAND_MS_MAX });
   printAnswer(context, options, {
     json: { withdrawn: true },
-    text: 'this cosigner takes no part in the change any more; do the same on the others, and then make another change if one is needed',
+    text: 'this cosigner takes no part in the change any more',
+    next: [{ text: 'Do the same on the others, and then make another change if one is needed', onlyByHand: true }],
   });
 }
 

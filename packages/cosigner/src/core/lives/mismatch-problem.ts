@@ -1,12 +1,13 @@
 /** Tells the operator who has missed a reset, and what to run. */
 
+import { shellWord } from '@quorumsign/runtime/internal';
 import type { LifeMismatch } from '../types.js';
 
 export function mismatchProblem({ chainId, threshold, lives }: LifeMismatch): string {
   const named = (isMeant: (life: number) => boolean): string[] =>
     lives.flatMap(({ cosigner, life }) => (isMeant(life) ? cosigner : []));
   const run = (life: number): string =>
-    `stop ${named((other) => other !== life).join(' and ')}, and run there: quorumsign state reset ${chainId} --reset-number ${life}`;
+    `stop ${named((other) => other !== life).join(' and ')}, and run there: quorumsign state reset ${shellWord(chainId)} --reset-number ${life}`;
   const numbers = lives.map(({ life }) => life);
   const found = `the reset numbers of ${chainId} differ (${lives.map(({ cosigner, life }) => `${cosigner} ${life}`).join(', ')}), and only cosigners with the same number sign it together`;
   const highest = Math.max(...numbers);

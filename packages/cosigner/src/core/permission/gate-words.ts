@@ -1,11 +1,12 @@
 /** Holds, refusals and warnings as the operator reads them. Each names its way out. */
 
+import { shellWord } from '@quorumsign/runtime/internal';
 import { formatHrs, type Hrs } from '@quorumsign/sign-state';
 import type { Hold } from '../storage/chain-record.js';
 import type { GateRefusal, GateWarning } from './claims.js';
 
 export function refusalText(chainId: string, refusal: GateRefusal): string {
-  const resume = `quorumsign resume ${chainId}`;
+  const resume = `quorumsign resume ${shellWord(chainId)}`;
   switch (refusal.code) {
     case 'OTHER_CHAIN':
       return `this is the sign state of chain ${JSON.stringify(refusal.found)}, not of ${chainId}. Give the state of ${chainId}`;
@@ -18,7 +19,7 @@ export function refusalText(chainId: string, refusal: GateRefusal): string {
     case 'WITHDRAWN':
       return `floor ${refusal.height} of ${chainId} was corrected, so it does not count. If it is right after all, run ${resume} --floor ${refusal.height}`;
     case 'ABOVE_CEILING':
-      return `floor ${refusal.height} is above where ${chainId} can be by now, and up to it nothing could be signed any more. Correct it, with --replaces ${refusal.height} if another cosigner has it already. If the chain is really there, run quorumsign state allow-jump ${chainId} --to ${refusal.height} on every cosigner, and give the floor again. A cosigner that does not start needs its entry without the floor until then`;
+      return `floor ${refusal.height} is above where ${chainId} can be by now, and up to it nothing could be signed any more. Correct it, with --replaces ${refusal.height} if another cosigner has it already. If the chain is really there, run quorumsign state allow-jump ${shellWord(chainId)} --to ${refusal.height} on every cosigner, and give the floor again. A cosigner that does not start needs its entry without the floor until then`;
     case 'ABOVE_CHAIN':
       return `floor ${refusal.height} is far above ${chainId}, whose endpoints are at height ${refusal.tip}. Nothing could be signed up to it. ${wayOut(refusal, 'Correct it')}`;
     case 'KEEPS_HALTED':
@@ -47,7 +48,7 @@ export function warningText(chainId: string, warning: GateWarning): string {
 }
 
 export function holdText(chainId: string, hold: Hold | 'wrong-key'): string {
-  const resume = `quorumsign resume ${chainId}`;
+  const resume = `quorumsign resume ${shellWord(chainId)}`;
   switch (hold) {
     case 'new':
       return `the cluster stands by, because the entry of ${chainId} does not say up to which height its key has signed. When no other signer has the key, give the entry a floor, or run ${resume}`;
@@ -63,5 +64,5 @@ export function holdText(chainId: string, hold: Hold | 'wrong-key'): string {
 }
 
 export function secondSignerText(chainId: string, foreign: Hrs): string {
-  return `a second signer has this validator's key: the chain shows a signature at ${formatHrs(foreign)} that this cluster did not make. Signing is paused. Find that signer and stop it for good, then run quorumsign resume ${chainId}`;
+  return `a second signer has this validator's key: the chain shows a signature at ${formatHrs(foreign)} that this cluster did not make. Signing is paused. Find that signer and stop it for good, then run quorumsign resume ${shellWord(chainId)}`;
 }

@@ -1,5 +1,6 @@
 /** Takes each load of quorumsign.yaml to the chain records, by the rule of `entries.ts` and through the gate. */
 
+import { shellWord } from '@quorumsign/runtime/internal';
 import { equalBytes, type MarkRecord } from '@quorumsign/sign-state';
 import { CHAIN_RECORDS_MAX } from '../capacity.js';
 import { keysOf } from '../keys/chain-keys.js';
@@ -56,7 +57,7 @@ export class Loads {
     if (record.hold === undefined && record.entry === 'standby' && before.entry === 'listed')
       this.#warn(
         chainId,
-        `${chainId} is signed, so standBy has no effect. To stop signing, run quorumsign pause ${chainId}`,
+        `${chainId} is signed, so standBy has no effect. To stop signing, run quorumsign pause ${shellWord(chainId)}`,
       );
     const verdict = this.#ask(chainId, floor);
     if (verdict.kind === 'refused') this.#warn(chainId, refusalText(chainId, verdict.refusal));

@@ -1,5 +1,6 @@
 /** What an operator can ask of a running cluster about a chain, and the answers (`commands.ts`). */
 
+import { shellWord } from '@quorumsign/runtime/internal';
 import type { MarkRecord } from '@quorumsign/sign-state';
 import type { ChainEvidence, Claim, GateRefusal, GateWarning } from './claims.js';
 
@@ -76,6 +77,6 @@ export function tooFew(
     'UNCONFIRMED',
     kind === 'pause'
       ? `this cosigner has paused, but ${needs} did not follow. The cluster may still sign, so do not start another signer. ${again}`
-      : `${needs} did not follow. ${again}. It may still take effect, so start no other signer before quorumsign pause ${chainId} has succeeded`,
+      : `${needs} did not follow. ${again}. It may still take effect, so start no other signer before quorumsign pause ${shellWord(chainId)} has succeeded`,
   );
 }

@@ -11,6 +11,7 @@
  * endpoint confirms its height. One sign alone raises an alarm, if it lasts.
  */
 
+import { shellWord } from '@quorumsign/runtime/internal';
 import type { WitnessedHeights, Witnesses } from '../sight/witnesses.js';
 import type { ChainHeight, ChainHeights } from '../signer/chain-heights.js';
 import type { HeightAlarm } from '../types.js';
@@ -102,7 +103,7 @@ export class HeightSigns {
     if (witnessed === undefined)
       return (
         `height ${height} is far ahead of the usual pace of ${chainId}, and most nodes are below it. ` +
-        `If the chain is really there, run quorumsign state allow-jump ${chainId} --to ${height} on every cosigner`
+        `If the chain is really there, run quorumsign state allow-jump ${shellWord(chainId)} --to ${height} on every cosigner`
       );
     return (
       `height ${height} was asked for by a node that has raced ahead of ${chainId}: its RPC endpoints are at ${witnessed.highest}. ` +

@@ -8,6 +8,7 @@
  *   been signed before. It is left out, unless it is the next one above the floor.
  */
 
+import { shellWord } from '@quorumsign/runtime/internal';
 import type { MarkRecord, ParsedSignBytes } from '@quorumsign/sign-state';
 import { ImpossibleError } from '../errors.js';
 import type { HeightBudget } from '../storage/records.js';
@@ -285,7 +286,7 @@ export function heightProblem(
   { chainId, height }: ChainHeight,
 ): string {
   const remedy =
-    `quorumsign state allow-jump ${chainId} --to ${height} on every cosigner. ` +
+    `quorumsign state allow-jump ${shellWord(chainId)} --to ${height} on every cosigner. ` +
     'A node never repeats a refused vote: if the chain waits for this one, restart the node afterwards';
   return verdict.kind === 'left-out'
     ? `height ${height} is the first that was asked for with a new store, and is left out: it may have been signed before. ` +

@@ -1,0 +1,21 @@
+/** `cluster serve`: the one process that an operator's run has on this machine. */
+
+import { serve } from '@quorumsign/home/channel';
+import type { CommandContext, GlobalOptions } from '../../context.js';
+import { usageError } from '../../errors.js';
+import { perform } from './perform.js';
+
+/** Never resolves: the end of the channel ends the process. @throws CliError `USAGE` */
+export function serveCaller({ home }: GlobalOptions, context: CommandContext): Promise<never> {
+  const caller = context.caller?.();
+  if (caller === undefined) throw usageError('cluster serve needs a process of its own');
+  return new Promise(() =>
+    serve({
+      input: caller.input,
+      exit: caller.cancel,
+      write: (text) => context.stdout.write(text),
+      every: context.every,
+      perform: (request, say) => perform(request, say, home, context),
+    }),
+  );
+}

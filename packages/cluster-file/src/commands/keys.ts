@@ -1,0 +1,121 @@
+/** The key commands that need a word from every cosigner. */
+
+import { decodeChange } from '@quorumsign/home';
+import { chainOfKeyId, nextKeyId } from '@quorumsign/sign-state';
+import { z } from 'zod';
+import { approveOn, assertNothingOwed, settingsText } from '../apply/deliveries.js';
+import { LOOK_MS, WAIT_MS_MAX } from '../apply/perform.js';
+import type { Session } from '../apply/session.js';
+import { refused } from '../context.js';
+import { ignoreSecrets } from '../file/git-ignore.js';
+import { serviceOf } from '../file/schema.js';
+import { NO_ANSWER } from '../machines/machine.js';
+import { isWantedChange } from '../plan/members.js';
+import type { Seen } from '../plan/types.js';
+import { giveNextKey } from './next-key.js';
+import { type Answer, best, type ForwardRequest, runOn } from './request.js';
+
+export async function generateKey(
+  session: Session,
+  { operation, output }: ForwardRequest<'keys generate'>,
+): Promise<Answer> {
+  // For any other chain, release 0.3.0 would make a whole key on that cosigner.
+  if (entryOf(session.seen(best(session)), operation.chainId)?.key !== 'generate')
+    throw refused('Add the chain to the file with key: generate, and run quorumsign cluster apply');
+  return await runOn(session, best(session), operation, { output });
+}
+
+export async function makeNextKey(session: Session, request: ForwardRequest<'keys next'>): Promise<Answer> {
+  const { operation, output, nextKey } = request;
+  if (nextKey === undefined) await permitNextKey(session, operation.chainId, 'generate');
+  else {
+    await ignoreSecrets(session.context, request.file, [nextKey.keyFile]);
+    await giveNextKey(session, { chainId: operation.chainId, ...nextKey });
+  }
+  // With a next key in place, the command only tries the endpoints and prints the transaction.
+  const answer = await runOn(session, best(session), operation, { output });
+  if (!nextKey?.whileHeld || answer.code !== 0) return answer;
+  const text =
+    'Every cosigner has the key. Send no transaction, and keep the key file. Go on with docs/operation/one-file.md#the-wrong-key-was-split';
+  return { ...answer, text, next: [] };
+}
+
+function entryOf(machine: Seen | undefined, id: string): NonNullable<Seen['settings']>['chains'][number] | undefined {
+  return machine?.settings?.chains.find(({ chainId }) => chainId === id);
+}
+
+async function permitNextKey(session: Session, chainId: string, nextKey: 'generate' | undefined): Promise<void> {
+  if (await session.lock()) await session.look();
+  for (const machine of session.observed.seen) {
+    const { name, entry, settings, needs } = machine;
+    const listed = entryOf(machine, chainId);
+    if (
+      serviceOf(entry) === 'helm' &&
+      listed &&
+      nextKey &&
+      !listed.nextKey &&
+      machine.keys.every(({ keyId }) => keyId !== nextKeyId(chainId))
+    )
+      throw refused(
+        `Add nextKey: generate to ${chainId} in Helm's values, and run helm upgrade. The pods have it within two minutes`,
+      );
+    if (!settings || !listed || serviceOf(entry) === 'helm' || (listed.nextKey === nextKey && needs !== 'reload'))
+      continue;
+    const text = settingsText({
+      ...settings,
+      chains: settings.chains.map((each) => (each === listed ? { ...each, nextKey } : each)),
+    });
+    await session.host(name).change({ do: 'settings', run: session.run, text, needs: 'reload' });
+  }
+}
+
+/** The first refusal ends it. A second run leaves out the machines that are done. */
+export async function removeKey(
+  session: Session,
+  { operation, output }: ForwardRequest<'keys remove'>,
+): Promise<Answer[]> {
+  const [chainId, address] = [operation.chainId, operation.address.toUpperCase()];
+  const { seen, away, unreadable } = session.observed;
+  const holders = seen.filter(({ keys }) =>
+    keys.some((key) => key.address === address && chainOfKeyId(key.keyId) === chainId),
+  );
+  const answers: Answer[] = [];
+  await session.lock();
+  for (const name of holders.length === 0 ? [best(session)] : holders.map((each) => each.name)) {
+    answers.push(await runOn(session, name, operation, { output }));
+    if (answers.at(-1)?.code !== 0) return answers;
+  }
+  await session.look();
+  await permitNextKey(session, chainId, undefined);
+  const refusal = { code: 'NO_ANSWER', message: 'It may still have its share. Run this again when it is back' };
+  return [...answers, ...[...away, ...unreadable].map(({ name }) => ({ name, code: NO_ANSWER, text: '', refusal }))];
+}
+
+export async function refresh(session: Session): Promise<Answer> {
+  const { context, wanted } = session;
+  if (await session.lock()) await session.look();
+  const { seen } = session.observed;
+  const name = best(session);
+  const from = session.seen(name)?.epoch;
+  if (from === undefined || seen.filter(({ status }) => status).length < wanted.cosigners.length)
+    throw refused('A refresh needs every cosigner. See quorumsign status');
+  assertNothingOwed(session);
+  const propose = async () => {
+    const made = await session.host(name).ask(z.object({ id: z.string(), change: z.string() }), { do: 'keys refresh' });
+    return { id: made.id, change: decodeChange(made.change) };
+  };
+  const change = seen.find(({ underWay }) => underWay)?.underWay ?? (await propose());
+  if (!isWantedChange(wanted, { from, add: [], renew: [], remove: [] }, change))
+    throw refused('The proposed members are not those of the file. See quorumsign cluster plan');
+  for (const each of seen) if (each.underWay?.id !== change.id) await approveOn(session, each.name, change);
+  const { epoch } = change.change;
+  for (const endMs = context.now().getTime() + WAIT_MS_MAX; context.now().getTime() < endMs; ) {
+    await context.sleep(LOOK_MS);
+    await session.look();
+    if (seen.map((each) => session.seen(each.name)).some((now) => now?.epoch?.number !== epoch || now.underWay))
+      continue;
+    const text = `Every cosigner has new key shares, of epoch ${epoch}`;
+    return { name, code: 0, result: { id: change.id, epoch }, text };
+  }
+  throw refused('The refresh has not ended yet. See quorumsign members show on a cosigner');
+}

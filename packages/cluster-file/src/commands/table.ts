@@ -1,0 +1,85 @@
+/** Where each operation runs when it is given for the whole cluster. */
+
+import type { Operation } from '@quorumsign/home/channel';
+import { fetchNewBackups } from '../apply/backups.js';
+import type { Session } from '../apply/session.js';
+import { refused } from '../context.js';
+import { withCredential } from './doctor.js';
+import { pause, resume } from './holds.js';
+import { generateKey, makeNextKey, refresh, removeKey } from './keys.js';
+import { recover } from './recover.js';
+import { type Answer, best, type ForwardRequest, readOn, runOn } from './request.js';
+import { reset } from './reset.js';
+
+/** `cluster apply` asks for the others. */
+export type Forwarded = Exclude<Operation['do'], 'members change' | 'members apply'>;
+
+export interface Row<Name extends Forwarded = Forwarded> {
+  /** @returns a list if every machine has its own answer */
+  run(session: Session, request: ForwardRequest<Name>): Promise<Answer | Answer[]>;
+  /** It changes the homes, so new backups follow. */
+  readonly outdatesBackups?: true;
+  /** Votes are missed until the operator's next step, so no machine is waited for that it does not need. */
+  readonly isUrgent?: true;
+  readonly readsFitness?: true;
+}
+
+function one(on: typeof runOn): (session: Session, request: ForwardRequest) => Promise<Answer> {
+  return (session, { operation, output }) => on(session, best(session), operation, { output });
+}
+
+function each(on: typeof runOn): (session: Session, request: ForwardRequest) => Promise<Answer[]> {
+  return (session, { operation, output }) =>
+    Promise.all(session.hosts.map(({ name }) => on(session, name, operation, { output })));
+}
+
+export const TABLE: { readonly [Name in Forwarded]: Row<Name> } = {
+  status: { run: one(readOn), isUrgent: true },
+  explain: { run: one(readOn), isUrgent: true },
+  'leader show': { run: one(readOn), isUrgent: true },
+  'members show': { run: one(readOn) },
+  'keys pubkey': { run: one(readOn) },
+  history: { run: each(readOn) },
+  'audit verify': { run: each(readOn) },
+  'certs show': { run: each(readOn) },
+  'config check': { run: each(readOn) },
+  'keys show': { run: each(readOn) },
+  'state show': { run: each(readOn) },
+  doctor: { run: doctor, readsFitness: true },
+  'backup create': { run: backUp },
+  'leader transfer': { run: onLeader },
+  'config reload': { run: each(runOn) },
+  'members withdraw': { run: each(runOn) },
+  'state allow-jump': { run: each(runOn), isUrgent: true },
+  'state reset': { run: reset, outdatesBackups: true, readsFitness: true },
+  pause: { run: pause, outdatesBackups: true, isUrgent: true },
+  resume: { run: resume, outdatesBackups: true, isUrgent: true },
+  'keys generate': { run: generateKey, outdatesBackups: true },
+  'keys refresh': { run: refresh, outdatesBackups: true },
+  'keys next': { run: makeNextKey, outdatesBackups: true },
+  'keys switch': { run: one(runOn), outdatesBackups: true, isUrgent: true },
+  'keys remove': { run: removeKey, outdatesBackups: true },
+  'keys add-seed': { run: each(runOn), outdatesBackups: true },
+  recover: { run: recover, outdatesBackups: true, readsFitness: true },
+};
+
+async function doctor(session: Session, request: ForwardRequest): Promise<Answer[]> {
+  const answers = await each(readOn)(session, { ...request, output: 'json' });
+  return answers.map((answer) => withCredential(answer, session.seen(answer.name)));
+}
+
+async function backUp(session: Session, request: ForwardRequest): Promise<Answer | Answer[]> {
+  const directory = session.wanted.backups;
+  if (directory === undefined) return await each(runOn)(session, request);
+  const lacking = session.observed.seen.find(({ backup }) => backup === undefined);
+  await fetchNewBackups(session);
+  if (lacking !== undefined) throw refused(`${lacking.name} has no home to back up. See quorumsign cluster plan`);
+  const cosigners = session.hosts.map(({ name }) => name);
+  const text = `${directory} has a current backup of ${cosigners.join(', ')}`;
+  return { name: 'here', code: 0, result: { directory, cosigners }, text };
+}
+
+function onLeader(session: Session, { operation, output }: ForwardRequest): Promise<Answer> {
+  const leader = session.observed.seen.find(({ status }) => status?.role === 'leader');
+  return runOn(session, leader?.name ?? best(session), operation, { output });
+}
