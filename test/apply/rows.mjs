@@ -15,6 +15,7 @@ import { packTree } from './archives.mjs';
 import { OWN_ADDRESS, until } from './hosts.mjs';
 import { Operator } from './operator.mjs';
 import { rented } from './rented.mjs';
+import { worstDay } from './worst-day.mjs';
 
 const FILE = ['-f', 'cluster.yaml'];
 const NAMES = ['alpha', 'beta', 'gamma'];
@@ -110,13 +111,17 @@ async function renew({ hosts, operator }) {
 
 async function replace({ hosts, operator }) {
   const delta = await hosts.start('delta');
+  const next = (await operator.status()).epoch + 1;
   operator.edit((file) => file.cosigners.splice(2, 1, { ...delta, replaces: 'gamma' }));
   await operator.apply();
   hosts.cutPower('gamma');
   const found = everyStatus(await operator.status()).map(
     ({ cosigner, epoch, ready }) => `${cosigner} ${epoch} ${ready}`,
   );
-  deepEqual(found.sort(), ['alpha 2 true', 'beta 2 true', 'delta 2 true']);
+  deepEqual(
+    found.sort(),
+    ['alpha', 'beta', 'delta'].map((name) => `${name} ${next} true`),
+  );
 }
 
 async function upgrade({ operator, state }) {
@@ -201,6 +206,7 @@ async function takeOver({ hosts, state, previous, archive }) {
 
 export const ROWS = [
   { what: 'move a validator, and set up backups', play: move, goal: [3, 1], mayMiss: true },
+  { what: 'lose two disks, and recover', play: worstDay, goal: [1, 0], mayMiss: true },
   { what: 'add a chain with an existing key', play: addChain, goal: [2, 1] },
   { what: 'rotate a consensus key', play: rotate, goal: [2, 0] },
   { what: 'renew the certificates', play: renew, goal: [1, 0] },

@@ -1,5 +1,5 @@
 // Two of three disks are gone under a running chain. The steps of
-// docs/operation/when-too-few-are-left.md bring the validator back into the blocks, without evidence.
+// docs/by-hand/recovering.md bring the validator back into the blocks, without evidence.
 // The floor comes from the chain.
 
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';

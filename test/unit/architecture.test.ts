@@ -11,6 +11,7 @@ const PURE = [
   'packages/raft-ts/src',
   'packages/port-guard/src',
   'packages/cluster-file/src/plan',
+  'packages/cluster-file/src/recover/plan',
   'packages/cosigner/src/core',
   'packages/cosigner/src/epochs',
   'packages/cosigner/src/recovery',

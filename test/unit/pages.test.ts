@@ -31,7 +31,7 @@ it('each shell block of the README, the tutorial and the move is run, or is list
 
 it('the shell blocks of every procedure name only commands and flags that exist', () => {
   const program = build(systemContext(), () => {});
-  const pages = ['docs/operation', 'docs/nodes'].flatMap((each) =>
+  const pages = ['docs/operation', 'docs/by-hand', 'docs/nodes'].flatMap((each) =>
     readdirSync(path(each)).map((name) => `${each}/${name}`),
   );
   const problems = ['README.md', 'docs/tutorial.md', ...pages].flatMap((page) =>

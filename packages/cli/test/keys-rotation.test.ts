@@ -3,8 +3,8 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { loadConfig, readKnowledge } from '@quorumsign/home';
+import { halfRemovedTexts } from '@quorumsign/home/internal';
 import { afterEach, expect, it, vi } from 'vitest';
-import { halfRemovedTexts } from '../src/commands/recover/half-removed.js';
 import { ALL, PATIENCE, RunningCluster } from './running-cluster.js';
 import { KEY } from './validator-key.js';
 

@@ -440,19 +440,20 @@ describe('a cluster that runs', () => {
       const outcome = await pass();
       return { ...outcome, stdout: outcome.stdout.replaceAll('"ready": true', '"ready": false') };
     };
-    // The cluster signs again while the operator reads the first question.
-    lab.approve = async (risk) => {
-      expect(risk).toContain('This stops alpha, beta, delta');
+    // The cluster signs again while the operator reads the plan.
+    lab.approve = async () => {
+      expect(lab.told).toMatch(/alpha, beta, delta +stop the service/);
       lab.between = (_call, pass) => pass();
     };
-    await expect(lab.forward('recover')).rejects.toThrow('The cluster can sign');
+    const floors = lab.file.chains.map(({ chainId }) => `--floor=${chainId}=60`);
+    await expect(lab.forward('recover', ...floors)).rejects.toThrow('The cluster can sign now');
     expect(lab.calls.filter(({ what }) => what === 'stop quorumsign')).toEqual([]);
     await lab.cluster.stop();
     const done = await lab.apply();
     expect(done.later.join()).toContain('its start could make the cluster sign again');
     expect(lab.calls.filter(({ what }) => what === 'activate')).toEqual([]);
     await lab.empty('beta');
-    await expect(lab.forward('recover')).rejects.toThrow('beta cannot take part');
+    await expect(lab.forward('recover')).rejects.toThrow('The machine of beta is empty');
   });
 
   it('recover shows its plan before it asks, and carries out no other', async () => {
@@ -463,21 +464,29 @@ describe('a cluster that runs', () => {
         .filter((name) => name.includes('retired'));
     const before = configOf('delta');
     lab.approve = async () => {
-      expect(lab.told).toMatch(/On alpha, delta:\nThe plan for lab.*beta +is not here.*only above height 60/s);
+      expect(lab.told).toMatch(/The plan for lab.*beta +is not here.*only above height 60/s);
       expect(retired()).toEqual([]);
-      // The first time, the plan gets a warning that the operator has not seen.
-      if (lab.questions++ === 0)
+      lab.questions++;
+    };
+    expect(await lab.forward('recover', ...floors, '--lost=beta', '--dry-run')).toMatchObject(
+      Array(2).fill({ result: { planId: expect.any(String) } }),
+    );
+    // Between its two meetings, the plan gets a warning that the operator has not seen.
+    lab.between = async ({ machine, argv }, pass) => {
+      const outcome = await pass();
+      if (machine === 'delta' && argv.includes('--dry-run'))
         await lab.cluster.configure('delta', (text) => text.replace('standBy: true', 'floor: "900"'));
+      return outcome;
     };
     expect(await lab.forward('recover', ...floors, '--lost=beta')).toMatchObject([
       { code: 1 },
       { refusal: { message: expect.stringContaining('not the plan that was shown') } },
     ]);
     await lab.cluster.configure('delta', () => before);
+    lab.between = async ({ machine }, pass) => (machine === 'beta' ? GONE : await pass());
     expect(await lab.forward('recover', ...floors, '--lost=beta')).toMatchObject(Array(2).fill({ code: 0 }));
     expect([lab.questions, retired().length]).toEqual([2, 2]);
-    expect(lab.told).not.toContain('A backup is missing');
-    for (const name of ['alpha', 'delta']) lab.cluster.launch(name, ['--passphrase-file', lab.passphraseFile(name)]);
+    expect(lab.told).toContain('LATER: beta is missing');
     for (const name of ['alpha', 'delta']) await lab.cluster.logs(name, '"msg":"ready"');
   });
 

@@ -44,7 +44,15 @@ export interface Call {
 }
 
 export function changes({ what }: Call): boolean {
-  return !['probe', 'report', 'leader show', 'config check', 'as-service', 'is-failed quorumsign'].includes(what);
+  return ![
+    'probe',
+    'report',
+    'knowledge',
+    'leader show',
+    'config check',
+    'as-service',
+    'is-failed quorumsign',
+  ].includes(what);
 }
 
 function contextThere(passphrase?: string) {

@@ -1,11 +1,14 @@
 /** The flags that give a floor, and a floor in words. */
 
 import { grantFloor } from '@quorumsign/daemon';
-import { type DealtKey, type Floor, type FloorRequest, type GivenFloor, HEIGHT_MAX } from '@quorumsign/home';
+import type { DealtKey, Floor, FloorRequest, GivenFloor } from '@quorumsign/home';
+import { parseHeight } from '@quorumsign/home/internal';
 import { formatHrs, type MarkRecord } from '@quorumsign/sign-state';
 import type { CommandContext } from '../context.js';
 import { usageError } from '../errors.js';
 import type { CreateFlags } from './create-options.js';
+
+export { parseHeight };
 
 type FloorFlags = Pick<CreateFlags, 'state' | 'floor' | 'neverSigned' | 'key' | 'rpc'>;
 
@@ -44,19 +47,4 @@ export function floorText(mark: MarkRecord | undefined, standBy = false): string
   if (standBy) return 'none yet: the cluster stands by, and signs nothing until quorumsign resume';
   if (mark === undefined) return 'none: this key has never signed';
   return `${formatHrs(mark)}: nothing at or below is ever signed`;
-}
-
-/**
- * Reads a height from a flag.
- *
- * @param hint - what else the operator could give
- * @throws CliError `USAGE`
- */
-export function parseHeight(
-  text: string,
-  { flag = '--floor', hint = '' }: { readonly flag?: string; readonly hint?: string } = {},
-): bigint {
-  const height = /^[0-9]{1,19}$/.test(text) ? BigInt(text) : 0n;
-  if (height >= 1n && height <= HEIGHT_MAX) return height;
-  throw usageError(`${flag}: expected a height from 1 to ${HEIGHT_MAX}, found ${JSON.stringify(text)}${hint}`);
 }

@@ -28,9 +28,10 @@ export async function forward(context: ClusterContext, request: ForwardRequest<F
   if (operation.do !== 'recover') await request.approve(session.wanted.cluster);
   try {
     const given = await row.run(session, request);
+    if (given === undefined) return;
     const answers = [given].flat();
     request.show(answers, Array.isArray(given));
-    if (!row.outdatesBackups || session.wanted.backups === undefined || 'dryRun' in operation) return;
+    if (!row.outdatesBackups || session.wanted.backups === undefined) return;
     if (answers.every(({ code }) => code !== 0) || answers.some(({ isInterrupted }) => isInterrupted)) return;
     if (row.isUrgent) context.tell('Take your next step now. Meanwhile, this fetches new backups');
     // The command has worked, and a script must not repeat it because of a backup.

@@ -4,10 +4,10 @@ import type { Operation } from '@quorumsign/home/channel';
 import { fetchNewBackups } from '../apply/backups.js';
 import type { Session } from '../apply/session.js';
 import { refused } from '../context.js';
+import { recover } from '../recover/recover.js';
 import { withCredential } from './doctor.js';
 import { pause, resume } from './holds.js';
 import { generateKey, makeNextKey, refresh, removeKey } from './keys.js';
-import { recover } from './recover.js';
 import { type Answer, best, type ForwardRequest, readOn, runOn } from './request.js';
 import { reset } from './reset.js';
 
@@ -15,8 +15,8 @@ import { reset } from './reset.js';
 export type Forwarded = Exclude<Operation['do'], 'members change' | 'members apply'>;
 
 export interface Row<Name extends Forwarded = Forwarded> {
-  /** @returns a list if every machine has its own answer */
-  run(session: Session, request: ForwardRequest<Name>): Promise<Answer | Answer[]>;
+  /** @returns a list if every machine has its own answer; undefined if it has shown its answers itself */
+  run(session: Session, request: ForwardRequest<Name>): Promise<Answer | Answer[] | undefined>;
   /** It changes the homes, so new backups follow. */
   readonly outdatesBackups?: true;
   /** Votes are missed until the operator's next step, so no machine is waited for that it does not need. */
@@ -60,7 +60,7 @@ export const TABLE: { readonly [Name in Forwarded]: Row<Name> } = {
   'keys switch': { run: one(runOn), outdatesBackups: true, isUrgent: true },
   'keys remove': { run: removeKey, outdatesBackups: true },
   'keys add-seed': { run: each(runOn), outdatesBackups: true },
-  recover: { run: recover, outdatesBackups: true, readsFitness: true },
+  recover: { run: recover, readsFitness: true },
 };
 
 async function doctor(session: Session, request: ForwardRequest): Promise<Answer[]> {

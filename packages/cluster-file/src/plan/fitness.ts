@@ -34,7 +34,7 @@ export function lockedOut({ name, probe, hasShares }: Seen): string | undefined 
   if (!hasShares || (state !== 'lost' && state !== 'only-in-use')) return undefined;
   const next =
     state === 'lost'
-      ? 'See docs/operation/backing-up.md#the-passphrase-is-lost'
+      ? 'See docs/by-hand/backing-up.md#the-passphrase-is-lost'
       : 'Do not stop it. Run quorumsign cluster apply, which makes it anew from the running service';
   return `The credential of ${name} no longer opens, so its cosigner cannot start. ${next}`;
 }

@@ -11,11 +11,10 @@ import {
   warningText,
 } from '@quorumsign/cosigner';
 import { readEndpoints } from '@quorumsign/home';
+import { openNames, testimonyOf } from '@quorumsign/home/internal';
 import { compareHrs, parseSignBytes } from '@quorumsign/sign-state';
 import type { DaemonContext } from '../context.js';
 import { DaemonError } from '../errors.js';
-import { openNames } from '../names.js';
-import { testimonyOf } from './testimony.js';
 
 /** The machine with the whole key may have no network. The cosigners look again when they start. */
 const LOOK_MS_MAX = 3000;

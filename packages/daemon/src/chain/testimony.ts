@@ -1,33 +1,13 @@
 /** Passes what the endpoints show on to the cosigner, which judges it. */
 
-import type {
-  Block,
-  ChainView,
-  ChainWatch,
-  ChainWatchEvents,
-  SeenPrecommit,
-  WatchedChain,
-} from '@quorumsign/chain-watch';
-import type { CosignerSight, CosignerStatus, Testimony } from '@quorumsign/cosigner';
+import type { ChainWatch, ChainWatchEvents, SeenPrecommit, WatchedChain } from '@quorumsign/chain-watch';
+import type { CosignerSight, CosignerStatus } from '@quorumsign/cosigner';
+import { testimonyOf } from '@quorumsign/home/internal';
 
 /** An endpoint that hangs delays this cosigner's nodes for so long. One that refuses the connection does not. */
 const FIRST_LOOK_MS_MAX = 5000;
 /** Each of 8 endpoints shows its last 20 commits at first. */
 const EARLY_MAX = 256;
-
-/** An endpoint that owes commits is no witness, because it may have a signature that nobody has seen. */
-export function testimonyOf(view: ChainView | undefined): Testimony {
-  const readings = (view?.endpoints ?? []).flatMap(({ state, height, ageMs, unread }) =>
-    state === 'live' && height !== undefined && unread === undefined ? { height, ageMs } : [],
-  );
-  const blocks = view?.blocks ?? [];
-  const missed = blocks.slice(-1).some(isMissedAlone) && blocks.filter(isMissedAlone).map(({ height }) => height);
-  return { readings, blockMs: view?.blockMs, ...(missed && { missed }) };
-}
-
-function isMissedAlone({ inclusion, isWithOthers }: Block): boolean {
-  return inclusion === 'missed' && !isWithOthers;
-}
 
 /** What the endpoints show of chains that the cosigner does not have yet, and would ignore. */
 export interface LookAhead {

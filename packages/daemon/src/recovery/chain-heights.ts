@@ -3,12 +3,11 @@
 import { RpcWatch, type SeenPrecommit, type WatchedChain } from '@quorumsign/chain-watch';
 import { witnessedHeights } from '@quorumsign/cosigner';
 import { type Config, readEndpoints } from '@quorumsign/home';
+import { openNames, testimonyOf } from '@quorumsign/home/internal';
 import { systemClock as clock, silentLogger } from '@quorumsign/runtime';
 import { parseSignBytes } from '@quorumsign/sign-state';
 import { awaitQuiet, type NoQuiet, type QuietDeps } from '../chain/await-quiet.js';
-import { testimonyOf } from '../chain/testimony.js';
 import type { DaemonContext } from '../context.js';
-import { openNames } from '../names.js';
 
 /** A recovery must not wait long for a chain that has halted, because that one needs the validator. */
 const LIVE_MS_MAX = 15_000;

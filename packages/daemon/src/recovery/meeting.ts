@@ -6,10 +6,10 @@
  */
 
 import { decodeKnowledge, encodeKnowledge, type HomeKnowledge } from '@quorumsign/cosigner';
+import { openNames } from '@quorumsign/home/internal';
 import { createGrpcTransport, type PeerAddress, type PeerTlsIdentity, type PeerTransport } from '@quorumsign/peer';
 import { silentLogger, systemClock } from '@quorumsign/runtime';
 import type { DaemonContext } from '../context.js';
-import { openNames } from '../names.js';
 import { PartJoiner, partsOf } from './frame-parts.js';
 import {
   decodeFrame,

@@ -5,9 +5,9 @@
 
 import { type ChainWatch, HttpRpcClient, PacedClient } from '@quorumsign/chain-watch';
 import { type ConfiguredHome, readEndpoints } from '@quorumsign/home';
+import { openNames } from '@quorumsign/home/internal';
 import { systemClock as clock } from '@quorumsign/runtime';
 import type { DaemonContext } from '../context.js';
-import { openNames } from '../names.js';
 
 const ASK_MS_MAX = 20_000;
 

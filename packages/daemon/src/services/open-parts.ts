@@ -15,6 +15,7 @@ import {
   type SwitchRecord,
   safetyMarginWarning,
 } from '@quorumsign/home';
+import { openNames } from '@quorumsign/home/internal';
 import { type Logger, systemClock } from '@quorumsign/runtime';
 import type { MarkRecord } from '@quorumsign/sign-state';
 import { BackupWatch } from '../backup/backup-watch.js';
@@ -29,7 +30,6 @@ import { HealthWatch } from '../health/health-watch.js';
 import { SilenceWatch } from '../health/silence-watch.js';
 import { createObserver } from '../history/observer.js';
 import { openHistory } from '../history/open-history.js';
-import { openNames } from '../names.js';
 import type { DaemonOptions } from '../options.js';
 import { openRaftTrace } from '../raft-trace.js';
 import { createReloader, type Reloader } from '../reload/reloader.js';

@@ -4,7 +4,9 @@ export { checksumOfBackup, parseBackupName } from '../backup/directory.js';
 export { readClusterAuthority } from '../certs/cluster-authority.js';
 export { parseChangeFile } from '../change-file.js';
 export { CONFIG_BYTES_MAX, parseWritten } from '../config/parse-config.js';
+export { type BackedUpHome, backedUpHome } from './backed-up-home.js';
 export { dealingOf, PREPARED_KEY_FILE } from './delivery.js';
+export { type Told, toldSchema } from './knowledge.js';
 export { LEASE_MS } from './lease.js';
 export {
   type Delivery,
@@ -15,4 +17,5 @@ export {
   reportSchema,
 } from './messages.js';
 export { doPart } from './part.js';
+export { archiveFor } from './restore.js';
 export { NEED_A_RESTART } from './running.js';

@@ -53,6 +53,8 @@ export const requestSchema = z.discriminatedUnion('do', [
   z.object({ do: z.literal('settings'), run: runId, text: configText, needs: z.enum(['reload', 'restart']) }),
   z.object({ do: z.literal('certificate'), run: runId, certificatePem: pem, keyPem: pem }),
   z.object({ do: z.literal('backup') }),
+  z.object({ do: z.literal('knowledge') }),
+  z.object({ do: z.literal('restore'), run: runId, homeKey: word, archive: z.base64() }),
   z.object({ do: z.literal('make-secret'), run: runId, command: passphraseCommandEntry.unwrap() }),
   z.object({ do: z.literal('try-secret'), command: passphraseCommandEntry }),
 ]);

@@ -11,9 +11,11 @@ import type { HomeContext } from '../context.js';
 import { HomeError, usageError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import { acceptDelivery, storeDelivery } from './delivery.js';
+import { tellKnowledge } from './knowledge.js';
 import { assertLease, releaseLease, renewLease, takeLease } from './lease.js';
 import { type PartRequest, requestSchema } from './messages.js';
 import { reportHome } from './report.js';
+import { restoreHome } from './restore.js';
 import { changeFiles } from './running.js';
 import { makeSecret, trySecret } from './secret.js';
 
@@ -27,12 +29,14 @@ export async function doPart(context: HomeContext, home: string, text: string): 
   }
   await assertNotRootIn(home);
   if (request.do === 'backup') return await backUp(context, home);
+  if (request.do === 'knowledge') return await tellKnowledge(context, home);
   if (request.do === 'lock') await takeLease(home, request.run, request.replaces, now);
   else if (request.do === 'unlock') await releaseLease(home, request.run);
   else if (request.do === 'try-secret') await trySecret(context, home, request.command);
   else await assertLease(home, request.run, now);
   if (request.do === 'make-secret') await makeSecret(context, home, request.command);
   if (request.do === 'deliver') await storeDelivery(home, request.delivery);
+  if (request.do === 'restore') await restoreHome(home, request);
   if (request.do === 'accept') await acceptDelivery(context, home);
   if (request.do === 'settings') await changeFiles(home, request.needs, () => writeSettings(home, request.text));
   if (request.do === 'certificate') {

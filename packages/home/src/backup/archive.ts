@@ -46,7 +46,7 @@ export interface Archive {
 
 /** @param home - absolute */
 export async function packArchive(
-  { epoch, files, standings = [] }: Snapshot,
+  { epoch, files, standings = [] }: Pick<Snapshot, 'epoch' | 'files' | 'standings'>,
   home: string,
   now: Date,
 ): Promise<Uint8Array> {

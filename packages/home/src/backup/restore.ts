@@ -26,8 +26,8 @@ import { HomeError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import { assertNotRetired } from '../retired.js';
 import { fileProblem } from '../text-file.js';
+import type { Archive } from './archive.js';
 import { IN_HOME, isStoreName, MANIFEST_FILE, shareCopyOf } from './contents.js';
-import type { OpenedBackup } from './open.js';
 import { manifestPart } from './standings.js';
 
 /** A new passphrase for encrypted shares, in place of a lost one. */
@@ -59,7 +59,7 @@ export async function assertRestorable(home: string): Promise<void> {
  * @returns the files that the home had with another content. They are kept
  * @throws HomeError `REFUSED`, `RETIRED`, `USAGE`, `FILE`, `CONFIG`; KeystoreError
  */
-export async function restoreBackup(home: string, backup: OpenedBackup, relock?: Relock): Promise<string[]> {
+export async function restoreBackup(home: string, backup: Archive, relock?: Relock): Promise<string[]> {
   await assertRestorable(home);
   await assertSameCosigner(home, backup);
   const others = [...backup.files].filter(([path]) => !path.startsWith(`${IN_HOME.shares}/`));
@@ -108,7 +108,7 @@ function safeConfig(content: Uint8Array): Uint8Array {
   return safe === text ? content : Buffer.from(safe);
 }
 
-async function assertSameCosigner(home: string, { config }: OpenedBackup): Promise<void> {
+export async function assertSameCosigner(home: string, { config }: Archive): Promise<void> {
   if (!(await namesIn(home)).includes(IN_HOME.config)) return;
   const { cluster, cosigner } = (await loadUsableConfig(home)).config;
   if (cluster === config.cluster && cosigner === config.cosigner) return;

@@ -73,6 +73,7 @@ export const operationSchema = z.discriminatedUnion('do', [
     epoch: optional,
     olderShares: flag,
     wait: optional,
+    rehearse: flag,
     dryRun: flag,
     planId: optional,
   }),

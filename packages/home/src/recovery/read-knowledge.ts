@@ -49,11 +49,17 @@ export interface ReadHome {
 }
 
 /** @throws HomeError `FILE` if something may be whole, and cannot be read; KeystoreError, StoreError */
-export async function readKnowledge({ home, config, reading }: RecoveringHome): Promise<ReadHome> {
+export async function readKnowledge(recovering: RecoveringHome): Promise<ReadHome> {
+  for (const stale of await restoreKeys(homePaths(recovering.home).shares))
+    recovering.reading.warn(restoredText(stale));
+  return await peekKnowledge(recovering);
+}
+
+/** Writes nothing, so the cosigner may run. @throws as {@link readKnowledge} */
+export async function peekKnowledge({ home, config, reading }: RecoveringHome): Promise<ReadHome> {
   const { cluster, cosigner, threshold } = config;
   const paths = homePaths(home);
   const stores = await readOldStores(paths.store, reading);
-  for (const stale of await restoreKeys(paths.shares)) reading.warn(restoredText(stale));
   const first: EpochDescription = { cluster, epoch: FIRST_EPOCH, threshold, members: membersOf(config) };
   const epochs = [first, ...(await listEpochs(paths.shares))];
   const shareSets: KnownShares[] = [];

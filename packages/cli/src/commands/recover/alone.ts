@@ -5,14 +5,21 @@
 
 import { epochLabel, type RecoveryAnswers, type RecoveryOutcome } from '@quorumsign/cosigner';
 import { readKnowledge, writePlan } from '@quorumsign/home';
+import {
+  type AnswerFlags,
+  answersOf,
+  heightsOf,
+  planJson,
+  warningTexts,
+  writtenLines,
+} from '@quorumsign/home/internal';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { usageError } from '../../errors.js';
 import { confirm } from '../confirm.js';
 import { wholeNumber } from '../whole-number.js';
-import { type AnswerFlags, answersOf, heightsOf, stoppedHome, warn } from './answers.js';
+import { stoppedHome, warn } from './answers.js';
 import { checkedPlan } from './checked-plan.js';
-import { planJson, warningTexts, writtenLines } from './plan-words.js';
-import { refusalError } from './refusal-words.js';
+import { refusalError } from './refusal-error.js';
 
 export interface AloneFlags extends AnswerFlags {
   readonly attempt?: string | undefined;

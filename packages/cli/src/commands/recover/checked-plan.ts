@@ -3,8 +3,8 @@
 import { planRecovery, type RecoveryInput, type RecoveryOutcome } from '@quorumsign/cosigner';
 import { lookAtChains } from '@quorumsign/daemon';
 import type { RecoveringHome } from '@quorumsign/home';
+import { plannerDeps, uncheckedText } from '@quorumsign/home/internal';
 import type { CommandContext } from '../../context.js';
-import { plannerDeps, warn } from './answers.js';
 
 export async function checkedPlan(
   input: RecoveryInput,
@@ -16,10 +16,6 @@ export async function checkedPlan(
   const chainIds = outcome.plan.chains.map(({ chainId }) => chainId);
   const shown = await lookAtChains(home, { chainIds, homes: input.homes }, context);
   const unchecked = chainIds.filter((chainId) => shown.get(chainId)?.tip === undefined);
-  if (unchecked.length > 0)
-    warn(
-      `No RPC endpoint shows new blocks of ${unchecked.join(', ')} at this moment, so the plan gets no last check against the chain. A height that you gave rests on your word.`,
-      context,
-    );
+  if (unchecked.length > 0) home.reading.warn(uncheckedText(unchecked));
   return shown.size === 0 ? outcome : planRecovery({ ...input, shown }, plannerDeps(context));
 }

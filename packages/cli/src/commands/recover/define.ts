@@ -13,9 +13,13 @@ export function addRecover(
   context: CommandContext,
 ): void {
   withAnswers(
-    verb(program, 'recover', 'sign again when too few stores are left; on each machine, its cosigner stopped'),
+    verb(program, 'recover', 'sign again when too few stores are left; with --file, or on each stopped machine'),
   )
     .option('--wait <duration>', 'longest wait for the other machines', '30m')
+    .option(
+      '--rehearse',
+      'with --file: open the backups, show the plan for the loss of the named disks or of all, and change nothing',
+    )
     .option('--dry-run', 'show the plan and its id, and write nothing; on every machine, its cosigner stopped')
     .option('--plan-id <id>', 'refuse any plan but the one that --dry-run has shown on this machine')
     .action(async (flags: RecoverFlags, command: Command) => recover(flags, globals(command), context));

@@ -3,10 +3,10 @@
 import { approveRecovery, epochLabel, type RecoveryAnswers, type RecoveryPlan } from '@quorumsign/cosigner';
 import { inputOf, lookAtChains, type Proposal, reasonOf } from '@quorumsign/daemon';
 import { writePlan } from '@quorumsign/home';
+import { answersOf, heightsOf, plannerDeps } from '@quorumsign/home/internal';
 import { CliError } from '../../errors.js';
-import { answersOf, heightsOf, plannerDeps } from './answers.js';
 import { type Preview, previewOf } from './preview.js';
-import { refusalError } from './refusal-words.js';
+import { refusalError } from './refusal-error.js';
 import { approve, type Recovered, type Recovering, until } from './session.js';
 
 /** @throws CliError `USAGE`, `REFUSED`; HomeError, StoreError, KeystoreError */

@@ -2,10 +2,8 @@
 
 import { type HomeKnowledge, planRecovery } from '@quorumsign/cosigner';
 import type { Proposal } from '@quorumsign/daemon';
+import { answersOf, halfRemovedTexts, plannerDeps, refusalText } from '@quorumsign/home/internal';
 import { systemClock } from '@quorumsign/runtime';
-import { answersOf, plannerDeps } from './answers.js';
-import { halfRemovedTexts } from './half-removed.js';
-import { refusalText } from './refusal-words.js';
 import { promptOf, type Recovering, say, until, type Waiting } from './session.js';
 
 /** Within this time, every machine that already waits has dialled this one. */

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import type { RecoveryAnswers, RecoveryPlan } from '@quorumsign/cosigner';
 import type { Config } from '@quorumsign/home';
-import { draftText, warningTexts } from './plan-words.js';
+import { draftText, termsOf, warningTexts } from '@quorumsign/home/internal';
 
 const ID_CHARACTERS = 32;
 
@@ -11,6 +11,8 @@ export interface Preview {
   readonly planId: string;
   /** The plan and its warnings. */
   readonly text: string;
+  /** Two plans with the same terms differ only in their heights. */
+  readonly terms: readonly string[];
   readonly floors: readonly { readonly chainId: string; readonly height: string }[];
 }
 
@@ -25,6 +27,7 @@ export function previewOf(plan: RecoveryPlan, answers: RecoveryAnswers, config: 
       .digest('hex')
       .slice(0, ID_CHARACTERS),
     text: textOf(plan),
+    terms: termsOf(plan),
     floors: plan.chains.map(({ chainId, height }) => ({ chainId, height: height.toString() })),
   };
 }

@@ -8,15 +8,23 @@ import {
   type RecoveryPlan,
   type RecoveryQuestion,
 } from '@quorumsign/cosigner';
-import { shellWord } from '@quorumsign/home';
-import { parseHeight } from '../../create/floor.js';
-import { CliError, usageError } from '../../errors.js';
-import { answersOf, heightsOf, plannerDeps, warn } from './answers.js';
+import { HomeError } from '@quorumsign/home';
+import {
+  answersOf,
+  answerText,
+  draftText,
+  HEIGHT_ADVICE,
+  halfRemovedTexts,
+  heightsOf,
+  parseHeight,
+  plannerDeps,
+  refusalText,
+} from '@quorumsign/home/internal';
+import { type CliError, usageError } from '../../errors.js';
+import { warn } from './answers.js';
 import { checkedPlan } from './checked-plan.js';
-import { halfRemovedTexts } from './half-removed.js';
-import { draftText, HEIGHT_ADVICE } from './plan-words.js';
 import { readHeights } from './read-heights.js';
-import { refusalError, refusalText } from './refusal-words.js';
+import { refusalError } from './refusal-error.js';
 import { promptOf, type Recovering, say } from './session.js';
 
 /** One for each chain and disk, and many mistakes. */
@@ -33,7 +41,7 @@ export async function askUntilPlanned(
   const { flags, context } = recovering;
   const prompt = promptOf(recovering);
   let answers = answersOf(flags);
-  for (const words of halfRemovedTexts(given.homes)) warn(words, context);
+  for (const words of halfRemovedTexts(given.homes)) recovering.home.reading.warn(words);
   const first = planRecovery({ ...given, answers }, plannerDeps(context));
   if (first.kind === 'asks') {
     answers = { ...answers, heights: heightsOf(flags.floor, first.draft) };
@@ -119,7 +127,7 @@ function heightIn(typed: string): bigint | undefined {
   try {
     return parseHeight(/^[0-9]{1,3}([, ][0-9]{3})+$/.test(typed) ? typed.replace(/[, ]/g, '') : typed);
   } catch (error) {
-    if (error instanceof CliError) return undefined;
+    if (error instanceof HomeError) return undefined;
     throw error;
   }
 }
@@ -133,11 +141,7 @@ async function askFor<T>(question: string, prompt: Prompt, read: (typed: string)
 }
 
 function unanswered(questions: readonly RecoveryQuestion[], draft: RecoveryDraft): CliError {
-  const needs = questions.map((each) =>
-    each.kind === 'height'
-      ? `  --floor ${shellWord(each.chainId)}=HEIGHT`
-      : `  --destroyed ${each.cosigner} if every old disk of it is destroyed, otherwise ${each.takesPart ? '--restored' : '--lost'} ${each.cosigner}`,
-  );
+  const needs = questions.map((each) => `  ${answerText(each)}`);
   return usageError(
     `${draftText(draft)}\nNothing was changed. Run this at a terminal and without --yes, or answer with flags on one machine:\n${needs.join('\n')}\n${HEIGHT_ADVICE}`,
   );

@@ -7,6 +7,7 @@
 import { epochLabel } from '@quorumsign/cosigner';
 import { openMeeting } from '@quorumsign/daemon';
 import { homePaths, parseDurationMs, readKnowledge } from '@quorumsign/home';
+import { planJson, writtenLines } from '@quorumsign/home/internal';
 import { loadTlsIdentity } from '@quorumsign/pki';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { usageError } from '../../errors.js';
@@ -14,12 +15,12 @@ import { rankOf, stoppedHome } from './answers.js';
 import { follow } from './follow.js';
 import { gather } from './gather.js';
 import { lead } from './lead.js';
-import { planJson, writtenLines } from './plan-words.js';
-import { refusalError } from './refusal-words.js';
+import { refusalError } from './refusal-error.js';
 import type { Recovered, RecoverFlags } from './session.js';
 
 /** @throws CliError `USAGE`, `REFUSED`; HomeError, StoreError, KeystoreError, PkiError, PeerError */
 export async function recover(flags: RecoverFlags, options: GlobalOptions, context: CommandContext): Promise<void> {
+  if (flags.rehearse) throw usageError('--rehearse needs --file');
   const waitMs = parseDurationMs(flags.wait);
   if (waitMs === undefined) throw usageError(`--wait needs a duration with its unit, such as 30m, not ${flags.wait}`);
   context.requireTls13();
@@ -39,13 +40,14 @@ export async function recover(flags: RecoverFlags, options: GlobalOptions, conte
         : await follow(gathered.leader, gathered.proposal, recovering);
     if ('planId' in recovered) {
       const text = `${recovered.text}\nNothing was changed. The id of this plan is ${recovered.planId}`;
-      return printAnswer(context, options, { json: recovered, text });
+      return printAnswer(context, options, { json: { ...recovered, warnings: home.warnings }, text });
     }
     const { plan, retired } = recovered;
     printAnswer(context, options, {
       json: {
         ...planJson(plan, cosigner, retired),
         takers: plan.takers,
+        warnings: home.warnings,
         leftOut: plan.leftOut.map((each) => each.chainId),
       },
       text: nextSteps(recovered, cosigner).join('\n'),

@@ -3,17 +3,18 @@
 import type { HomeKnowledge, RecoveryAnswers, RecoveryPlan } from '@quorumsign/cosigner';
 import type { Meeting } from '@quorumsign/daemon';
 import type { RecoveringHome } from '@quorumsign/home';
+import type { AnswerFlags } from '@quorumsign/home/internal';
 import { systemClock } from '@quorumsign/runtime';
 import { type CommandContext, type GlobalOptions, withoutControls } from '../../context.js';
 import { CliError } from '../../errors.js';
 import { confirm } from '../confirm.js';
-import type { AnswerFlags } from './answers.js';
 import { previewOf } from './preview.js';
 
 const LOOK_MS = 100;
 
 export interface RecoverFlags extends AnswerFlags {
   readonly wait: string;
+  readonly rehearse?: boolean;
   readonly dryRun?: boolean;
   readonly planId?: string;
 }

@@ -1,8 +1,9 @@
 /** `keys remove` gives the next key the chain's own id. So homes from before and after it do not fit together. */
 
 import type { HomeKnowledge } from '@quorumsign/cosigner';
-import { publicKeyForms, shellWord } from '@quorumsign/home';
+import { shellWord } from '@quorumsign/runtime/internal';
 import { equalBytes, nextKeyId } from '@quorumsign/sign-state';
+import { publicKeyForms } from '../keys/public-key.js';
 
 /** For each home that still has an old key which another one has removed: the way out. */
 export function halfRemovedTexts(homes: readonly HomeKnowledge[]): string[] {

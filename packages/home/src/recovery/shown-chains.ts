@@ -2,11 +2,12 @@
 
 import { lookOnce, type SeenPrecommit, type WatchedChain } from '@quorumsign/chain-watch';
 import { chainEvidence, type DatedHeight, type HomeKnowledge, type ResetEvidence } from '@quorumsign/cosigner';
-import { type RecoveringHome, readEndpoints } from '@quorumsign/home';
 import { chainOfKeyId, parseSignBytes } from '@quorumsign/sign-state';
-import { testimonyOf } from '../chain/testimony.js';
-import type { DaemonContext } from '../context.js';
+import type { HomeContext } from '../context.js';
 import { openNames } from '../names.js';
+import { readEndpoints } from '../rpc-endpoints.js';
+import { testimonyOf } from '../testimony.js';
+import type { RecoveringHome } from './read-knowledge.js';
 
 /** The cosigner is stopped meanwhile, so an endpoint that hangs must not cost more. */
 export const LOOK_MS_MAX: number = 4000;
@@ -15,7 +16,7 @@ export const LOOK_MS_MAX: number = 4000;
 export async function lookAtChains(
   { home, config, reading }: RecoveringHome,
   { chainIds, homes }: { readonly chainIds: readonly string[]; readonly homes: readonly HomeKnowledge[] },
-  context: Pick<DaemonContext, 'environment'>,
+  context: Pick<HomeContext, 'environment'>,
 ): Promise<Map<string, Partial<ResetEvidence>>> {
   const chains: WatchedChain[] = [];
   for (const chain of config.chains.filter(({ chainId, rpc }) => rpc?.length && chainIds.includes(chainId))) {

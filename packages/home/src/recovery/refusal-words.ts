@@ -1,24 +1,9 @@
 /** Why the planner of a recovery refuses, and what to do. */
 
 import { epochLabel, refusalText as gateText, type HeldEpoch, type RecoveryRefusal } from '@quorumsign/cosigner';
-import { shellWord } from '@quorumsign/home';
-import { CliError } from '../../errors.js';
+import { shellWord } from '@quorumsign/runtime/internal';
 
-const OLD_BACKUPS = '"The backups are older than the cluster" in docs/operation/when-too-few-are-left.md';
-/** Something is wrong with what was typed, and not with the homes. */
-const MISTYPED: readonly RecoveryRefusal['kind'][] = [
-  'copy-not-named',
-  'stranger',
-  'lost-and-restored',
-  'gone-but-here',
-  'restored-but-absent',
-  'no-such-chain',
-];
-
-export function refusalError(refusal: RecoveryRefusal): CliError {
-  const code = MISTYPED.includes(refusal.kind) ? 'USAGE' : 'REFUSED';
-  return new CliError({ code, problem: `${refusalText(refusal)}. Nothing was changed` });
-}
+export const OLD_BACKUPS = '"The backups are older than the cluster" in docs/by-hand/recovering.md';
 
 export function refusalText(refusal: RecoveryRefusal): string {
   switch (refusal.kind) {

@@ -2,14 +2,14 @@
 
 import { type AddressBook, createAddressBook, LookupProcesses } from '@quorumsign/dial';
 import { systemClock as clock, type Logger, silentLogger } from '@quorumsign/runtime';
-import type { DaemonContext } from './context.js';
+import type { HomeContext } from './context.js';
 
 export interface Names {
   readonly addressBook: AddressBook;
   close(): void;
 }
 
-export function openNames({ environment }: Pick<DaemonContext, 'environment'>, logger: Logger = silentLogger): Names {
+export function openNames({ environment }: Pick<HomeContext, 'environment'>, logger: Logger = silentLogger): Names {
   const lookups = new LookupProcesses({ clock, logger, environment });
   return { addressBook: createAddressBook({ clock, logger, lookup: lookups.lookup }), close: () => lookups.close() };
 }

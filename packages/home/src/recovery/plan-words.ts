@@ -1,5 +1,6 @@
 /** The plan of a recovery and its warnings, as the operator reads them before approving. */
 
+import { createHash } from 'node:crypto';
 import {
   type CopiedHome,
   epochLabel,
@@ -7,10 +8,13 @@ import {
   type RecoveryAnswers,
   type RecoveryDraft,
   type RecoveryPlan,
+  type RecoveryQuestion,
   type RecoveryWarning,
   secondSignerText,
 } from '@quorumsign/cosigner';
-import { type Config, publicKeyForms } from '@quorumsign/home';
+import { shellWord } from '@quorumsign/runtime/internal';
+import type { Config } from '../config/schema.js';
+import { publicKeyForms } from '../keys/public-key.js';
 
 export const HEIGHT_ADVICE =
   'Wait for two more blocks. Then read the newest height from a node of somebody else, or from an explorer. With a lower one, the validator can double sign and be tombstoned.';
@@ -74,7 +78,7 @@ function copyText({ reason, witness }: CopiedHome): string {
 }
 
 /** The warnings of a plan, and those of this home's configuration, which may be an old copy. */
-export function warningTexts(plan: RecoveryPlan, { chains }: Config): string[] {
+export function warningTexts(plan: RecoveryPlan, { chains }: Pick<Config, 'chains'>): string[] {
   const floors = plan.chains.flatMap(({ chainId, height }) => {
     const floor = chains.find((each) => each.chainId === chainId)?.floor ?? 0n;
     const isLeftOver = [...(plan.lives?.get(chainId)?.others.values() ?? [])].some((mark) => mark.height >= floor);
@@ -87,6 +91,31 @@ export function warningTexts(plan: RecoveryPlan, { chains }: Config): string[] {
     return why === undefined || entry === 'gone' ? [] : `${chainId} IS NOT SIGNED after the start: ${why}.`;
   });
   return [...new Set(plan.warnings.map((warning) => warningText(warning, plan))), ...floors, ...holds];
+}
+
+/**
+ * All that an operator approves with a plan, but for its heights. The approval covers each plan that has
+ * no other terms. The first is the plan itself. The rest are doubts of a height, which end as time passes.
+ */
+export function termsOf(plan: RecoveryPlan): string[] {
+  const { from, takers, restored, bystanders, leftOut } = plan;
+  const chains = plan.chains.map(({ chainId, lacking }) => [chainId, lacking, plan.lives?.get(chainId)?.life]);
+  const doubted = plan.warnings.flatMap((each) => (each.kind === 'height-far-ahead' ? each.chainId : []));
+  const warnings = plan.warnings.filter(({ kind }) => kind !== 'height-far-ahead');
+  const facts = [{ from: epochLabel(from), takers, restored, bystanders }, ...chains, ...leftOut];
+  const lines = [...facts.map((each) => JSON.stringify(each)), ...warningTexts({ ...plan, warnings }, { chains: [] })];
+  return [createHash('sha256').update(JSON.stringify(lines.sort())).digest('hex'), ...doubted];
+}
+
+/** The flags that answer a question. */
+export function answerText(question: RecoveryQuestion): string {
+  if (question.kind === 'height') return `--floor ${shellWord(question.chainId)}=HEIGHT`;
+  const { cosigner, takesPart } = question;
+  return `--destroyed ${cosigner} if every old disk of it is destroyed, otherwise ${takesPart ? '--restored' : '--lost'} ${cosigner}`;
+}
+
+export function uncheckedText(chainIds: readonly string[]): string {
+  return `No RPC endpoint shows new blocks of ${chainIds.toSorted().join(', ')} at this moment, so the plan gets no last check against the chain. A height that you gave rests on your word.`;
 }
 
 function warningText(warning: RecoveryWarning, { from }: RecoveryDraft): string {
@@ -106,7 +135,7 @@ function warningText(warning: RecoveryWarning, { from }: RecoveryDraft): string 
     case 'older-shares':
       return `The cluster was in epoch ${epochLabel(warning.latest)} already, but too few machines have its shares. Keys that were added since are not recovered.`;
     case 'later-epochs-unknown':
-      return `Too few original stores are here to know that the members have not changed since epoch ${epochLabel(from)}. If you have changed none since these shares were made, go on. Otherwise the later machines can still sign: see "The backups are older than the cluster" in docs/operation/when-too-few-are-left.md.`;
+      return `Too few original stores are here to know that the members have not changed since epoch ${epochLabel(from)}. If you have changed none since these shares were made, go on. Otherwise the later machines can still sign: see "The backups are older than the cluster" in docs/by-hand/recovering.md.`;
   }
 }
 

@@ -1,0 +1,105 @@
+/** Finds and opens the backup of a lost home, in memory. */
+
+import { existsSync } from 'node:fs';
+import { loadFrost } from '@quorumsign/frost';
+import { BackupError, configSchema, listBackups, type OpenedBackup, openBackup, parseConfig } from '@quorumsign/home';
+import { backedUpHome, parseWritten } from '@quorumsign/home/apply';
+import { type HomeKey, readBackupKey } from '@quorumsign/keystore';
+import { settingsText } from '../apply/deliveries.js';
+import { messageOf } from '../context.js';
+import type { CosignerEntry, Wanted } from '../file/schema.js';
+import { sharesCa } from '../plan/refusals.js';
+import { settingsFor } from '../plan/settings.js';
+import type { Backup } from './plan/types.js';
+
+/** Of one cosigner, from the newest on. */
+const TRIES_MAX = 8;
+
+type Stored = Awaited<ReturnType<typeof listBackups>>[number];
+
+export interface Opened {
+  readonly backup: Backup;
+  readonly content: OpenedBackup;
+  readonly key: HomeKey;
+  /** The text of its new quorumsign.yaml. */
+  readonly settings: string;
+}
+
+/** The newest first. @throws HomeError `FILE` */
+export async function storedBackups({ backups }: Wanted): Promise<Stored[]> {
+  return backups !== undefined && existsSync(backups) ? (await listBackups(backups)).reverse() : [];
+}
+
+/** @returns the newest one that opens, and what is wrong with those before it */
+export async function openNewest(
+  wanted: Wanted,
+  entry: CosignerEntry,
+  stored: readonly Stored[],
+): Promise<{ readonly opened: Opened | undefined; readonly problems: string[] }> {
+  const own = stored.filter(({ cosigner }) => cosigner === entry.name).slice(0, TRIES_MAX);
+  const problems =
+    own.length > 0
+      ? []
+      : [`${wanted.backups ?? 'The file names no backups, so this computer'} has no backup of ${entry.name}`];
+  let best: { readonly opened: Opened; readonly second: string } | undefined;
+  for (const { file, madeAt } of own) {
+    // A name has only whole seconds, and a pause may follow a backup within one.
+    if (best !== undefined && best.second !== madeAt) break;
+    try {
+      const opened = await open(wanted, entry, file);
+      if (best === undefined || opened.content.madeAt > best.opened.content.madeAt) best = { opened, second: madeAt };
+    } catch (error) {
+      problems.push(`${file} is not used: ${messageOf(error)}`);
+    }
+  }
+  if (best === undefined) return { opened: undefined, problems: problems.slice(0, 1) };
+  for (const { chainId, verdict } of best.opened.content.shares)
+    if (verdict !== 'good')
+      problems.push(`A key share of ${chainId} in ${best.opened.backup.file} is ${verdict}, and is not restored`);
+  const known = [...wanted.chains.map(({ chainId }) => chainId), ...(wanted.remove?.chains ?? [])];
+  for (const { chainId } of best.opened.content.config.chains)
+    if (!known.includes(chainId))
+      problems.push(
+        `A backup has the chain ${chainId}, and the file does not, so no restored home signs it. Is the file old?`,
+      );
+  return { opened: best.opened, problems };
+}
+
+async function open(wanted: Wanted, entry: CosignerEntry, file: string): Promise<Opened> {
+  const { name } = entry;
+  const { content, key } = await unlock(wanted, name, file);
+  const textOf = (path: string): string => String(Buffer.from(content.files.get(path) ?? []));
+  // The name of a file proves nothing, and no machine may get the key share of another.
+  if (content.config.cluster !== wanted.cluster || content.config.cosigner !== name)
+    throw new Error(
+      `it is a backup of ${content.config.cosigner} in the cluster ${JSON.stringify(content.config.cluster)}`,
+    );
+  if (content.missing.length > 0) throw new Error(`it lacks ${content.missing.join(', ')}`);
+  if (wanted.pin.ca !== undefined && !sharesCa(wanted.pin.ca, textOf('tls/ca.pem')))
+    throw new Error(`its CA is not that of ${wanted.pin.file}`);
+  const old = parseWritten(configSchema, textOf('quorumsign.yaml'), 'its quorumsign.yaml');
+  // Anybody who knows a public backup key can make a backup, so it names no program to run.
+  const present = { ...old, keys: { ...old.keys, passphraseCommand: undefined } };
+  const keyed = content.shares.flatMap(({ chainId, verdict }) => (verdict === 'good' ? chainId : []));
+  const chains = wanted.chains.filter(({ chainId, keyOf }) => keyed.includes(chainId) || keyed.includes(keyOf ?? ''));
+  const settings = settingsText(settingsFor({ ...wanted, chains }, entry, present, keyed));
+  const config = parseConfig(settings, `the settings of ${name}`);
+  const backup = { ...backedUpHome(content, config), name, file, config, epoch: content.epoch.number };
+  return { backup, content, key, settings };
+}
+
+async function unlock(
+  { backupKeys, offline }: Wanted,
+  name: string,
+  file: string,
+): Promise<Pick<Opened, 'content' | 'key'>> {
+  for (const each of backupKeys) {
+    const key = await readBackupKey(each.file);
+    try {
+      return { key, content: await openBackup(file, { ...key, passphrase: async () => undefined }, await loadFrost()) };
+    } catch (error) {
+      if (!(error instanceof BackupError && error.detail.code === 'BACKUP_WRONG_KEY')) throw error;
+    }
+  }
+  throw new Error(`no key in ${offline} opens it. Put the backup key of ${name} there, as ${name}-backup.key`);
+}

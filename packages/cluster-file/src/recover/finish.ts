@@ -1,0 +1,106 @@
+/** After the start: all members, new key shares, and their backups. */
+
+import { shellWord } from '@quorumsign/home';
+import { applyFile } from '../apply/apply.js';
+import { fetchNewBackups } from '../apply/backups.js';
+import { LOOK_MS, WAIT_MS_MAX } from '../apply/perform.js';
+import type { Session } from '../apply/session.js';
+import { messageOf, refused } from '../context.js';
+import { isComplete, planText } from '../plan/text.js';
+import type { Plan, Step } from '../plan/types.js';
+import { canSign } from './plan/machines.js';
+
+/** The operator has approved new homes, and no other difference between the file and the cluster. */
+const FOR_MEMBERS: readonly Step['kind'][] = [
+  'install',
+  'secret',
+  'reseal',
+  'backup-key',
+  'pin',
+  'admit',
+  'accept',
+  'start',
+  'approve',
+  'wait',
+  'backup',
+];
+
+export interface Recovered {
+  /** The number of the epoch that the recovery has begun, with the old key shares. */
+  readonly epoch: number;
+  readonly takers: readonly string[];
+  /** With any of these, the cluster keeps the old key shares. */
+  readonly later: readonly string[];
+}
+
+/** @throws HomeError `REFUSED`; and as `applyFile` */
+export async function finish(session: Session, file: string, { epoch, takers, later }: Recovered): Promise<void> {
+  const { context, wanted } = session;
+  await session.look();
+  const isWaitedFor = later.length === 0 || takers.every((name) => session.seen(name)?.status);
+  if (isWaitedFor) {
+    await until(session, 'the cluster to sign', () => canSign(session.observed));
+    context.tell('The cluster can sign again');
+  }
+  if (later.length > 0) {
+    await backUp(session).catch((error: unknown) => context.tell(`!! ${messageOf(error)}`));
+    for (const text of later) context.tell(`LATER: ${text}`);
+    return;
+  }
+  const { members = [], threshold } = session.seen(takers[0] ?? '')?.epoch ?? {};
+  const isWhole = members.every(({ name }) => takers.includes(name));
+  if (isWhole) {
+    // The cosigners refresh their shares by themselves, but not before a backup that their settings ask for.
+    if (session.observed.seen.some(({ settings }) => settings?.backup?.required)) await backUp(session);
+    const isRefreshed = (name: string): boolean =>
+      (session.seen(name)?.epoch?.number ?? 0) > epoch && !session.seen(name)?.underWay;
+    await until(
+      session,
+      'new key shares',
+      () => takers.every(isRefreshed) && canSign(session.observed),
+      `The cosigners try again by themselves. To do it now, run quorumsign keys refresh -f ${shellWord(file)}`,
+    );
+  }
+  if (isWhole && members.length === wanted.cosigners.length && threshold === wanted.threshold) await backUp(session);
+  else await completeMembers(session, file);
+  context.tell(
+    `The cluster has all its members, with new key shares${wanted.backups === undefined ? '. Back each up' : ' and their backups'}`,
+  );
+  if (wanted.hasCaKey || wanted.backupKeys.length > 0)
+    context.tell(`Move the directory ${wanted.offline} off this computer`);
+}
+
+async function backUp(session: Session): Promise<void> {
+  if (session.wanted.backups !== undefined) await fetchNewBackups(session);
+}
+
+async function completeMembers(session: Session, file: string): Promise<void> {
+  const unfinished = (plan: Plan): Error =>
+    refused(
+      `The cluster is recovered, and can sign. To finish, run quorumsign cluster apply, which has this plan:\n${planText(plan)}`,
+    );
+  const approve = async (plan: Plan): Promise<void> => {
+    if (plan.steps.some(({ kind }) => !FOR_MEMBERS.includes(kind))) throw unfinished(plan);
+  };
+  await session.unlock();
+  const left = await applyFile(session.context, { file, approve });
+  if (!isComplete(left)) throw unfinished({ ...left, steps: [] });
+}
+
+async function until(
+  session: Session,
+  what: string,
+  isThere: () => boolean,
+  advice = 'See quorumsign doctor',
+): Promise<void> {
+  const { context, observed } = session;
+  const endMs = context.now().getTime() + WAIT_MS_MAX;
+  if (!isThere()) context.tell(`waiting for ${what}`);
+  while (!isThere()) {
+    if (context.now().getTime() > endMs) throw refused(`Waited ${WAIT_MS_MAX / 1000} s for ${what}. ${advice}`);
+    await context.sleep(LOOK_MS);
+    await session.look();
+    const gone = session.observed.away.find(({ name }) => observed.seen.some((each) => each.name === name));
+    if (gone !== undefined) throw refused(`${gone.name} is away: ${gone.reason}`);
+  }
+}

@@ -1,0 +1,34 @@
+/** What keeps a recovered cluster from getting all its members back in the same run. */
+
+import { serviceOf } from '../../file/schema.js';
+import { emptyMachines } from './machines.js';
+import type { Forecast, Survey } from './types.js';
+
+const APPLY = 'quorumsign cluster apply';
+
+export function leftToOperator(
+  situation: Pick<Survey, 'wanted' | 'observed' | 'flags' | 'caProblem'>,
+  { takers, leftOut }: Pick<Forecast, 'takers' | 'leftOut'>,
+): string[] {
+  const { wanted, observed, caProblem } = situation;
+  const empty = emptyMachines(situation);
+  const ofMachines = wanted.cosigners.flatMap((entry) => {
+    const { name } = entry;
+    const machine = observed.seen.find((each) => each.name === name);
+    if (takers.includes(name))
+      return serviceOf(entry) === 'systemd' || machine?.status
+        ? []
+        : `Start ${name} yourself: nothing is signed before that. Then run ${APPLY}`;
+    if (machine === undefined)
+      return `${name} is missing. Empty its machine, or replace it in the file. Then run ${APPLY}`;
+    if (empty.includes(machine))
+      return caProblem === undefined ? [] : `${name} gets a new home from ${APPLY}, which needs the CA`;
+    return machine.admitted
+      ? []
+      : `${name} is not recovered, so do not start it. When the others sign, move its home's content away, and run ${APPLY}`;
+  });
+  const ofChains = leftOut.map(
+    (chainId) => `${chainId} is not signed. See "A chain is left out" in docs/operation/when-too-few-are-left.md`,
+  );
+  return [...ofMachines, ...ofChains];
+}

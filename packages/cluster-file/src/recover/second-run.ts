@@ -1,0 +1,51 @@
+/** `recover` on a cluster that signs. It stops nothing, and only does what an earlier run has left. */
+
+import { fetchNewBackups } from '../apply/backups.js';
+import type { Session } from '../apply/session.js';
+import type { ForwardRequest } from '../commands/request.js';
+import { refused } from '../context.js';
+import { finish } from './finish.js';
+import { leftToOperator } from './plan/afterwards.js';
+import { namedIn } from './plan/machines.js';
+import type { Flags } from './plan/types.js';
+import { askHomes, tryCa } from './survey.js';
+
+const SIGNS = 'The cluster can sign, so nothing was stopped';
+
+/** @throws HomeError `REFUSED` if the cluster needs something else than a recovery; and as `finish` */
+export async function finishEarlierRun(session: Session, request: ForwardRequest, flags: Flags): Promise<void> {
+  const { context, wanted, observed } = session;
+  const notNeeded = refused(`${SIGNS}. To replace a lost cosigner, run quorumsign cluster apply`);
+  if (flags.dryRun) throw notNeeded;
+  const ready = observed.seen.filter(({ status }) => status?.ready);
+  const { told } = await askHomes(session, { lost: [] });
+  const recovered = ready
+    .flatMap(
+      ({ name, epoch }) => told.get(name)?.knowledge.shareSets.find((each) => each.epoch.name === epoch?.name) ?? [],
+    )
+    .find(({ recoveredFrom }) => recoveredFrom !== undefined);
+  if (recovered === undefined) {
+    const isWhole = wanted.cosigners.every(({ name }) => session.seen(name)?.status);
+    if (!isWhole || namedIn(flags).length === 0) throw notNeeded;
+    if (wanted.backups !== undefined) await fetchNewBackups(session);
+    context.tell(`${SIGNS}. It has all its members, and there is nothing to recover`);
+    return request.show([], true);
+  }
+  const { number } = recovered.epoch;
+  const takers = observed.seen.flatMap(({ name, epoch }) =>
+    epoch?.name === recovered.epoch.name || (epoch?.number ?? 0) > number ? name : [],
+  );
+  const leftOut = wanted.chains.flatMap(({ chainId }) =>
+    recovered.chains.some((each) => each.chainId === chainId) ? [] : chainId,
+  );
+  const later = leftToOperator({ wanted, observed, flags, caProblem: await tryCa(session, []) }, { takers, leftOut });
+  const names = wanted.cosigners.map(({ name }) => name);
+  context.tell(`${SIGNS}. It still has the key shares with which it was recovered`);
+  if (later.length === 0)
+    await request.approve(
+      wanted.cluster,
+      `Each empty machine gets a new home, and ${names.join(', ')} get new key shares, as a ${wanted.threshold}-of-${names.length} cluster.`,
+    );
+  await finish(session, request.file, { epoch: number, takers, later });
+  request.show([], true);
+}

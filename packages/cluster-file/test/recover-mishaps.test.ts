@@ -1,0 +1,126 @@
+// One cluster goes through these tests in their order.
+
+import { mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { ALL } from '../../cli/test/running-cluster.js';
+import { changes, GONE, type Lab } from './lab.js';
+import { type WorstDay, worstDay } from './worst-day.js';
+
+const BOTH = ['--destroyed=beta', '--destroyed=gamma'];
+let day: WorstDay;
+let lab: Lab;
+
+beforeAll(async () => {
+  day = await worstDay({ hasRpc: false });
+  ({ lab } = day);
+});
+beforeEach(() => {
+  lab.between = (_call, pass) => pass();
+});
+afterAll(() => day.end());
+
+describe('recover --file', () => {
+  it('a chain without endpoints needs its floor before the question', async () => {
+    await day.lose('beta', 'gamma');
+    await expect(day.recover(...BOTH)).rejects.toThrow('main-1 has no RPC endpoint. Give --floor main-1=HEIGHT');
+    expect([day.asked, day.changed()]).toEqual([[], []]);
+  });
+
+  it('interrupted after each step, the same command finishes', async () => {
+    const kills: string[] = [];
+    for (let isKilled = true; isKilled; lab.endProcess()) {
+      isKilled = false;
+      lab.between = async (call, pass) => {
+        const step = `${call.what}${call.argv.includes('--dry-run') ? ' --dry-run' : ''}`;
+        // Only one of the cosigners is started at first.
+        if (isKilled || (step === 'activate' && call.machine === 'beta' && !kills.includes(step))) return GONE;
+        const outcome = await pass();
+        if (isKilled || !changes(call) || step === 'unlock' || outcome.code !== 0 || kills.includes(step))
+          return outcome;
+        kills.push(step);
+        isKilled = true;
+        return GONE;
+      };
+      await day
+        .recover('--destroyed=beta', '--lost=gamma', '--floor=200')
+        .catch((error: unknown) => isKilled || Promise.reject(error));
+      expect(day.asked.length, `after ${kills}: ${lab.told}`).toBeLessThanOrEqual(1);
+    }
+    expect(kills).toEqual(
+      expect.arrayContaining([
+        'stop quorumsign',
+        'install',
+        'secret',
+        'restore',
+        'recover --dry-run',
+        'recover',
+        'activate',
+        'accept',
+        'members apply',
+        'backup',
+      ]),
+    );
+    await day.expectWhole();
+    await day.expectFloor({ old: 200, next: 201 });
+  }, 300_000);
+
+  it('another plan of the machines, or one that release 0.3.0 cannot foretell, needs a second question', async () => {
+    await lab.forward('pause', '--chain-id=main-1');
+    const backups = day.files('backups', '');
+    lab.addChain('young-1');
+    await lab.apply();
+    for (const file of day.files('backups', '')) if (!backups.includes(file)) rmSync(file);
+    await day.lose('beta', 'gamma');
+    const { approve } = lab;
+    lab.approve = async (risk) => {
+      await approve(risk);
+      if (day.asked.length > 1) throw new Error('not approved');
+    };
+    for (const [field, said] of [
+      ['hasTether', 'a second question follows'],
+      ['terms', 'NOT the one that you have approved'],
+    ]) {
+      lab.between = async ({ machine }, pass) => {
+        const outcome = await pass();
+        const stdout =
+          field === 'terms'
+            ? outcome.stdout.replace(/"terms": ?\[/, '$&"more",')
+            : outcome.stdout.replace(/"hasTether": ?true,/, '');
+        return machine === 'alpha' ? { ...outcome, stdout } : outcome;
+      };
+      await expect(day.recover(...BOTH, '--floor=main-1=210')).rejects.toThrow('not approved');
+      expect(day.asked[1]).toMatch(new RegExp(`${said}.*On alpha.*only above height 210`, 's'));
+      expect(readdirSync(lab.cluster.home('beta'))).not.toContain('store');
+    }
+    lab.approve = approve;
+  });
+
+  it('a chain younger than the backups is left out, and a paused chain stays paused', async () => {
+    for (const name of ['beta', 'gamma']) await lab.empty(name);
+    expect(await day.recover(...BOTH, '--floor=main-1=210')).toMatchObject(ALL.map((name) => ({ name, code: 0 })));
+    expect(day.asked).toEqual([
+      expect.stringMatching(/young-1 IS NOT RECOVERED.*main-1 IS NOT SIGNED after the start/s),
+    ]);
+    expect(lab.told).toMatch(/can sign again.*LATER: young-1 is not signed.*main-1 is held/s);
+    expect(await lab.forward('resume', '--chain-id=main-1', '--floor=220')).toMatchObject([{ code: 0 }]);
+    await day.expectFloor({ old: 220, next: 221 });
+  });
+
+  it("the manual's steps bring that chain back from its key file", async () => {
+    const [shares, safe] = [lab.cluster.shares('alpha'), join(lab.desk, 'safe')];
+    const young = lab.file.chains.splice(1);
+    // The others would wait a minute for alpha, which takes part in no refresh while it has that share.
+    for (const name of ALL) await lab.cluster.command(name, 'members', 'withdraw', '--yes');
+    lab.file.remove = { chains: ['young-1'] };
+    expect(await lab.apply()).toMatchObject({ refusals: [], later: [] });
+    const kept = readdirSync(shares, { recursive: true, encoding: 'utf8' }).filter((path) => path.includes('young-1'));
+    expect(kept).toHaveLength(2);
+    mkdirSync(safe);
+    for (const path of kept) renameSync(join(shares, path), join(safe, basename(path)));
+    Object.assign(lab.file, { remove: undefined, chains: [...lab.file.chains, ...young] });
+    await lab.apply();
+    expect(await lab.forward('keys refresh')).toMatchObject([{ code: 0 }]);
+    await day.expectWhole();
+  });
+});

@@ -1,0 +1,19 @@
+// What our own packages share. This entry promises nothing.
+
+export { type Names, openNames } from './names.js';
+export { type AnswerFlags, answersOf, heightsOf, plannerDeps } from './recovery/answers.js';
+export { halfRemovedTexts } from './recovery/half-removed.js';
+export {
+  answerText,
+  draftText,
+  HEIGHT_ADVICE,
+  planJson,
+  termsOf,
+  uncheckedText,
+  warningTexts,
+  writtenLines,
+} from './recovery/plan-words.js';
+export { OLD_BACKUPS, refusalText } from './recovery/refusal-words.js';
+export { datedVote, keysInHomes, LOOK_MS_MAX, lookAtChains } from './recovery/shown-chains.js';
+export { parseHeight } from './state/parse-height.js';
+export { testimonyOf } from './testimony.js';
