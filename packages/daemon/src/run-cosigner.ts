@@ -57,7 +57,7 @@ async function prepare(
   const { home, from, passphraseFile } = options;
   await assertNotRootIn(home);
   if (from !== undefined) await copyMountedFiles(from, home);
-  const { config: listed, bad } = await loadUsableConfig(home);
+  const { config: listed, bad, text: configText } = await loadUsableConfig(home);
   const { cluster, cosigner: name } = listed;
   const level = options.logLevel ?? listed.log.level;
   const logger = createLogger(
@@ -86,7 +86,7 @@ async function prepare(
     logger.info({ signal: await stopRequested }, 'stopped');
     return undefined;
   }
-  return { options, context, logger, listed, bad, switches, opened };
+  return { options, context, logger, listed, configText, bad, switches, opened };
 }
 
 async function serve(

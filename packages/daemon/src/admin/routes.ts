@@ -61,6 +61,7 @@ export function adminRoutes(deps: RouteDeps): Omit<AdminServerOptions, 'socketPa
         const publicKey = await cosigner.generateKey(generateSchema.parse(body).chainId);
         return { publicKey: Buffer.from(publicKey).toString('base64') };
       },
+      '/config/loaded': async () => ({ ...deps.reloader.loaded(), keyIds: cosigner.epochStatus().sharedChainIds }),
       '/keys/home': async () => ({ homeKey: deps.shares.homeKey()?.recipient ?? null }),
       '/cluster': async () => {
         const answers = await deps.others();

@@ -27,6 +27,8 @@ export interface Reloader {
    * nothing.
    */
   reloadMounted(): Promise<void>;
+  /** The texts of the files that are in effect. */
+  loaded(): { readonly config: string; readonly certificate: string };
 }
 
 export interface ReloaderOptions extends RunningConfigOptions {
@@ -47,6 +49,7 @@ export function createReloader(options: ReloaderOptions, context: DaemonContext)
     return next;
   };
   return {
+    loaded: () => ({ config: running.text, certificate: running.certificate }),
     reload: () => inTurn(() => reload(running, options)),
     reloadMounted: () =>
       inTurn(async () => {
@@ -67,7 +70,7 @@ export function createReloader(options: ReloaderOptions, context: DaemonContext)
 async function reload(running: RunningConfig, options: ReloaderOptions): Promise<readonly string[]> {
   const { home, from } = options;
   if (from !== undefined) await copyMountedFiles(from, home);
-  const { config, bad } = await loadUsableConfig(home);
+  const { config, bad, text } = await loadUsableConfig(home);
   assertReloadable(config, options.started);
   const restored = await options.shares.restoreKeys();
   for (const warning of restored) options.logger.warn({}, warning);
@@ -79,6 +82,7 @@ async function reload(running: RunningConfig, options: ReloaderOptions): Promise
   for (const { chainId, error } of bad.all) await undo?.(error, chainId);
   if (changes.length > 0 || bad.all.length === 0) options.logger.info({ changes }, 'configuration reloaded');
   if (bad.all.length > 0) throw badEntriesError(bad.all, kept, changes);
+  running.text = text;
   return [...restored, ...changes];
 }
 

@@ -23,6 +23,7 @@ import { takeOver } from './take-over.js';
 export interface RunningConfigOptions extends ReloadSharesOptions {
   /** The configuration with which this process started. */
   readonly started: Config;
+  readonly startedText: string;
   readonly loaded: CosignerConfig;
   /** Has the bad entries of the start, and gets those of each reload. */
   readonly problems: ChainProblems;
@@ -38,6 +39,8 @@ export interface RunningConfigOptions extends ReloadSharesOptions {
 }
 
 export class RunningConfig {
+  /** The quorumsign.yaml of the start, or of the last reload that was not refused. */
+  text: string;
   readonly #options: RunningConfigOptions;
   readonly #context: DaemonContext;
   readonly #shares: ReloadShares;
@@ -49,6 +52,7 @@ export class RunningConfig {
     this.#options = options;
     this.#context = context;
     this.#shares = new ReloadShares(options, context);
+    this.text = options.startedText;
     this.#applied = options.started;
     this.#loaded = options.loaded;
     this.#knownBad = options.problems.all.map(({ chainId }) => chainId);
@@ -57,6 +61,10 @@ export class RunningConfig {
   /** Some chains wait for the end of a change of epoch, see `further-chains.ts`. */
   get isWaiting(): boolean {
     return this.#shares.isWaiting;
+  }
+
+  get certificate(): string {
+    return this.#loaded.tls.certificatePem;
   }
 
   /** @param bad - gets the entries that cannot be used */

@@ -46,6 +46,7 @@ export interface Startup {
   readonly lifecycle: Lifecycle<ServiceName>;
   /** With the chains that have proved to be bad. */
   readonly listed: Config;
+  readonly configText: string;
   readonly bad: BadChains;
   readonly switches: readonly SwitchRecord[];
   readonly opened: Awaited<ReturnType<typeof openHome>>;
@@ -184,6 +185,7 @@ function reloaderOf(parts: Omit<Parts, 'reloader' | 'reports'>, applied: (config
       passphraseFile,
       cosigner,
       started: parts.config,
+      startedText: parts.configText,
       loaded,
       shares: shares.files,
       isWaiting: shares.waiting.length > 0,

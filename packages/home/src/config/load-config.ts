@@ -25,8 +25,9 @@ export async function loadConfig(home: string): Promise<Config> {
 }
 
 /** For a cosigner, which serves the valid chains beside one that is not. @throws HomeError `FILE`, `CONFIG` */
-export async function loadUsableConfig(home: string): Promise<UsableConfig> {
-  return parseUsableConfig(await readConfigText(home), homePaths(home).config, await hasShareIn(home));
+export async function loadUsableConfig(home: string): Promise<UsableConfig & { readonly text: string }> {
+  const text = await readConfigText(home);
+  return { ...parseUsableConfig(text, homePaths(home).config, await hasShareIn(home)), text };
 }
 
 /** By the names of these files alone, in any epoch. */
