@@ -108,10 +108,22 @@ const CLUSTER_FILE = [
     ['a known change is compared with the file', 'isWantedChange(wanted, difference, each)', 'true'],
     ['a proposal admits only once', 'empty.length > 0 ? []', 'false ? []'],
     ['no second change is approved', 'underWay.change.epoch > from.number', 'false'],
+    ['a withdrawn change admits nobody', ' && !isSpent(each)', ''],
+    ['a known change has every key', ' && hasTheKeys(each)', ''],
+    ['a withdrawal from a refresh stands', ' || !others.every(isFree)', ''],
+    ['only a refresh is finished unasked', '!isWantedChange(wanted, difference, known) || ', ''],
     ['no former member comes back', 'formerMembers.includes(each)', 'false'],
     ['no replaced home comes back', 'own?.identifier !== now?.identifier', 'false'],
     ['no old threshold comes back', 'wanted.threshold < from.threshold', 'false'],
     ['one machine may still fail', 'wanted.threshold > from.threshold', 'false'],
+  ],
+  [
+    'cluster-file/src/plan/unfinished',
+    'plan-members',
+    ['only a hopeless change is withdrawn from', 'lost.includes(member.name)', 'true'],
+    ['only a cluster that never met begins again', 'each.awaitsAll === true && ', ''],
+    ['a cluster begins again only from key files', ' && isInFiles(each)', ''],
+    ['a cluster begins again only if all answer', 'absent.length > 0 || ', ''],
   ],
   [
     'cluster-file/src/apply/apply',
@@ -187,7 +199,7 @@ const CLUSTER_FILE = [
   [
     'home/src/apply/running',
     'mishaps',
-    ['a pending restart holds back no reload', 'reloadBeside(home, started).finally', 'Promise.resolve().finally'],
+    ['a pending restart holds back no reload', 'await reload(stringify(reloadable))', 'undefined'],
   ],
   [
     'cluster-file/src/commands/pause-homes',

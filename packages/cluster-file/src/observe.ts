@@ -128,15 +128,17 @@ function readSettings(config: string): Pick<Seen, 'settings' | 'settingsProblem'
 }
 
 function decode({ name, entry }: Host, report: HomeReport): Seen {
-  const { config, certificate, ca, admission, changes } = report;
+  const { config, certificate, ca, admission, changes, loaded } = report;
   const expiryOf = (pem: string): number => Date.parse(new X509Certificate(pem).validTo);
   const decoded = ({ id, change }: { id: string; change: string }) => ({ id, change: decodeChange(change) });
+  const written = config === undefined ? {} : readSettings(config);
   return {
     ...report,
     name,
     entry,
     isRead: true,
-    ...(config === undefined ? {} : readSettings(config)),
+    ...written,
+    running: loaded && (loaded.config === config ? written : readSettings(loaded.config)).settings,
     expiry: certificate && ca ? { ownMs: expiryOf(certificate), caMs: expiryOf(ca) } : undefined,
     admitted: admission === undefined ? undefined : parseChangeFile(admission, 'admission.json'),
     underWay: changes?.change && !changes.change.isWithdrawn ? decoded(changes.change) : undefined,

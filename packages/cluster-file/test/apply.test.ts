@@ -213,11 +213,12 @@ describe('a cluster that runs', () => {
     const rpc = [{ url: `https://${(await lab.entry('rpc')).address}`, caFile: 'missing.pem' }];
     lab.file.chains = chains.with(1, { chainId: 'side-1', rpc });
     await expect(lab.apply()).rejects.toThrow('missing.pem');
-    expect(ALL.filter((name) => configOf(name).includes('missing.pem'))).toHaveLength(1);
+    expect(ALL.filter((name) => configOf(name).includes('missing.pem'))).toEqual([]);
+    expect(lab.calls.filter(({ what }) => what === 'settings')).toHaveLength(1);
     const text = planText(await lab.plan());
     lab.file.chains = chains;
     expect(await lab.apply()).toMatchObject(DONE);
-    expect(text).toMatch(/reload its settings.*cannot use its entry of "side-1"/s);
+    expect(text.match(/change rpc of side-1/g)).toHaveLength(3);
   });
 
   it('two runs at once', async () => {
@@ -374,11 +375,13 @@ describe('a cluster that runs', () => {
     const url = `http://user:hunter2@${(await lab.entry('rpc')).address}`;
     const before = configOf('alpha');
     await lab.cluster.configure('alpha', (text) => text.replace('- chainId: pod-1\n', `$&    rpc: ["${url}"]\n`));
+    await lab.cluster.must('alpha', 'config', 'reload');
     const file = join(lab.desk, 'found.yaml');
     await initFile(lab.context, { file, version: VERSION, from: ALL.map((ssh) => ({ name: ssh, ssh })) });
     expect(readFileSync(file, 'utf8')).not.toContain('hunter2');
     expect(stepsOf(await planFile(lab.context, { file }))).toEqual(['backup alpha']);
     await lab.cluster.configure('alpha', () => before);
+    await lab.cluster.must('alpha', 'config', 'reload');
   });
 
   it('a next key from a file is split here once, also if the first run is killed', async () => {

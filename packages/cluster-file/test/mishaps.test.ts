@@ -79,6 +79,7 @@ it('a pending restart holds back no reload', async () => {
   await lab.cluster.stopOne('gamma');
   lab.between = async ({ machine }, pass) => (machine === 'gamma' ? GONE : pass());
   lab.file.settings = { signing: { deadline: '3s' } };
+  await lab.cluster.configure('alpha', (text) => `${text}signing: { deadline: 3s }\n`);
   lab.file.remove = { chains: [] };
   // The first chain goes together with the new setting, and the second one in a later run.
   for (const id of ['side-2', 'side-1']) {
@@ -87,7 +88,9 @@ it('a pending restart holds back no reload', async () => {
     expect((await lab.apply()).later.join()).toContain('alpha has to restart');
     for (const name of ['alpha', 'beta']) {
       expect(lab.cluster.cosigner(name)?.status().chains).toHaveLength(lab.file.chains.length);
-      expect(readFileSync(join(lab.cluster.home(name), 'quorumsign.yaml'), 'utf8')).toContain('deadline: 3s');
+      // No run writes a setting that it cannot try.
+      const written = readFileSync(join(lab.cluster.home(name), 'quorumsign.yaml'), 'utf8');
+      expect(written.includes('deadline: 3s')).toBe(name === 'alpha');
     }
   }
   await lab.apply({ renewCertificates: true });

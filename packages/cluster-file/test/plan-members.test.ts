@@ -3,11 +3,12 @@
 import { expect, it } from 'vitest';
 import { isWantedChange } from '../src/plan/members.js';
 import type { Change } from '../src/plan/types.js';
-import { EMPTY, EPOCH, entryOf, kinds, planned, refusal, STOPPED, WANTED } from './planned.js';
+import { EMPTY, EPOCH, entryOf, kinds, planned, refusal, STOPPED, status, WANTED } from './planned.js';
 
 const cosigners = WANTED.cosigners.with(2, { ...entryOf('delta'), replaces: 'gamma' });
 const DELTA = { name: 'delta', identifier: 4, address: entryOf('delta').address };
 const members = EPOCH.members.with(2, DELTA);
+const WITHDRAWN = { changes: { change: { id: 'wanted', change: '', isWithdrawn: true }, proposals: [] } };
 
 /** The planner reads no other field. */
 function change(more: object = {}, id = 'wanted'): Change {
@@ -62,6 +63,47 @@ it('no threshold is raised until every machine is needed', () => {
 });
 
 it('nothing restarts during a change of epoch', () => {
-  const { steps } = planned({ alpha: { needs: 'restart' }, beta: { underWay: change() } });
+  const { steps } = planned({ alpha: { needs: 'restart' }, beta: { underWay: change({ scheduled: true }) } });
   expect(steps[0]).toMatchObject({ kind: 'restart', waitsFor: 'the change of epoch to end' });
+});
+
+it('only a change that needs a lost machine is withdrawn from, and it is not used again', () => {
+  const beta = { underWay: change() };
+  expect(kinds(planned({ beta, delta: EMPTY }, { cosigners }))).toEqual(['withdraw']);
+  expect(planned({ beta })).toMatchObject({
+    steps: [],
+    later: expect.arrayContaining([expect.stringContaining('withdraw')]),
+  });
+  const zeta = { name: 'zeta', identifier: 5, address: entryOf('zeta').address };
+  const admitted = change({ threshold: 3, members: [...members, zeta] });
+  const machines = { delta: { epoch: undefined, keys: [], admitted }, zeta: EMPTY };
+  const file = { threshold: 3, cosigners: [...cosigners, entryOf('zeta')] };
+  expect(kinds(planned(machines, file))).toContain('admit');
+  expect(refusal(planned({ ...machines, beta: WITHDRAWN }, file))).toContain('is for another change');
+});
+
+it('a refresh from which an operator has withdrawn is not approved again', () => {
+  const alpha = { underWay: change({ members: EPOCH.members }) };
+  expect(kinds(planned({ alpha }))).toEqual(['approve', 'approve']);
+  expect(kinds(planned({ alpha, beta: WITHDRAWN }))).toEqual([]);
+});
+
+it('a change that lacks a newer key is not approved', () => {
+  const delta = { epoch: undefined, keys: [], admitted: change({ chains: [{ chainId: 'main-1' }] }) };
+  const alpha = { loaded: { config: '', keyIds: ['main-1', 'side-1'] } };
+  expect(refusal(planned({ alpha, delta }, { cosigners }))).toContain('is for another change');
+});
+
+it('a cluster begins again only if it has never met, and every key is in its file', () => {
+  const fresh = { awaitsAll: true, held: ['main-1'], ...status('alpha', { peers: [] }) };
+  const advice = (beta: object, file = {}, only: string[] = []) =>
+    planned({ alpha: fresh, beta: { ...fresh, ...beta }, delta: EMPTY }, { cosigners, ...file }, only).later.join();
+  expect(advice({})).toContain('begin again');
+  const others = [
+    advice({ awaitsAll: false }),
+    advice({ held: [] }),
+    advice({}, { addresses: new Map() }),
+    advice({}, {}, ['alpha']),
+  ];
+  for (const text of others) expect(text).toContain('keep every home');
 });

@@ -10,8 +10,9 @@ import { plan } from '../plan/plan.js';
 import { stepText } from '../plan/text.js';
 import type { Plan, Step } from '../plan/types.js';
 import { BACKUPS_MAX } from './backups.js';
-import { assertStartsAgain, LOOK_MS, perform, WAIT_MS_MAX } from './perform.js';
+import { perform } from './perform.js';
 import { Session } from './session.js';
+import { assertStartsAgain, LOOK_MS, WAIT_MS_MAX } from './starts.js';
 
 /** These touch no cosigner that runs, so all machines take them at once. */
 const AT_ONCE: readonly Step['kind'][] = ['install', 'secret', 'reseal', 'start', 'backup'];

@@ -10,7 +10,6 @@ import { z } from 'zod';
 import { refused } from '../context.js';
 import { releaseOf } from '../file/schema.js';
 import type { Host } from '../machines/host.js';
-import { SERVICE } from '../machines/service.js';
 import { isSame } from '../plan/settings.js';
 import type { Step } from '../plan/types.js';
 import { fetchBackup } from './backups.js';
@@ -18,9 +17,10 @@ import { admit, approve, deal, settingsText } from './deliveries.js';
 import { issueCertificate, makeBackupKey } from './offline.js';
 import { makeSecret, trySecret } from './secret.js';
 import type { Session } from './session.js';
+import { activate } from './starts.js';
 
-export const LOOK_MS = 1000;
-export const WAIT_MS_MAX = 120_000;
+export { LOOK_MS, WAIT_MS_MAX } from './starts.js';
+
 /** An archive has about 40 MB. */
 const UPLOAD_MS_MAX = 8 * 60_000;
 
@@ -44,14 +44,15 @@ export async function perform(session: Session, step: Step): Promise<void> {
     case 'pin':
       return await writePrivateFile(wanted.pin.file, session.observed.seen.find(({ ca }) => ca)?.ca ?? '');
     case 'start':
-      return await activate(session, host(), step.kind);
+      return await activate(session, { kind: 'start', name: step.name });
     case 'restart':
-      return await activate(session, host(), step.kind, step.stopBySeconds);
+      return await activate(session, step);
     case 'settings': {
       const command = step.settings.keys?.passphraseCommand;
       // A reload takes any command, and only the next start would show a wrong one.
       if (command && !isSame(command, session.seen(step.name)?.settings?.keys?.passphraseCommand))
         await trySecret(session, host(), command);
+      session.replacedSettings.set(step.name, session.seen(step.name)?.settings);
       return await host().change({ do: 'settings', run, text: settingsText(step.settings), needs: step.needs });
     }
     case 'certificate':
@@ -65,18 +66,13 @@ export async function perform(session: Session, step: Step): Promise<void> {
       return await admit(session, step);
     case 'approve':
       return await approve(session, step);
+    case 'withdraw':
+      return void (await host().ask(z.object({}), ['members', 'withdraw']));
     case 'backup':
       return await fetchBackup(session, step.name);
     case 'wait':
       return;
   }
-}
-
-/** A cosigner that runs is not stopped if it could not start again. @throws HomeError `REFUSED`; MachineError */
-export async function assertStartsAgain(session: Session, name: string): Promise<void> {
-  const host = session.host(name);
-  await host.must(host.command(['config', 'check']));
-  await trySecret(session, host);
 }
 
 async function install({ wanted }: Session, host: Host): Promise<void> {
@@ -89,23 +85,4 @@ async function install({ wanted }: Session, host: Host): Promise<void> {
   if (existsSync(sums) && !(await readFile(sums, 'utf8')).includes(line))
     throw refused(`${archive} does not have the checksum in ${sums}. Copy both again`);
   await host.script('install', [name], { stdin, timeoutMs: UPLOAD_MS_MAX });
-}
-
-/** Returns when the cosigner answers. */
-async function activate(
-  { context, wanted }: Session,
-  host: Host,
-  verb: 'start' | 'restart',
-  stopBySeconds?: number,
-): Promise<void> {
-  await host.script('activate', [verb, releaseOf(wanted, host.entry)?.name ?? '', String(stopBySeconds ?? '')]);
-  const endMs = context.now().getTime() + WAIT_MS_MAX;
-  while (context.now().getTime() < endMs) {
-    await context.sleep(LOOK_MS);
-    if ((await host.run(host.command(['leader', 'show']))).code === 0) return;
-    if ((await host.run(['systemctl', '-q', 'is-failed', SERVICE])).code === 0) break;
-  }
-  throw refused(
-    `${host.name} does not start, so no other cosigner was stopped. Read why there: journalctl -u ${SERVICE}`,
-  );
 }

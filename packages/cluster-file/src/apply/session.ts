@@ -22,6 +22,8 @@ export class Session {
   readsFitness = false;
   /** As in `LookOptions`. */
   patienceMs: number | undefined;
+  /** What each home had before this run wrote its settings. A stopped cosigner cannot say what it ran with. */
+  readonly replacedSettings = new Map<string, Seen['settings']>();
   readonly #locked = new Set<string>();
 
   constructor(context: ClusterContext, wanted: Wanted, only: readonly string[] | undefined) {

@@ -5,10 +5,12 @@
 
 import { leavers, serviceOf, type Wanted } from '../file/schema.js';
 import { planSecrets, startStep } from './homes.js';
-import { awaitedOfAll, hasWholeQuorum } from './quorum.js';
+import { awaitedLinks, hasWholeQuorum } from './quorum.js';
 import { firstEpoch } from './refusals.js';
 import { emptySettings, isSame, settingsFor } from './settings.js';
 import type { Change, Draft, Epoch, MemberChange, Seen } from './types.js';
+import { neverMet, otherChangeText, planOpenings, planWithdrawals } from './unfinished.js';
+import { planSettings } from './upkeep.js';
 
 const BY_HAND = 'docs/operation/changing-the-members.md';
 type Difference = Omit<MemberChange, 'known' | 'proposer'>;
@@ -41,25 +43,25 @@ export function planMembers(draft: Draft, from: Epoch, homeless: readonly Seen[]
   const difference: Difference = { from, add, remove, renew };
   draft.refusals.push(...problems(draft, difference, newcomers));
   planStarts(draft, homeless.filter(isLate));
-  if (add.length + remove.length + renew.length === 0 && wanted.threshold === from.threshold) return true;
   const stayers = seen.filter((each) => !newcomers.includes(each));
+  const approvers = stayers.filter(({ underWay }) => underWay && underWay.change.epoch > from.number);
+  if (add.length + remove.length + renew.length === 0 && wanted.threshold === from.threshold)
+    return planHalfApproved(draft, difference, approvers);
   const empty = newcomers.filter(({ hasStore }) => !hasStore);
-  // A change admits a newcomer only once. So a proposal is not used again for an empty machine.
-  const known = [
-    ...newcomers.flatMap(({ admitted }) => admitted ?? []),
-    ...stayers.flatMap(({ underWay }) => underWay ?? []),
-    ...(empty.length > 0 ? [] : stayers.flatMap(({ proposals }) => proposals.toReversed())),
-  ].find((each) => isWantedChange(wanted, difference, each));
-  for (const { name, underWay } of stayers)
-    if (underWay && underWay.change.epoch > from.number && (underWay.id !== known?.id || empty.length > 0))
-      draft.refusals.push(`${name} has approved another change. Let it end, or run quorumsign members withdraw there`);
+  const wayOut = neverMet(draft, stayers, [...remove, ...renew]);
+  if (wayOut !== undefined) later.push(wayOut);
+  if (wayOut !== undefined || planWithdrawals(draft, approvers, empty)) return false;
+  const known = knownChange(draft, difference, { stayers, newcomers });
+  for (const { name, underWay } of approvers)
+    if (underWay?.id !== known?.id) draft.refusals.push(otherChangeText(name));
   for (const { name, admitted } of newcomers)
     if (admitted !== undefined && admitted.id !== known?.id)
       draft.refusals.push(
-        hasWholeQuorum(seen) && seen.every(({ underWay }) => underWay?.id !== admitted.id)
+        hasWholeQuorum(seen) && stayers.every(({ underWay }) => underWay?.id !== admitted.id)
           ? `The home of ${name} is for another change. If no cosigner has approved that one, stop ${name} and empty its home`
           : `The home of ${name} is for another change, which may need it. Keep it, and see quorumsign members show on each member`,
       );
+  if (approvers.length === 0 && planOpenings(draft, stayers)) return false;
   const proposer = stayers.find(({ status }) => status !== undefined);
   const missing = [
     ...draft.away.map(({ name }) => name),
@@ -70,12 +72,7 @@ export function planMembers(draft: Draft, from: Epoch, homeless: readonly Seen[]
     return false;
   }
   const change: MemberChange = { ...difference, known, proposer: proposer.name };
-  const waitsFor = known
-    ? undefined
-    : awaitedOfAll(
-        draft,
-        stayers.map(({ name }) => name),
-      );
+  const waitsFor = known ? undefined : awaitedStayers(draft, from, stayers);
   planNewcomers(draft, { change, proposer, waitsFor }, empty);
   const isStarted = planStarts(draft, newcomers);
   const words = Object.entries({ add, renew, remove }).flatMap(([verb, list]) => list.map((name) => `${verb} ${name}`));
@@ -88,6 +85,58 @@ export function planMembers(draft: Draft, from: Epoch, homeless: readonly Seen[]
     );
   if (absent.length > 0) later.push(`The members change when the change is approved on ${absent.join(', ')} too`);
   if (absent.length > 0 || !isStarted) return false;
+  steps.push({ kind: 'wait', name: '', text: '', waitsFor: 'the change of epoch to end' });
+  return true;
+}
+
+function knownChange(
+  { wanted }: Draft,
+  difference: Difference,
+  { stayers, newcomers }: Readonly<Record<'stayers' | 'newcomers', readonly Seen[]>>,
+): Change | undefined {
+  const empty = newcomers.filter(({ hasStore }) => !hasStore);
+  // A change admits a newcomer only once. So none that may have been approved is used again for an empty machine.
+  const isSpent = ({ id }: Change): boolean =>
+    empty.length > 0 && stayers.some(({ changes }) => changes?.change?.id === id);
+  // A key may have come or gone since it was proposed.
+  const hasTheKeys = ({ change }: Change): boolean =>
+    stayers.every(
+      ({ loaded, epoch }) =>
+        !loaded?.keyIds ||
+        epoch?.number !== difference.from.number ||
+        isSame(loaded.keyIds.toSorted(), change.chains.map(({ chainId }) => chainId).sort()),
+    );
+  return [
+    ...newcomers.flatMap(({ admitted }) => admitted ?? []),
+    ...stayers.flatMap(({ underWay }) => underWay ?? []),
+    ...(empty.length > 0 ? [] : stayers.flatMap(({ proposals }) => proposals.toReversed())),
+  ].find((each) => isWantedChange(wanted, difference, each) && !isSpent(each) && hasTheKeys(each));
+}
+
+/** The last change never ends if one of its members is lost. It is enough that all who stay have followed it. */
+function awaitedStayers(draft: Draft, from: Epoch, stayers: readonly Seen[]): string | undefined {
+  const behind = stayers.find(({ epoch }) => epoch?.number !== from.number);
+  const names = stayers.map(({ name }) => name);
+  return awaitedLinks(draft, names) ?? (behind && `${behind.name} to reach epoch ${from.number}`);
+}
+
+/**
+ * The file asks for no change, but one may wait for approvals that nobody will give. A scheduled refresh
+ * gives up by itself. @returns as `planMembers`
+ */
+function planHalfApproved(draft: Draft, difference: Difference, approvers: readonly Seen[]): boolean {
+  const { wanted, seen, absent, steps, later } = draft;
+  const [{ name: proposer = '', underWay: known } = {}] = approvers;
+  const others = seen.filter(({ underWay }) => underWay?.id !== known?.id);
+  if (known === undefined || known.change.scheduled || absent.length > 0) return true;
+  // A withdrawal is an operator's no.
+  const isFree = ({ underWay, changes }: Seen): boolean => !underWay && changes?.change?.id !== known.id;
+  if (!isWantedChange(wanted, difference, known) || !others.every(isFree)) {
+    later.push(...approvers.map(({ name }) => otherChangeText(name)));
+    return false;
+  }
+  const change = { ...difference, known, proposer };
+  for (const { name } of others) steps.push({ kind: 'approve', name, text: 'approve the unfinished refresh', change });
   steps.push({ kind: 'wait', name: '', text: '', waitsFor: 'the change of epoch to end' });
   return true;
 }
@@ -120,9 +169,14 @@ function planNewcomers(
 }
 
 /** @returns whether all of them run afterwards */
-function planStarts({ steps, later }: Draft, machines: readonly Seen[]): boolean {
+function planStarts(draft: Draft, machines: readonly Seen[]): boolean {
+  const { wanted, steps, later } = draft;
   const stopped = machines.filter(({ status }) => status === undefined);
-  for (const { name, entry } of stopped) {
+  for (const machine of stopped) {
+    const { name, entry, settings } = machine;
+    // Its settings may be why it does not run. New chains come when it is a member.
+    const chains = wanted.chains.filter(({ chainId }) => settings?.chains.some((each) => each.chainId === chainId));
+    if (serviceOf(entry) !== 'helm') planSettings({ ...draft, wanted: { ...wanted, chains } }, machine, []);
     if (serviceOf(entry) === 'systemd') steps.push(startStep(name));
     else later.push(`Start ${name}${entry.kubectl ? ': take it off the paused cosigners, and run helm upgrade' : ''}`);
   }
@@ -140,7 +194,7 @@ function* problems({ wanted, seen }: Draft, difference: Difference, newcomers: r
   if (wanted.threshold > from.threshold && wanted.threshold === wanted.cosigners.length)
     yield `With the threshold ${wanted.threshold}, one machine that fails stops all signing. If you mean that, see ${BY_HAND}`;
   if (from.members.length - remove.length - renew.length < from.threshold)
-    yield `Fewer than ${from.threshold} members would keep their homes. Replace one at a time. If the homes are lost, see docs/operation/when-too-few-are-left.md`;
+    yield `Fewer than ${from.threshold} members would keep their homes. Replace one at a time${remove.length > 0 ? `: put ${remove.length > 1 ? 'one of ' : ''}${remove.join(', ')} back into the file, if it still has its home` : ''}. If the homes are lost, see docs/operation/when-too-few-are-left.md`;
   for (const { name } of newcomers.filter(({ hasStore }) => !hasStore))
     if (seen.some(({ status }) => status?.peers.some((peer) => peer.name === name && peer.connected)))
       yield `The machine of ${name} is empty, but the others are connected with ${name}. Correct its entry`;

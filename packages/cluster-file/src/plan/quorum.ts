@@ -23,6 +23,10 @@ export function statusOf({ seen }: Draft, name: string): ReportedStatus | undefi
  * @returns undefined if they are ready, connected with each other, and in no change of epoch
  */
 export function awaitedOfAll(draft: Draft, names: readonly string[]): string | undefined {
+  return awaitedLinks(draft, names) ?? awaitedEpoch(draft);
+}
+
+export function awaitedLinks(draft: Draft, names: readonly string[]): string | undefined {
   for (const name of names) {
     const status = statusOf(draft, name);
     if (!status?.ready) return `${name} to be ready`;
@@ -30,7 +34,7 @@ export function awaitedOfAll(draft: Draft, names: readonly string[]): string | u
     const missing = names.find((other) => other !== name && !isLinked(other));
     if (missing !== undefined) return `${name} to connect with ${missing}`;
   }
-  return awaitedEpoch(draft);
+  return undefined;
 }
 
 export function awaitedEpoch({ seen }: Draft): string | undefined {

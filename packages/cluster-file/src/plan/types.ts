@@ -41,6 +41,8 @@ export interface Seen extends HomeReport {
     readonly fitness?: Fitness | undefined;
   };
   readonly settings?: Settings | undefined;
+  /** The settings in `loaded`. */
+  readonly running?: Settings | undefined;
   /** Why its quorumsign.yaml cannot be read. */
   readonly settingsProblem?: string | undefined;
   readonly expiry?: { readonly ownMs: number; readonly caMs: number } | undefined;
@@ -70,7 +72,7 @@ export type Action =
   | { readonly kind: 'install' | 'secret' | 'reseal' | 'backup-key' | 'accept' | 'pin' | 'start' }
   /** From `stopBySeconds` on, the machine refuses. It is missing for a run that needs no turn. */
   | { readonly kind: 'restart'; readonly stopBySeconds?: number | undefined }
-  | { readonly kind: 'certificate' | 'backup' | 'wait' }
+  | { readonly kind: 'certificate' | 'withdraw' | 'backup' | 'wait' }
   /** With `homes`, the delivery also has each cosigner's first home. */
   | { readonly kind: 'deal'; readonly epoch: Epoch; readonly chainIds: string[]; readonly homes?: Settings[] }
   | { readonly kind: 'settings'; readonly settings: Settings; readonly needs: 'reload' | 'restart' }

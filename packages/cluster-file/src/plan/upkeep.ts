@@ -1,9 +1,11 @@
 /** Plans what each machine needs by itself: its release, settings, certificate and backup. */
 
 import { mayStop } from '@quorumsign/console/internal';
-import { releaseOf, serviceOf } from '../file/schema.js';
+import { withoutRestart } from '@quorumsign/home/apply';
+import { releaseOf, type Settings, serviceOf } from '../file/schema.js';
 import { isLost } from './fitness.js';
 import { needsBackupKey } from './homes.js';
+import { needsReload } from './loaded.js';
 import { awaitedEpoch, statusesOf, statusOf } from './quorum.js';
 import { differences, NEED_A_RESTART, settingsFor } from './settings.js';
 import { stopBySeconds, TURN_SECONDS } from './turns.js';
@@ -86,26 +88,42 @@ export function planSettings(draft: Draft, machine: Seen, keyed: readonly string
     draft.refusals.push('While a cosigner is missing, do not add and remove chains in one run');
     return;
   }
-  const named = [...new Set([...changed, ...(needsBackupKey(draft, machine) ? ['keys'] : [])])].sort();
-  const lines = Object.entries({
-    add: added,
-    [STOP]: removed,
-    change: named,
-  }).flatMap(([verb, list]) => (list.length === 0 ? [] : `${verb} ${list.join(', ')}`));
-  const needs =
-    machine.needs === 'restart' || changed.some((key) => NEED_A_RESTART.includes(key)) ? 'restart' : 'reload';
-  if (lines.length > 0 || machine.needs === 'reload')
-    draft.steps.push({ kind: 'settings', name, text: lines.join('\n') || 'reload its settings', settings, needs });
-  if (needs === 'restart' && status !== undefined) planRestart(draft, machine, 'restart with its new settings');
+  const at = draft.steps.length;
+  const { running = present } = machine;
+  const restarts = machine.needs === 'restart' || needsRestart(running, settings);
+  const isPutOff = restarts && status !== undefined && !planRestart(draft, machine, 'restart with its new settings');
+  // Otherwise a crash would be the first trial of these settings, on every machine at once.
+  const isHeldBack = isPutOff && serviceOf(entry) === 'systemd' && needsRestart(running, settings);
+  const now = isHeldBack ? withoutRestart(settings, present) : settings;
+  const text = changeText(draft, machine, now) || (needsReload(machine) ? 'reload its settings' : '');
+  const needs = machine.needs === 'restart' || needsRestart(running, now) ? 'restart' : 'reload';
+  if (text !== '') draft.steps.splice(at, 0, { kind: 'settings', name, text, settings: now, needs });
+}
+
+function needsRestart(running: Settings, settings: Settings): boolean {
+  return differences(running, settings).changed.some((key) => NEED_A_RESTART.includes(key));
+}
+
+/** What changes on the disk, and what changes in the cosigner by the reload. */
+function changeText(draft: Draft, machine: Seen, settings: Settings): string {
+  const { settings: present = settings, running = present } = machine;
+  const both = [differences(present, settings), differences(running, withoutRestart(settings, running))];
+  return Object.entries({
+    add: both.flatMap(({ added }) => added),
+    [STOP]: both.flatMap(({ removed }) => removed),
+    change: [...both.flatMap(({ changed }) => changed), ...(needsBackupKey(draft, machine) ? ['keys'] : [])].sort(),
+  })
+    .flatMap(([verb, list]) => (list.length === 0 ? [] : `${verb} ${[...new Set(list)].join(', ')}`))
+    .join('\n');
 }
 
 /** A cosigner whose upgrade waits gets no other settings, but every release can drop a chain. */
-export function planRemovals({ wanted, steps, later }: Draft, { name, settings: present }: Seen): void {
+export function planRemovals({ wanted, steps, later }: Draft, { name, settings: present, running }: Seen): void {
   if (present === undefined) return;
   later.push(`Added chains and changed settings reach ${name} after its upgrade`);
   const chains = present.chains.filter(({ chainId }) => !wanted.remove?.chains?.includes(chainId));
   const settings = { ...present, chains };
-  const { removed } = differences(present, settings);
+  const removed = [...new Set([present, running ?? present].flatMap((each) => differences(each, settings).removed))];
   if (removed.length > 0 && chains.length > 0)
     steps.push({ kind: 'settings', name, text: `${STOP} ${removed.join(', ')}`, settings, needs: 'reload' });
 }

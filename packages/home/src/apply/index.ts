@@ -15,5 +15,5 @@ export {
   reportSchema,
 } from './messages.js';
 export { doPart } from './part.js';
-export { NEED_A_RESTART } from './running.js';
+export { formerEntry, NEED_A_RESTART, withoutRestart } from './taken-back.js';
 export { BEGIN, holdTether, inputAsFile, PING } from './tether.js';

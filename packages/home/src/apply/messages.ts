@@ -50,6 +50,7 @@ export const requestSchema = z.discriminatedUnion('do', [
   z.object({ do: z.literal('unlock'), run: runId }),
   z.object({ do: z.literal('deliver'), run: runId, delivery: deliverySchema }),
   z.object({ do: z.literal('accept'), run: runId }),
+  // Only the program of release 0.3.0 reads `needs`.
   z.object({ do: z.literal('settings'), run: runId, text: configText, needs: z.enum(['reload', 'restart']) }),
   z.object({ do: z.literal('certificate'), run: runId, certificatePem: pem, keyPem: pem }),
   z.object({ do: z.literal('backup') }),
@@ -133,6 +134,12 @@ export const reportSchema = z.object({
     .optional(),
   /** The running cosigner has not read its newest files yet. */
   needs: z.enum(['reload', 'restart']).optional(),
+  /** What the running cosigner has read. Release 0.3.0 does not say. */
+  loaded: z
+    .object({ config: configText, certificate: pem.optional(), keyIds: z.array(word).max(KEYS_MAX).optional() })
+    .optional(),
+  /** Its store is a first one, and has not met all members yet. */
+  awaitsAll: z.boolean().optional(),
   /** The part of a backup's name that changes with its content. */
   backup: word.optional(),
   /** Missing if the cosigner does not run. */

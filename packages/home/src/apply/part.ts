@@ -34,11 +34,11 @@ export async function doPart(context: HomeContext, home: string, text: string): 
   if (request.do === 'make-secret') await makeSecret(context, home, request.command);
   if (request.do === 'deliver') await storeDelivery(home, request.delivery);
   if (request.do === 'accept') await acceptDelivery(context, home);
-  if (request.do === 'settings') await changeFiles(home, request.needs, () => writeSettings(home, request.text));
+  if (request.do === 'settings') await changeFiles(home, () => writeSettings(home, request.text));
   if (request.do === 'certificate') {
     const { cluster, cosigner } = await loadConfig(home);
     const renewed = { made: request, cluster, cosigner, source: 'the new' };
-    await changeFiles(home, 'reload', () => installCertificate(home, renewed, context));
+    await changeFiles(home, () => installCertificate(home, renewed, context));
   }
   return {};
 }

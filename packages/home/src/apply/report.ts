@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { foldRecords } from '@quorumsign/cosigner';
+import { Admission, foldRecords } from '@quorumsign/cosigner';
 import { addressOf, hasHomeKey, listShares, readGroup, readPreparedHomeKey } from '@quorumsign/keystore';
 import { hasStore, readStore } from '@quorumsign/store';
 import { z } from 'zod';
@@ -17,7 +17,7 @@ import { readTextFile } from '../text-file.js';
 import { dealingOf, hasShareFiles, PREPARED_KEY_FILE, readDelivery } from './delivery.js';
 import { readLease } from './lease.js';
 import { type HomeReport, type ReportedKey, reportSchema } from './messages.js';
-import { askCosigner, readNeed } from './running.js';
+import { askCosigner, readLoaded, readNeed } from './running.js';
 
 /** A change of epoch may remove the files that a reading has just listed. */
 const READINGS_MAX = 3;
@@ -53,6 +53,8 @@ async function readOnce(home: string, now: Date): Promise<HomeReport> {
     status,
     changes: await askCosigner(home, '/members/show'),
     ...(isMade ? await readEpoch(home) : {}),
+    // After the files, so that a share which arrives meanwhile does not count as unopened.
+    loaded: status && (await readLoaded(home)),
   });
 }
 
@@ -67,7 +69,8 @@ async function readEpoch(home: string): Promise<Partial<HomeReport>> {
     const group = await readGroup(current.directory, keyId);
     keys.push({ keyId, address: addressOf(group.groupKey), dealing: dealingOf(group) });
   }
-  const { start, past } = foldRecords((await readStore(paths.store)).records).changes;
+  const { changes, admission } = foldRecords((await readStore(paths.store)).records);
+  const { start, past } = changes;
   const earlier = [start, ...past].flatMap((each) => each?.end?.change?.fromMembers ?? []);
   const snapshot = keys.length === 0 ? undefined : await takeSnapshot(home, async () => current.epoch);
   return {
@@ -75,6 +78,7 @@ async function readEpoch(home: string): Promise<Partial<HomeReport>> {
     isEncrypted: (await hasHomeKey(paths.shares)) || shares.some(({ encrypted }) => encrypted),
     formerMembers: [...new Set([...config.cosigners, ...earlier].map(({ name }) => name))],
     keys,
+    awaitsAll: admission === Admission.FIRST,
     held: (snapshot?.standings ?? []).flatMap(({ chainId, hold }) => (hold === undefined ? [] : chainId)),
     resets: snapshot?.standings?.flatMap(({ chainId, life }) => (life > 0 ? { chainId, resetNumber: life } : [])),
     backup: snapshot && contentName(snapshot, { recipients: config.keys.backup }),
