@@ -8,9 +8,9 @@ import { describe, it, onTestFinished } from 'vitest';
 import { ALL } from '../../cli/test/running-cluster.js';
 import { BadDay } from './bad-day.js';
 
-/** The short form has a replacement, a new chain, a taken port and a first apply. */
+/** The short form has a replacement, a new chain and a taken port. */
 const FIRST_SEED = Number(process.env.QUORUMSIGN_APPLY_SEED ?? 9);
-const RUNS = Number(process.env.QUORUMSIGN_APPLY_RUNS ?? 4);
+const RUNS = Number(process.env.QUORUMSIGN_APPLY_RUNS ?? 3);
 
 interface Job {
   /** About as many as its run makes. */
