@@ -78,7 +78,7 @@ describe('recover --file', () => {
       if (day.asked.length > 1) throw new Error('not approved');
     };
     for (const [field, said] of [
-      ['hasTether', 'a second question follows'],
+      ['hasChannel', 'a second question follows'],
       ['terms', 'NOT the one that you have approved'],
     ]) {
       lab.between = async ({ machine }, pass) => {
@@ -86,7 +86,7 @@ describe('recover --file', () => {
         const stdout =
           field === 'terms'
             ? outcome.stdout.replace(/"terms": ?\[/, '$&"more",')
-            : outcome.stdout.replace(/"hasTether": ?true,/, '');
+            : outcome.stdout.replace(/"hasChannel": ?true,/, '');
         return machine === 'alpha' ? { ...outcome, stdout } : outcome;
       };
       await expect(day.recover(...BOTH, '--floor=main-1=210')).rejects.toThrow('not approved');

@@ -81,7 +81,7 @@ export async function deliver(session: Session, { epoch, keys: files, homes }: D
       const backup = (settings ?? session.seen(name)?.settings)?.keys?.backup ?? [];
       const keys = await sharesOf(dealt, identifier, { recipient: recipientOf(session, name), backup });
       // Release 0.3.0 has no tether, and drops a sealed seed without a word.
-      if (!session.seen(name)?.hasTether && keys.some(({ sealedSeed }) => sealedSeed))
+      if (!session.seen(name)?.hasChannel && keys.some(({ sealedSeed }) => sealedSeed))
         context.tell(
           `!! ${name} has release 0.3.0, and keeps no sealed seed. Keep the key file until you have upgraded it, and run quorumsign keys add-seed`,
         );

@@ -32,7 +32,7 @@ export async function makeSecret({ wanted, run }: Session, host: Host): Promise<
 export async function trySecret(session: Session, host: Host, command?: string[]): Promise<void> {
   if (serviceOf(host.entry) !== 'systemd') return;
   // Release 0.3.0 cannot try it. Any request still shows that systemd loads the credentials.
-  const canTry = session.seen(host.name)?.hasTether;
+  const canTry = session.seen(host.name)?.hasChannel;
   await asService(host, canTry ? { do: 'try-secret', command } : { do: 'report' }).catch((error: unknown) => {
     if (!(error instanceof MachineError) || error.isAway) throw error;
     const kept = command ? 'its keys.passphraseCommand was not changed' : 'it was not stopped. Keep it running';

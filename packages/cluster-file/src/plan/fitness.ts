@@ -10,7 +10,7 @@ const FREE_MB_MIN = 200;
 const CPUS: Readonly<Record<string, string>> = { x86_64: 'x64', aarch64: 'arm64' };
 
 /** A machine is refused only for what a step would need. One that runs as it is may be as old as it likes. */
-export function* fitnessProblems(wanted: Wanted, { name, entry, probe, isRead, hasTether }: Seen): Generator<string> {
+export function* fitnessProblems(wanted: Wanted, { name, entry, probe, isRead, hasChannel }: Seen): Generator<string> {
   if (probe?.fitness === undefined) return;
   const { systemd, cpu, megabytes, lacks, fetches } = probe.fitness;
   const release = releaseOf(wanted, entry);
@@ -18,7 +18,7 @@ export function* fitnessProblems(wanted: Wanted, { name, entry, probe, isRead, h
   if (!fetches) yield `${name} lacks ${JSON.stringify(command?.[0])}, the program of keys.passphraseCommand`;
   if (!probe.has.files && systemd < SYSTEMD_MIN)
     yield `${name} needs systemd ${SYSTEMD_MIN} or newer, and runs ${systemd || 'none'}. See docs/operation/machines.md`;
-  if (!probe.has.files && command && isRead && !hasTether && (release === undefined || probe.has.release))
+  if (!probe.has.files && command && isRead && !hasChannel && (release === undefined || probe.has.release))
     yield `${name} needs a release after 0.3.0 to make its home with keys.passphraseCommand`;
   if (release === undefined || (probe.has.release && probe.has.user)) return;
   const missing = lacks.filter((each) => each !== 'systemd-creds');

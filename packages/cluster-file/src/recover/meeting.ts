@@ -49,7 +49,7 @@ export async function meet(
       const says: string[] = [];
       const answer = await runOn(session, name, operation, { output, onSays: (text) => says.push(text) });
       // Its progress is for an operator at its own terminal, unless that is the only place of its warnings.
-      if (answer.code !== 0 || flags.dryRun || !session.seen(name)?.hasTether)
+      if (answer.code !== 0 || flags.dryRun || !session.seen(name)?.hasChannel)
         for (const text of says) session.context.tell(text.trimEnd().replace(/^/gm, `${name}: `));
       return answer;
     }),

@@ -50,7 +50,7 @@ export async function askHomes(
   const told = new Map<string, Told>();
   const homeProblems: string[] = [];
   const homes = session.observed.seen.filter(
-    ({ name, hasShares, hasTether }) => hasShares && hasTether && !lost.includes(name),
+    ({ name, hasShares, hasChannel }) => hasShares && hasChannel && !lost.includes(name),
   );
   await Promise.all(
     homes.map(async ({ name }) => {

@@ -17,5 +17,5 @@ export {
   reportSchema,
 } from './messages.js';
 export { doPart } from './part.js';
+export { formerEntry, NEED_A_RESTART, withoutRestart } from './taken-back.js';
 export { archiveFor } from './restore.js';
-export { NEED_A_RESTART } from './running.js';

@@ -50,6 +50,7 @@ export const requestSchema = z.discriminatedUnion('do', [
   z.object({ do: z.literal('unlock'), run: runId }),
   z.object({ do: z.literal('deliver'), run: runId, delivery: deliverySchema }),
   z.object({ do: z.literal('accept'), run: runId }),
+  // Only the program of release 0.3.0 reads `needs`.
   z.object({ do: z.literal('settings'), run: runId, text: configText, needs: z.enum(['reload', 'restart']) }),
   z.object({ do: z.literal('certificate'), run: runId, certificatePem: pem, keyPem: pem }),
   z.object({ do: z.literal('backup') }),
@@ -97,8 +98,8 @@ const status = z.object({
 export const reportSchema = z.object({
   /** The run that may change this home. */
   lease: z.object({ run: runId, idleMs: z.number() }).optional(),
-  /** Its commands can be tied to the operator (`tether.ts`). Missing in release 0.3.0. */
-  hasTether: z.boolean().optional(),
+  /** Its program has `cluster serve`, and all else that came with release 0.4.0. Missing in release 0.3.0. */
+  hasChannel: z.boolean().optional(),
   config: configText.optional(),
   ca: pem.optional(),
   certificate: pem.optional(),
@@ -135,6 +136,12 @@ export const reportSchema = z.object({
     .optional(),
   /** The running cosigner has not read its newest files yet. */
   needs: z.enum(['reload', 'restart']).optional(),
+  /** What the running cosigner has read. Release 0.3.0 does not say. */
+  loaded: z
+    .object({ config: configText, certificate: pem.optional(), keyIds: z.array(word).max(KEYS_MAX).optional() })
+    .optional(),
+  /** Its store is a first one, and has not met all members yet. */
+  awaitsAll: z.boolean().optional(),
   /** The part of a backup's name that changes with its content. */
   backup: word.optional(),
   /** Missing if the cosigner does not run. */
