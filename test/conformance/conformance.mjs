@@ -1,5 +1,5 @@
 // Runs the conformance suite against our 2-of-3 cluster, through a leader and through a follower,
-// over tcp and unix. If Go is installed, it also runs against the reference signer of CometBFT
+// over tcp, unix and a relay. If Go is installed, it also runs against the reference signer of CometBFT
 // 0.38. Ours must pass every `must` and `should`, the reference every `must`.
 
 import { spawn, spawnSync } from 'node:child_process';
@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { conforms, runSuite } from 'quorumsign-conformance';
 import { install } from '../support/chain/nodes.mjs';
 import { Cluster, freePorts } from '../support/cluster.mjs';
+import { RelayProcess } from '../support/relay.mjs';
 
 const CHAIN = 'conformance-1';
 const WAIT_MS = 20_000;
@@ -26,9 +27,11 @@ process.exitCode = tally.failed === 0 ? 0 : 1;
 
 async function ours() {
   const directory = mkdtempSync(join(tmpdir(), 'quorumsign-conformance-'));
-  const [port] = await freePorts(1);
+  const [port, relayed] = await freePorts(2);
   const addresses = [`tcp://127.0.0.1:${port}`, `unix://${join(directory, 'privval.sock')}`];
-  const cluster = await Cluster.create({ chainId: CHAIN, nodesOf: { alpha: addresses } });
+  const node = `tcp://127.0.0.1:${relayed}`;
+  const relay = await RelayProcess.create({ home: join(directory, 'relay'), chainId: CHAIN, node });
+  const cluster = await Cluster.create({ chainId: CHAIN, nodes: [relay.address], nodesOf: { alpha: addresses } });
   try {
     await cluster.startAll();
     let startHeight = 1n;
@@ -43,7 +46,10 @@ async function ours() {
         startHeight += HEIGHTS_PER_RUN;
       }
     }
+    await relay.serve(cluster);
+    await run('ours through a relay', { listen: node, startHeight }, true);
   } finally {
+    await relay.stop();
     await cluster.stop();
     rmSync(directory, { recursive: true, force: true });
   }

@@ -13,7 +13,13 @@ import { alternativesOf, entriesOf, hasMembers } from './types.mjs';
  */
 
 /** The inside of the command. What callers may use of it, `quorumsign` exports. */
-const INSIDE = ['@quorumsign/home', '@quorumsign/daemon', '@quorumsign/cosmos-sdk', '@quorumsign/cluster-file'];
+const INSIDE = [
+  '@quorumsign/home',
+  '@quorumsign/daemon',
+  '@quorumsign/cosmos-sdk',
+  '@quorumsign/cluster-file',
+  '@quorumsign/relay',
+];
 
 /** @param {import('./checkout.mjs').Checkout} checkout @param {Project} project @returns {string[]} */
 export function exportLines(checkout, project) {

@@ -10,6 +10,7 @@ const PURE = [
   'packages/sign-state/src',
   'packages/raft-ts/src',
   'packages/port-guard/src',
+  'packages/relay/src/core',
   'packages/cluster-file/src/plan',
   'packages/cosigner/src/core',
   'packages/cosigner/src/epochs',
@@ -25,7 +26,7 @@ const PURE = [
 const LAYERS = [
   ['runtime', 'frost', 'sign-state', 'raft-ts', 'store', 'pki', 'grpc-guard', 'port-guard', 'dial', 'history'],
   ['keystore', 'peer', 'privval', 'console', 'redis', 'chain-watch', 'cosmos-sdk'],
-  ['cosigner', 'privval-conformance', 'chaos'],
+  ['cosigner', 'privval-conformance', 'chaos', 'relay'],
   ['home'],
   ['daemon', 'cluster-file'],
   ['cli', 'simulator'],

@@ -22,6 +22,7 @@ import { askMayStop, type MayStopFlags } from './commands/may-stop.js';
 import { addMembers } from './commands/members/define.js';
 import { pause } from './commands/pause.js';
 import { addRecover } from './commands/recover/define.js';
+import { addRelay } from './commands/relay.js';
 import { assertNotRemoved } from './commands/removed.js';
 import { watchRepeatedFlags } from './commands/repeated-flags.js';
 import { type ResumeFlags, resume } from './commands/resume.js';
@@ -236,6 +237,7 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
     .addOption(option('--selector <labels>', 'labels of the stateful sets and pods').makeOptionMandatory())
     .addOption(option('--wait <duration>', 'longest wait for each cosigner').default('5m'))
     .action(async (flags: RolloutFlags) => rollout(flags, context));
+  addRelay(program, { verb, option, globals }, context);
   verb(program, 'demo', 'a whole cluster and a node on this machine, with a leader killed')
     .option('--plain', 'print lines instead of a live view')
     .option('--block-time <duration>', 'time from one height to the next', '1s')

@@ -4,7 +4,6 @@
  */
 
 const NAME = 'quorumsign_sign_latency_seconds';
-const HEAD = `# HELP ${NAME} Time from the arrival of a request to its signature\n# TYPE ${NAME} histogram\n`;
 
 interface Series {
   readonly labels: string;
@@ -14,11 +13,13 @@ interface Series {
 }
 
 export class LatencyHistogram {
+  readonly #name: string;
   readonly #bounds: readonly number[];
   /** By chain and step. */
   readonly #chains = new Map<string, Map<string, Series>>();
 
-  constructor(bounds: readonly number[]) {
+  constructor(bounds: readonly number[], name: string = NAME) {
+    this.#name = name;
     this.#bounds = bounds;
   }
 
@@ -41,7 +42,7 @@ export class LatencyHistogram {
 
   /** The head, and then the lines of one chain at a time. */
   *render(): Generator<string> {
-    yield HEAD;
+    yield `# HELP ${this.#name} Time from the arrival of a request to its signature\n# TYPE ${this.#name} histogram\n`;
     for (const steps of [...this.#chains.values()]) yield [...steps.values()].map((each) => this.#text(each)).join('');
   }
 
@@ -49,9 +50,9 @@ export class LatencyHistogram {
     let count = 0;
     const buckets = counts.map((each, at) => {
       count += each;
-      return `${NAME}_bucket{le="${this.#bounds[at] ?? '+Inf'}",${labels}} ${count}\n`;
+      return `${this.#name}_bucket{le="${this.#bounds[at] ?? '+Inf'}",${labels}} ${count}\n`;
     });
-    return `${buckets.join('')}${NAME}_sum{${labels}} ${sum}\n${NAME}_count{${labels}} ${count}\n`;
+    return `${buckets.join('')}${this.#name}_sum{${labels}} ${sum}\n${this.#name}_count{${labels}} ${count}\n`;
   }
 
   #seriesOf(chain: string, step: string): Series {
@@ -64,6 +65,6 @@ export class LatencyHistogram {
   }
 }
 
-function escapeLabel(text: string): string {
+export function escapeLabel(text: string): string {
   return text.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n');
 }

@@ -6,6 +6,19 @@ import { ageInWords } from './time-words.js';
 
 export type SeenNode = NodeJson & { readonly cosigner: string };
 
+/** By what a relay says. Any note outranks `away`, which may be one cosigner's own trouble. */
+const RELAY_WORDS: ReadonlyMap<string, string> = new Map([
+  ['node-away', 'its relay runs, but cannot reach the node'],
+  ['other-signer', 'its relay runs, but the node uses another signer'],
+  ['waiting', 'its relay waits for more cosigners to name the key'],
+  ['away', 'its relay is away'],
+]);
+
+/** @returns undefined if no cosigner knows of a relay there */
+export function relayState(seen: readonly NodeJson[]): string | undefined {
+  return ['asked', 'spare', ...RELAY_WORDS.keys()].find((state) => seen.some(({ relay }) => relay === state));
+}
+
 /**
  * A node talks to one cosigner at a time. The others stand by.
  *
@@ -18,11 +31,23 @@ export function nodeLine(name: string, seen: readonly SeenNode[], isUsed: boolea
   const serving = seen.filter(({ connected }) => connected);
   const standing = seen.filter(({ connected, standby }) => !connected && standby === true);
   const standby = standing.length === 0 ? '' : ` (standby: ${who(standing, ', ')})`;
-  if (serving.length > 0) return { name, isFine: true, words: `served by ${who(serving, ' and ')}${standby}` };
+  const relay = relayState(seen);
+  if (relay === 'asked' || relay === 'spare') {
+    const asked = who(
+      seen.filter((node) => node.relay === 'asked'),
+      ' and ',
+    );
+    return { name, isFine: true, words: `served by ${asked || 'another cosigner'} through a relay${standby}` };
+  }
+  // A cosigner of an older release takes a relay's pings for a node's.
+  if (serving.length > 0 && (relay ?? 'away') === 'away')
+    return { name, isFine: true, words: `served by ${who(serving, ' and ')}${standby}` };
   if (isUsed && seen.every((node) => node.standby === undefined))
     return { name, isFine: true, words: 'no node uses it' };
   const [last] = seen.flatMap(({ lastFailure }) => lastFailure ?? []).sort((a, b) => a.ageMs - b.ageMs);
-  const failure = last === undefined ? '' : `; ${ageInWords(last.ageMs)} ago: ${last.error}`;
+  const ofRelay = relay === undefined ? '' : `; ${RELAY_WORDS.get(relay)}`;
+  const isFailing = last !== undefined && (relay ?? 'away') === 'away';
+  const failure = isFailing ? `${ofRelay}; ${ageInWords(last.ageMs)} ago: ${last.error}` : ofRelay;
   if (isBeforeMove) return { name, isFine: true, isNeutral: true, words: `not served yet${standby}${failure}` };
   return { name, isFine: false, words: `NOT SERVED${standby}${failure}` };
 }
@@ -30,5 +55,5 @@ export function nodeLine(name: string, seen: readonly SeenNode[], isUsed: boolea
 /** Whether any cosigner serves a node of the chain, or has none to serve. */
 export function isServed(seen: readonly { readonly nodes: readonly NodeJson[] }[]): boolean {
   const nodes = seen.flatMap((chain) => chain.nodes);
-  return nodes.length === 0 || nodes.some(({ connected }) => connected);
+  return nodes.length === 0 || nodes.some(({ connected, relay }) => connected || relay === 'spare');
 }

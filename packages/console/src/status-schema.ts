@@ -24,6 +24,8 @@ export const node = z.object({
   connected: z.boolean(),
   /** There is a connection, but the node asks another cosigner. */
   standby: z.boolean().optional(),
+  /** What a relay at this address has said last, or `away`. Absent if none has answered since the start. */
+  relay: text.optional(),
   /**
    * How often its connection failed or was lost, by cause. Absent for an address that nodes dial.
    */

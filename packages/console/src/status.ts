@@ -25,6 +25,8 @@ export interface ConsoleNode {
   readonly connected: boolean;
   /** There is a connection, but the node asks another cosigner. */
   readonly standby?: boolean | undefined;
+  /** What a relay at this address has said last, or `away`. */
+  readonly relay?: string | undefined;
   /** Number of failures by cause, since the start. Undefined for an address that nodes dial. */
   readonly failures?: Readonly<Record<string, number>>;
   readonly lastFailure?: { readonly cause: string; readonly error: string; readonly ageMs: number } | undefined;
@@ -165,11 +167,12 @@ function renderRotation({
   return { oldAddress, nextAddress, fromHeight: fromHeight?.toString() ?? null, switched: isSwitched };
 }
 
-function renderNode({ address, connected, standby, failures, lastFailure }: ConsoleNode): NodeJson {
+function renderNode({ address, connected, standby, relay, failures, lastFailure }: ConsoleNode): NodeJson {
   return {
     address,
     connected,
     ...(standby === undefined ? {} : { standby }),
+    ...(relay === undefined ? {} : { relay }),
     ...(failures === undefined ? {} : { failures }),
     ...(lastFailure === undefined ? {} : { lastFailure: { ...lastFailure, ageMs: Math.round(lastFailure.ageMs) } }),
   };

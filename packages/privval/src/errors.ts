@@ -117,7 +117,7 @@ function describe(detail: PrivvalErrorDetail): string {
     case 'PEER_IDENTITY_MISMATCH':
       return `expected the identity ${detail.expected}, found ${detail.found}; is it another node, or was its key replaced? A node that listens on tcp:// has a new one at each start and cannot be pinned`;
     case 'SIGNER_NOT_PINNED':
-      return `the node closed the connection right after a good handshake; its priv_validator_laddr probably pins another signer than ours, ${detail.own}`;
+      return `the node closed the connection right after a good handshake; its priv_validator_laddr probably pins another signer than ours, ${detail.own}. A relay needs that id under cosigners in its relay.yaml`;
     case 'OTHER_CHAIN':
       return `the node asks for chain ${detail.found}, and quorumsign.yaml has this node under another one; correct that, and run quorumsign config reload. Until then other cosigners have to serve it`;
     case 'FRAME_TAG_INVALID':

@@ -41,3 +41,8 @@ export function parseHostPort(
   const port = Number(digits);
   return port > PORT_MAX ? { problem: 'port-too-high' } : { host, port };
 }
+
+/** The id in `tcp://ID@HOST:PORT`. That is the address of a relay, because a node of CometBFT keeps no identity. */
+export function pinnedIdOf(address: string): string | undefined {
+  return /^(?:tcp:\/\/)?([0-9a-f]{40})@/i.exec(address)?.[1]?.toLowerCase();
+}

@@ -6,24 +6,35 @@ import { join } from 'node:path';
 import { ChainWitness, runScenario, verdictOf } from 'quorumsign-chaos';
 import { conflicts } from '../../support/chain/outcome.mjs';
 import { sleep } from '../../support/patience.mjs';
+import { RelayProcess } from '../../support/relay.mjs';
 import { useTestBuild } from '../machines.mjs';
 import { createChain } from './chain.mjs';
 import { Hosts, NODES } from './hosts.mjs';
 import { needsPatch } from './rows.mjs';
 import { SIGNERS } from './signers.mjs';
+import { strikeOften, verdictOfStrikes } from './strikes.mjs';
 import { SickTarget } from './target.mjs';
 
 // The runner was interrupted, or is gone.
 process.stdin.resume().once('end', () => process.exit(1));
 
-const { row, signer, names, threshold, programs, directory } = JSON.parse(process.argv[2]);
+const { row, signer, names, threshold, setUp, programs, directory } = JSON.parse(process.argv[2]);
 const hosts = new Hosts(names, programs.tools);
 await hosts.start([row.fault, row.also?.fault].includes('slow-disk'));
-const node = `tcp://${hosts.address(NODES)}:1234`;
-const { net, chain, start } = await createChain(programs.node, node, hosts.disk(NODES));
+const { hasRelay, sentries, blockMs } = setUp;
+const host = hosts.address(NODES);
+const nodes = [1234, 1235].slice(0, sentries).map((port) => `tcp://${hasRelay ? '127.0.0.1' : host}:${port}`);
+const { net, chain, start } = await createChain(programs.node, nodes, hosts.disk(NODES), blockMs);
+const relay = hasRelay
+  ? await RelayProcess.create({ home: join(net.directory, 'relay'), chainId: net.chainId, node: nodes[0], host })
+  : undefined;
 const cluster = new SIGNERS[signer]({ hosts, program: programs.signer, threshold });
-await cluster.split(net, node);
-const target = new SickTarget({ cluster, net, chain });
+await cluster.split(net, relay === undefined ? nodes : [relay.address]);
+await relay?.serve(cluster, threshold);
+// Only Quorumsign spreads its nodes over the cosigners.
+const servingMin = signer === 'quorumsign' ? sentries : 1;
+const struck = [];
+const target = new SickTarget({ cluster, net, chain, relay, sentries, servingMin });
 const witness = new ChainWitness({ chain, countsNil: true, nowMs: () => performance.now(), sleep });
 const result = await play().catch(async (error) => {
   console.log(error);
@@ -34,7 +45,7 @@ const result = await play().catch(async (error) => {
 const { victims, looks, wasBusy } = target;
 writeFileSync(
   join(directory, 'result.json'),
-  JSON.stringify({ ...result, victims, looks, wasBusy, blocks: witness.blocks() }),
+  JSON.stringify({ ...result, victims, looks, wasBusy, blocks: row.strikes ? struck : witness.blocks() }),
 );
 process.exit(0);
 
@@ -47,6 +58,13 @@ async function play() {
   await target.untilStarted();
   start();
   await target.arrange(row.isLeadApart);
+  if (row.strikes !== undefined) {
+    const sinceMs = performance.now();
+    const found = await strikeOften(row, { target, cluster, chain, relay, blockMs }, struck);
+    found.doubled.push(...conflicts(net));
+    const meanBlockMs = Math.round((performance.now() - sinceMs) / struck.length);
+    return { ...found, meanBlockMs, verdict: verdictOfStrikes(row, { ...found, blocks: struck }) };
+  }
   const outcome = await runScenario(row, {
     target,
     witness,

@@ -78,9 +78,11 @@ function findPrograms() {
 }
 
 async function runRows(programs) {
-  const { rows, signer, release = '', cluster, seconds, jobs, report } = options;
+  const { rows, signer, release = '', cluster, seconds, jobs, report, strikes, setUp } = options;
+  const nodes = `${setUp.sentries === 1 ? 'one node' : 'two sentries'}${setUp.hasRelay ? ' with a relay' : ''}`;
+  const faults = strikes === undefined ? `faults of ${seconds} s` : `${strikes} strikes, blocks of ${setUp.blockMs} ms`;
   const title =
-    `${signer === 'horcrux' ? HORCRUX : `Quorumsign ${release}`.trim()}, ${cluster}, on ${NODE}: faults of ${seconds} s; ` +
+    `${signer === 'horcrux' ? HORCRUX : `Quorumsign ${release}`.trim()}, ${cluster}, on ${NODE}, ${nodes}: ${faults}; ` +
     `${rows.length} rows, ${jobs} at a time on ${availableParallelism()} cores.`;
   const results = new Map();
   const inOrder = () => rows.flatMap((row) => results.get(row) ?? []);
@@ -108,10 +110,10 @@ async function runRows(programs) {
 
 /** @returns undefined if it was interrupted */
 async function runRow(row, programs) {
-  const { signer, names, threshold, keep } = options;
+  const { signer, names, threshold, setUp, keep } = options;
   const startMs = performance.now();
   const directory = mkdtempSync(join(tmpdir(), 'quorumsign-sick-'));
-  const order = JSON.stringify({ row, signer, names, threshold, programs, directory });
+  const order = JSON.stringify({ row, signer, names, threshold, setUp, programs, directory });
   const command = ['sh', here('first-process.sh'), directory, process.execPath, here('row.mjs'), order];
   const log = openSync(join(directory, 'row.log'), 'a');
   // No signal to this process group may reach the process that thaws. A row ends when its input does.

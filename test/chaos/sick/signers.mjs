@@ -9,6 +9,8 @@ import { execute, STATUS_PORT } from './hosts.mjs';
 const PEER_PORT = 7000;
 const REQUEST_MS_MAX = 1500;
 
+const nodeFlags = (nodes) => nodes.flatMap((node) => ['--node', node]);
+
 /**
  * @typedef {object} Look
  * @property {string | undefined} leader
@@ -45,13 +47,13 @@ class HostedCluster extends Cluster {
 }
 
 class Quorumsign extends HostedCluster {
-  async split({ chainId, keyFile }, node) {
+  async split({ chainId, keyFile }, nodes) {
     const members = this.names.flatMap((name) => {
       const host = `${name}=${this.hosts.address(name)}`;
       return ['--cosigner', `${host}:${PEER_PORT}`, '--http', `${host}:${STATUS_PORT}`];
     });
     const key = ['--chain-id', chainId, '--key', keyFile, '--never-signed', '--plaintext-shares'];
-    const rest = ['--threshold', `${this.threshold}`, '--node', node, '--out', this.out];
+    const rest = ['--threshold', `${this.threshold}`, ...nodeFlags(nodes), '--out', this.out];
     await execute(this.program, 'cluster', 'create', ...members, ...key, ...rest);
     for (const name of this.names) await execute('mv', join(this.out, name), this.home(name));
   }
@@ -92,7 +94,7 @@ class Horcrux extends HostedCluster {
   /** By metric and cosigner: its last value. */
   #counts = new Map();
 
-  async split({ chainId, keyFile }, node) {
+  async split({ chainId, keyFile }, nodes) {
     const { program, names, hosts, out } = this;
     const made = (at) => join(out, `cosigner_${at + 1}`);
     const threshold = ['--threshold', `${this.threshold}`];
@@ -103,7 +105,7 @@ class Horcrux extends HostedCluster {
     for (const [at, name] of names.entries()) {
       await execute('mv', made(at), this.home(name));
       const own = ['--home', this.home(name), '--debug-addr', `${hosts.address(name)}:${STATUS_PORT}`];
-      await execute(program, 'config', 'init', '--node', node, ...members, ...threshold, ...own);
+      await execute(program, 'config', 'init', ...nodeFlags(nodes), ...members, ...threshold, ...own);
     }
   }
 

@@ -2,22 +2,41 @@
 
 const WORDS = { passed: 'ok', failed: 'FAILED', skipped: '!! SKIPPED', exempt: 'exempt' };
 
-function cellsOf({ victims = [], looks = [], blocks = [], cost = undefined, doubled = undefined }) {
+function cellsOf({
+  victims = [],
+  looks = [],
+  blocks = [],
+  cost = undefined,
+  doubled = undefined,
+  missedByStrike = undefined,
+  meanBlockMs = undefined,
+}) {
   const leaders = looks.filter(({ leader }) => leader !== undefined);
   const changes = leaders.slice(1).filter(({ leader }, at) => leader !== leaders[at].leader).length;
   // Terms also show the elections between two looks.
   const terms = leaders.at(-1)?.term - leaders[0]?.term;
   const ofControl = blocks.filter(({ hasControlMissed }) => hasControlMissed);
+  const common = {
+    'votes for nil': blocks.filter(({ isNil }) => isNil).length,
+    "control's misses (ours too)": `${ofControl.length} (${ofControl.filter(({ isSigned }) => !isSigned).length})`,
+    'evidence of double signs': doubled?.length ?? '–',
+  };
+  if (missedByStrike !== undefined)
+    return {
+      strikes: missedByStrike.length,
+      blocks: `${blocks.length} of ${meanBlockMs} ms`,
+      missed: missedByStrike.reduce((sum, missed) => sum + missed),
+      'for each strike': `${Math.min(...missedByStrike)} to ${Math.max(...missedByStrike)}`,
+      ...common,
+    };
   return {
     victim: victims.join(', ') || '–',
     blocks: cost?.blocks ?? blocks.length,
     'missed at onset / after / on healing':
       cost === undefined ? '–' : [cost.atOnset, cost.later, cost.onHealing].map(({ length }) => length).join(' / '),
-    'votes for nil': blocks.filter(({ isNil }) => isNil).length,
-    "control's misses (ours too)": `${ofControl.length} (${ofControl.filter(({ isSigned }) => !isSigned).length})`,
     'changes of leader': terms > changes ? `${changes}, in ${terms} terms` : changes,
     'status named': [...new Set(looks.flatMap(({ sick }) => sick))].join(', ') || 'nothing',
-    'evidence of double signs': doubled?.length ?? '–',
+    ...common,
   };
 }
 
@@ -45,11 +64,12 @@ export function linesOf(result) {
 }
 
 export function tableOf(results) {
-  const head = ['row', 'result', ...Object.keys(cellsOf({}))];
+  const columns = Object.keys(cellsOf(results.find(({ missedByStrike }) => missedByStrike) ?? {}));
+  const head = ['row', 'result', ...columns];
   const body = results.map((result) => [
     `\`${result.name}\``,
     [result.verdict, result.problem?.replace(/[|\n]/g, ' ')].filter(Boolean).join(': '),
-    ...Object.values(cellsOf(result)),
+    ...columns.map((column) => cellsOf(result)[column] ?? '–'),
   ]);
   return [head, head.map(() => '---'), ...body].map((cells) => `| ${cells.join(' | ')} |\n`).join('');
 }

@@ -22,11 +22,18 @@ export class SickTarget {
   #cluster;
   #net;
   #chain;
+  #relay;
+  #sentries;
+  #servingMin;
   #cures = new Map();
   /** Blocks up to this height say nothing about the cluster as it is now. */
   #changedAt = 0;
 
-  constructor({ cluster, net, chain }) {
+  /** `servingMin`: so many cosigners must have a node before a strike. */
+  constructor({ cluster, net, chain, relay, sentries, servingMin }) {
+    this.#sentries = sentries;
+    this.#relay = relay;
+    this.#servingMin = servingMin;
     this.#cluster = cluster;
     this.#net = net;
     this.#chain = chain;
@@ -41,7 +48,8 @@ export class SickTarget {
   /** Gives the lead to the node's cosigner, or to another one. Quorumsign keeps the latter for ten seconds. */
   arrange(isLeadApart) {
     return this.#until('votes under the wanted leader', async ({ leader, serving, isWhole }) => {
-      if (!isWhole || leader === undefined || serving.length !== 1) return false;
+      if (!isWhole || leader === undefined || serving.length < this.#servingMin) return false;
+      if (serving.length > this.#sentries) return false;
       const fits = (name) => serving.includes(name) !== isLeadApart;
       if (fits(leader)) return this.#isVoting();
       // The next look shows whether it has worked.
@@ -49,6 +57,11 @@ export class SickTarget {
       this.#changedAt = (await this.#net.height()) - 1;
       return false;
     });
+  }
+
+  /** Earlier votes no longer count as a sign of health. */
+  async changed() {
+    this.#changedAt = await this.#net.height();
   }
 
   async leader() {
@@ -71,7 +84,7 @@ export class SickTarget {
 
   async heal(fault, [name]) {
     await this.#cures.get(name)();
-    this.#changedAt = await this.#net.height();
+    await this.changed();
     note(`${fault} of ${name} is healed at height ${this.#changedAt}`);
   }
 
@@ -92,6 +105,12 @@ export class SickTarget {
     const ended = this.names.filter((name) => !this.#cluster.processes.has(name)).map((name) => `${name} has ended`);
     if (ended.length + this.#net.ended.length > 0) throw new Error([...ended, ...this.#net.ended].join(', '));
     const look = await this.#cluster.look();
+    if (this.#relay !== undefined) {
+      // A cosigner of an older release does not know whom the relay asks.
+      const status = await this.#relay.status();
+      look.serving = status?.state === 'serving' ? [status.asks] : [];
+      look.isWhole &&= status?.cosigners.every(({ connected }) => connected) === true;
+    }
     if (JSON.stringify(look) !== JSON.stringify(this.looks.at(-1))) note(JSON.stringify(look));
     this.wasBusy ||= this.victims.length > 0 && isBusy();
     this.looks.push(look);

@@ -9,6 +9,7 @@ import type { AddressBook } from '@quorumsign/dial';
 import {
   createNodeDialer,
   createNodeServer,
+  type DialerStatus,
   type NodeDialer,
   type NodeServer,
   type SignerBackend,
@@ -44,6 +45,8 @@ export interface EndpointStatus {
   readonly connected: boolean;
   /** There is a connection, but the node uses another signer. Undefined for nodes that dial. */
   readonly standby: boolean | undefined;
+  /** What a relay at this address has said last. */
+  readonly relay?: DialerStatus['relay'];
   /**
    * Number of failures, by cause. For a node that this cosigner dials: connections that failed or
    * were lost. For nodes that dial: connections that were refused.
@@ -159,8 +162,10 @@ export class NodeEndpoints {
   #spreadNodes(): void {
     const now = { nowMs: systemClock.nowMs(), peers: this.#deps.connectedPeers() };
     const byChain = new Map<string, NodeDialer[]>();
+    // A relay uses all cosigners at once, so they would all leave it together.
     for (const { chain, node } of this.#running.values())
-      if (node.kind === 'dial') byChain.set(chain.chainId, [...(byChain.get(chain.chainId) ?? []), node.dialer]);
+      if (node.kind === 'dial' && node.dialer.status().relay === undefined)
+        byChain.set(chain.chainId, [...(byChain.get(chain.chainId) ?? []), node.dialer]);
     for (const [chainId, dialers] of byChain) {
       const nodes = dialers.map((dialer) => ({
         dialer,
@@ -238,7 +243,11 @@ function addressOf({ node }: Running): string {
 
 function statusOf({ node }: Running): EndpointStatus {
   if (node.kind === 'dial') {
-    const { address, connected, inUseForMs, failures, lastFailure } = node.dialer.status();
+    const { address, connected, inUseForMs, failures, lastFailure, relay } = node.dialer.status();
+    if (relay !== undefined) {
+      const standby = relay === 'spare' || relay === 'other-signer';
+      return { address, connected: relay === 'asked', standby, relay, failures, lastFailure };
+    }
     const isUsed = inUseForMs !== undefined;
     return { address, connected: isUsed, standby: connected && !isUsed, failures, lastFailure };
   }

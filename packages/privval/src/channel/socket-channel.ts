@@ -56,7 +56,7 @@ class SocketChannel implements NodeChannel {
     if (this.#ended || this.#socket === undefined) return;
     this.#opener.served();
     this.#socket.write(this.#layer.seal(bytes));
-    if (this.#socket.writableLength > UNSENT_BYTES_MAX) {
+    if (this.#socket.writableLength > (this.#opener.unsentBytesMax ?? UNSENT_BYTES_MAX)) {
       this.#fail(new PrivvalError({ code: 'CONNECTION_CLOSED', reason: 'the node does not read its replies' }));
     }
   }

@@ -25,6 +25,8 @@ export interface SocketEvents {
 export interface SocketOpener {
   /** A TCP socket has a time limit to connect, and can be reset. */
   readonly isTcp: boolean;
+  /** So much may wait to be sent. The default is enough for replies. */
+  readonly unsentBytesMax?: number;
   /** No event comes synchronously. @returns a function that ends the attempt */
   open(events: SocketEvents): () => void;
   /** The last socket has carried a reply. Otherwise the next one begins with another address. */

@@ -11,12 +11,11 @@ import { openSocketChannel } from '../channel/socket-channel.js';
 import { socketOpener } from '../channel/socket-opener.js';
 import { PrivvalError } from '../errors.js';
 import { NoiseConnection } from '../noise/noise-connection.js';
-import { peerIdOf } from '../noise/peer-id.js';
-import { importSecretKey, KEY_BYTES } from '../secret-connection/raw-keys.js';
+import { peerIdOf, secretConnectionIdOfKey } from '../noise/peer-id.js';
+import { exportPublicKey, importSecretKey, KEY_BYTES } from '../secret-connection/raw-keys.js';
 import { SecretConnection } from '../secret-connection/secret-connection.js';
-import type { SignerBackend } from '../signer-backend.js';
 import { type DialerTuning, resolveTuning } from './dialer-options.js';
-import { type DialerStatus, NodeDialer } from './node-dialer.js';
+import { type DialerStatus, NodeDialer, type NodeDialerDeps } from './node-dialer.js';
 
 export interface NodeDialerOptions extends Partial<DialerTuning> {
   /**
@@ -31,7 +30,7 @@ export interface NodeDialerOptions extends Partial<DialerTuning> {
    * keeps it over restarts.
    */
   readonly identityKeySeed: Uint8Array;
-  readonly backend: SignerBackend;
+  readonly backend: NodeDialerDeps['backend'];
 }
 
 export interface CreateNodeDialerDeps {
@@ -69,6 +68,9 @@ export function createNodeDialer(options: NodeDialerOptions, deps: CreateNodeDia
       clock,
       logger,
       ...(parsed.kind === 'noise' ? { ownIdentity: peerIdOf(identityKeySeed) } : {}),
+      ...(parsed.kind === 'tcp' && parsed.pinned !== undefined
+        ? { ownIdentity: secretConnectionIdOfKey(exportPublicKey(identityKeyOf(identityKeySeed))) }
+        : {}),
       ...(onStateChange === undefined ? {} : { onStateChange }),
     },
   );

@@ -18,8 +18,9 @@ import type { Clock, Logger } from '@quorumsign/runtime';
 import { Throttle } from '@quorumsign/runtime/internal';
 import type { NodeChannel, OpenChannel } from '../channel/node-channel.js';
 import { PrivvalError } from '../errors.js';
-import { NodeSession } from '../requests/node-session.js';
-import { handleMessage } from '../requests/request-handler.js';
+import type { RelayNote } from '../messages/node-message.js';
+import { type MessageHandler, NodeSession } from '../requests/node-session.js';
+import { handleMessage, type RequestContext } from '../requests/request-handler.js';
 import type { SignerBackend } from '../signer-backend.js';
 import { type DialerTuning, REDIAL_MS_MAX } from './dialer-options.js';
 import { type Failure, type FailureCause, Failures } from './failures.js';
@@ -34,6 +35,8 @@ const ONCE = { quietMs: Number.POSITIVE_INFINITY, kindsMax: Number.POSITIVE_INFI
 const REFUSED_WITHIN_MS = 2_000;
 /** Pause if the node is of another chain. Meanwhile it finds a signer that knows its chain. */
 const OTHER_CHAIN_REDIAL_MS = 10_000;
+/** A relay restarts between two blocks, and its node has no other signer. So the first dials come quickly. */
+const RELAY_REDIAL = { pauseMs: 50, dials: 60 };
 
 /**
  * - `dialing`: connecting.
@@ -65,14 +68,17 @@ export interface DialerStatus {
   readonly failures: Readonly<Record<FailureCause, number>>;
   /** The last failure, even if all is well again. */
   readonly lastFailure: Failure | undefined;
+  /** The last note of a relay, or `away` after its connection has ended. Undefined: no relay has answered here. */
+  readonly relay?: RelayNote | 'away' | undefined;
 }
 
 export interface NodeDialerDeps {
   readonly openChannel: OpenChannel;
-  readonly backend: SignerBackend;
+  /** A handler gets the node's messages as they are. */
+  readonly backend: SignerBackend | MessageHandler;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** This signer's id, if the node admits only one signer. */
+  /** This signer's id, if the address pins the other end. Only such a one may admit by id, or be a relay. */
   readonly ownIdentity?: string;
   /** Called after every change of state, with the new status. */
   readonly onStateChange?: (status: DialerStatus) => void;
@@ -98,6 +104,7 @@ export class NodeDialer {
   #securedAtMs: number | undefined;
   #inUseSinceMs: number | undefined;
   #lastRequestAtMs: number | undefined;
+  #relay: DialerStatus['relay'];
   #requests = 0;
   #connections = 0;
   readonly #failures = new Failures();
@@ -157,6 +164,7 @@ export class NodeDialer {
       connections: this.#connections,
       failures: this.#failures.counts(),
       lastFailure: this.#failures.last(this.#deps.clock.nowMs()),
+      relay: this.#relay,
     };
   }
 
@@ -193,13 +201,16 @@ export class NodeDialer {
     this.#securedAtMs = this.#deps.clock.nowMs();
     const { backend, clock } = this.#deps;
     const { signExtensions, rawMessages, secondExtension, requestBytesMax, silentMs } = this.#tuning;
-    const context = { chainId: this.#chainId, backend, signExtensions, rawMessages, secondExtension };
+    const onRelayNote = (note: RelayNote): void => {
+      if (this.#deps.ownIdentity !== undefined) this.#relay = note;
+    };
+    const settings = { chainId: this.#chainId, signExtensions, rawMessages, secondExtension, onRelayNote };
     this.#session = new NodeSession(
       { requestBytesMax, silentMs },
       {
         channel,
         clock,
-        handler: (bytes, signal) => handleMessage(bytes, context, signal),
+        handler: typeof backend === 'function' ? backend : handlerOf({ ...settings, backend }),
         events: {
           onRequest: () => this.#onRequest(),
           onGaveUp: (reason) => this.giveUp(reason),
@@ -243,11 +254,14 @@ export class NodeDialer {
     this.#release();
     this.#failures.add(error, this.#deps.clock.nowMs());
     const level = error.code === 'BACKEND_OUTCOME_INVALID' || error.code === 'REPLY_TOO_LARGE' ? 'error' : 'warn';
-    const message = state === 'dialing' ? 'cannot reach the node' : 'lost the connection to the node';
+    const whom = this.#relay === undefined ? 'node' : 'relay';
+    const message = state === 'dialing' ? `cannot reach the ${whom}` : `lost the connection to the ${whom}`;
     const fields = { code: error.code, reason: error.message, cause: error.cause };
     this.#logOnce(level, { label: `${state}:${error.code}:${errnoOf(error.cause)}`, message, fields });
     const { redialMs } = this.#tuning;
     if (error.code === 'OTHER_CHAIN') this.#backOff(OTHER_CHAIN_REDIAL_MS);
+    else if (this.#relay !== undefined && this.#fruitlessDials < RELAY_REDIAL.dials)
+      this.#backOff(RELAY_REDIAL.pauseMs);
     else this.#backOff(Math.min(REDIAL_MS_MAX, redialMs * 2 ** Math.min(this.#fruitlessDials - 1, 8)));
   }
 
@@ -285,6 +299,7 @@ export class NodeDialer {
     this.#connectedAtMs = undefined;
     this.#securedAtMs = undefined;
     this.#inUseSinceMs = undefined;
+    this.#relay &&= 'away';
   }
 
   /** 0 if it never happened. */
@@ -306,6 +321,10 @@ export class NodeDialer {
     this.#state = state;
     this.#deps.onStateChange?.(this.status());
   }
+}
+
+function handlerOf(context: RequestContext): MessageHandler {
+  return (bytes, signal) => handleMessage(bytes, context, signal);
 }
 
 /** If ENOENT becomes EACCES, the operator has to fix something else. So that is logged too. */

@@ -40,6 +40,18 @@ export interface NodeProposal {
   readonly timestamp: Timestamp;
 }
 
+/**
+ * What a relay says in each ping (ADR 41).
+ *
+ * - `asked`: the node uses the relay, and the relay asks this cosigner first.
+ * - `spare`: the same, but it asks another cosigner first.
+ * - `other-signer`: the node has not taken the relay's connection.
+ * - `node-away`: the relay cannot reach the node.
+ * - `waiting`: too few cosigners have told it the key, so it does not dial the node.
+ */
+export const RELAY_NOTES = ['asked', 'spare', 'other-signer', 'node-away', 'waiting'] as const;
+export type RelayNote = (typeof RELAY_NOTES)[number];
+
 export type NodeRequest =
   | { readonly kind: 'pub-key'; readonly chainId: string }
   | {
@@ -57,7 +69,7 @@ export type NodeRequest =
       readonly rawBytes: Uint8Array;
       readonly uniqueId: string;
     }
-  | { readonly kind: 'ping' }
+  | { readonly kind: 'ping'; readonly relay?: RelayNote }
   /** An empty message, a message from a later version, or one that only signers send. */
   | { readonly kind: 'unknown' };
 

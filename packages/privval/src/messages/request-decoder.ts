@@ -15,7 +15,7 @@ import {
   type Timestamp as WireTimestamp,
   type Vote as WireVote,
 } from '../gen/privval/privval.js';
-import type { NodeProposal, NodeRequest, NodeVote } from './node-message.js';
+import { type NodeProposal, type NodeRequest, type NodeVote, RELAY_NOTES } from './node-message.js';
 import { assertMessageShape } from './wire-shape.js';
 
 /** Go's zero time, 0001-01-01T00:00:00Z. A node that leaves a timestamp out means this time. */
@@ -29,7 +29,6 @@ const EMPTY = new Uint8Array(0);
  * @throws PrivvalError `MESSAGE_MALFORMED`
  */
 export function decodeRequest(bytes: Uint8Array): NodeRequest {
-  assertMessageShape(bytes);
   const sum = decodeChecked(bytes).sum;
   switch (sum?.$case) {
     case 'pubKeyRequest':
@@ -42,8 +41,10 @@ export function decodeRequest(bytes: Uint8Array): NodeRequest {
       const { proposal, chainId } = sum.signProposalRequest;
       return { kind: 'sign-proposal', chainId, proposal: toProposal(proposal) };
     }
-    case 'pingRequest':
-      return { kind: 'ping' };
+    case 'pingRequest': {
+      const relay = RELAY_NOTES.find((note) => note === sum.pingRequest.relay);
+      return relay === undefined ? { kind: 'ping' } : { kind: 'ping', relay };
+    }
     case 'signBytesRequest': {
       const { value, rawBytes, uniqueId } = sum.signBytesRequest;
       return { kind: 'sign-bytes', value, rawBytes, uniqueId };
@@ -53,7 +54,9 @@ export function decodeRequest(bytes: Uint8Array): NodeRequest {
   }
 }
 
-function decodeChecked(bytes: Uint8Array): Message {
+/** @throws PrivvalError `MESSAGE_MALFORMED` */
+export function decodeChecked(bytes: Uint8Array): Message {
+  assertMessageShape(bytes);
   try {
     return Message.decode(bytes);
   } catch (cause) {
@@ -61,7 +64,7 @@ function decodeChecked(bytes: Uint8Array): Message {
   }
 }
 
-function toVote(vote: WireVote | undefined): NodeVote {
+export function toVote(vote: WireVote | undefined): NodeVote {
   return {
     type: vote?.type ?? 0,
     height: vote?.height ?? 0n,
@@ -75,7 +78,7 @@ function toVote(vote: WireVote | undefined): NodeVote {
   };
 }
 
-function toProposal(proposal: WireProposal | undefined): NodeProposal {
+export function toProposal(proposal: WireProposal | undefined): NodeProposal {
   return {
     type: proposal?.type ?? 0,
     height: proposal?.height ?? 0n,

@@ -13,7 +13,7 @@
 
 import { encodeCelestiaRawBytes } from '@quorumsign/sign-state';
 import { PrivvalError } from '../errors.js';
-import type { NodeProposal, NodeReply, NodeRequest, NodeVote } from '../messages/node-message.js';
+import type { NodeProposal, NodeReply, NodeRequest, NodeVote, RelayNote } from '../messages/node-message.js';
 import { encodeReply } from '../messages/reply-encoder.js';
 import { decodeRequest } from '../messages/request-decoder.js';
 import type { RawSignOutcome, RawSignRequest, SignerBackend, SignOutcome, SignRequest } from '../signer-backend.js';
@@ -35,6 +35,8 @@ export interface RequestContext {
   readonly rawMessages?: 'sign-bytes' | 'celestia';
   /** Whether CometBFT 2.0's second vote extension is signed. Default false. */
   readonly secondExtension?: boolean;
+  /** Hears the pings of a relay. */
+  readonly onRelayNote?: (note: RelayNote) => void;
 }
 
 /** The node asks for this chain, and not for the one that the connection is for. */
@@ -80,6 +82,7 @@ export async function handleRequest(
 ): Promise<HandledRequest> {
   switch (request.kind) {
     case 'ping':
+      if (request.relay !== undefined) context.onRelayNote?.(request.relay);
       return { kind: 'reply', reply: { kind: 'ping' } };
     case 'pub-key':
       return answerPublicKey(request.chainId, context);

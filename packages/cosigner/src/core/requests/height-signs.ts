@@ -11,6 +11,7 @@
  * endpoint confirms its height. One sign alone raises an alarm, if it lasts.
  */
 
+import { pinnedIdOf } from '@quorumsign/runtime/internal';
 import type { WitnessedHeights, Witnesses } from '../sight/witnesses.js';
 import type { ChainHeight, ChainHeights } from '../signer/chain-heights.js';
 import type { HeightAlarm } from '../types.js';
@@ -67,7 +68,9 @@ export class HeightSigns {
     if (before?.height === height && before.round === round) return false;
     const nowMs = this.#heights.nowMs();
     const sinceMs = before?.height === height ? before.sinceMs : nowMs;
-    const liveMs = LIVE_HEIGHTS * (nowMs - (before?.sinceMs ?? Number.NEGATIVE_INFINITY));
+    // A relay asks its spare cosigners only now and then. That says nothing of the node's pace.
+    const isSpare = pinnedIdOf(node) !== undefined && height > (before?.height ?? -1n) + 1n;
+    const liveMs = isSpare ? 0 : LIVE_HEIGHTS * (nowMs - (before?.sinceMs ?? Number.NEGATIVE_INFINITY));
     const liveUntilMs = Math.max(
       nowMs + Math.min(LIVE_MS_MAX, Math.max(LIVE_MS_MIN, liveMs)),
       before?.height === height ? before.liveUntilMs : 0,
@@ -124,8 +127,20 @@ export class HeightSigns {
       return true;
     }
     // Its request would otherwise be signed as soon as the chain is near, before the honest ones.
-    if (asker === undefined || nowMs >= asker.distrustedUntilMs) return false;
-    return live.some((node) => node.node !== by.node && nowMs >= node.distrustedUntilMs && node.height >= highest);
+    if (asker === undefined || !this.#isDistrusted(chainId, asker)) return false;
+    return live.some(
+      (node) => identityOf(node) !== identityOf(by) && node.height >= highest && !this.#isDistrusted(chainId, node),
+    );
+  }
+
+  /** A relay cannot escape by asking another cosigner. But a Byzantine cosigner must not speak for it. */
+  #isDistrusted(chainId: string, node: Node): boolean {
+    const nowMs = this.#heights.nowMs();
+    const id = this.#toleratesLiars ? undefined : pinnedIdOf(node.node);
+    if (id === undefined) return nowMs < node.distrustedUntilMs;
+    return [...(this.#nodes.get(chainId)?.values() ?? [])].some(
+      (each) => nowMs < each.distrustedUntilMs && identityOf(each) === id,
+    );
   }
 
   #outrunsPaceAndNodes(message: ChainHeight, by: AskedBy): boolean {
@@ -178,11 +193,16 @@ export class HeightSigns {
 
   /** Invented nodes could outvote the real ones. So where a liar is possible, cosigners vote too. */
   #areMostBelow(nodes: readonly (AskedBy & { readonly height: bigint })[], height: bigint): boolean {
-    const by = (voter: keyof AskedBy): boolean => {
-      const all = new Set(nodes.map((node) => node[voter]));
-      const there = new Set(nodes.filter((node) => node.height >= height).map((node) => node[voter]));
+    const by = (voter: (node: AskedBy) => string): boolean => {
+      const all = new Set(nodes.map(voter));
+      const there = new Set(nodes.filter((node) => node.height >= height).map(voter));
       return 2 * there.size < all.size;
     };
-    return by('node') || (this.#toleratesLiars && by('cosigner'));
+    return by(identityOf) || (this.#toleratesLiars && by(({ cosigner }) => cosigner));
   }
+}
+
+/** A relay is one node, also if the cosigners reach it at different addresses. */
+function identityOf({ node }: AskedBy): string {
+  return pinnedIdOf(node) ?? node;
 }

@@ -1,6 +1,6 @@
 /** Checks whether the nodes of each chain get their votes. */
 
-import { CAUSE_WORDS, groupBy, headlineOf, nodeLine } from '@quorumsign/console/internal';
+import { CAUSE_WORDS, groupBy, headlineOf, nodeLine, relayState } from '@quorumsign/console/internal';
 import type { HeightAlarm } from '@quorumsign/cosigner';
 import { shellWord } from '@quorumsign/home';
 import type { RunningCheck } from '../check.js';
@@ -14,6 +14,7 @@ export const LOST_NODES: readonly string[] = ['no-node', 'node-away'];
 /** A node that votes sends several requests for each block. */
 const SILENT_MS = 300_000;
 const START_NODE = 'Start the node, or read its log';
+const START_RELAY = "Start the relay on the node's machine, or read its log";
 
 const NEXT_STEPS: Readonly<Record<string, string>> = {
   'no-node': START_NODE,
@@ -51,7 +52,7 @@ export const VOTE_CHECKS: readonly RunningCheck[] = [
       const detail = unservedNodes(chain)
         .map(({ name, words }) => `${name}: ${words}`)
         .join('. ');
-      return { cause: `NO VOTES for ${chain.chainId}: no node is connected`, detail };
+      return { cause: `NO VOTES for ${chain.chainId}: no node is connected`, detail, next: nextStep('no-node', chain) };
     }),
   },
   {
@@ -94,12 +95,24 @@ export const VOTE_CHECKS: readonly RunningCheck[] = [
     failsDoctor: true,
     next: START_NODE,
     run: eachChain((chain, { hearsAll }) =>
-      (hearsAll && !chain.lacksNode && !chain.pause ? unservedNodes(chain) : []).map(({ name, words }) => ({
-        subject: name,
-        cause: `no cosigner serves ${name} of ${chain.chainId}`,
-        detail: words,
-      })),
+      (hearsAll && !chain.lacksNode && !chain.pause ? unservedNodes(chain) : [])
+        .filter(({ isRelayAway }) => !isRelayAway)
+        .map(({ name, words }) => ({
+          subject: name,
+          cause: `no cosigner serves ${name} of ${chain.chainId}`,
+          detail: words,
+        })),
     ),
+  },
+  {
+    code: 'relay-away',
+    severity: 'warning',
+    needs: 'running',
+    state: 'RELAY AWAY',
+    failsDoctor: true,
+    next: START_RELAY,
+    // During a hold, the cosigners hang up after each refusal.
+    run: eachChain((chain) => (chain.seen.some(({ pause }) => pause) ? [] : absentRelays(chain))),
   },
   {
     code: 'node-silent',
@@ -123,7 +136,11 @@ export function knownFault(chain: ChainFacts, { canSign }: RunningFacts): Fault 
   const reason = !canSign ? 'no-quorum' : chain.lacksNode ? 'no-node' : chain.silence?.cause;
   const late = missedUpgrade(chain, reason);
   if (late !== undefined || reason === undefined) return late;
-  return { code: reason, words: CAUSE_WORDS.get(reason) ?? reason, next: belowMark(chain)?.next ?? nextStep(reason) };
+  return {
+    code: reason,
+    words: CAUSE_WORDS.get(reason) ?? reason,
+    next: belowMark(chain)?.next ?? nextStep(reason, chain),
+  };
 }
 
 /** The last vote was for the block of an upgrade, and the cluster itself has failed no request since. */
@@ -147,7 +164,8 @@ export function endOfPause(chainId: string, { cause, text }: NonNullable<ChainFa
     : text;
 }
 
-function nextStep(reason: string): string {
+function nextStep(reason: string, chain: ChainFacts): string {
+  if (reason === 'no-node' && unservedNodes(chain).some(({ isRelayAway }) => isRelayAway)) return START_RELAY;
   return NEXT_STEPS[reason] ?? 'See docs/operation/runbook.md';
 }
 
@@ -158,7 +176,7 @@ function noVotes(chain: ChainFacts, { own }: RunningFacts): Found | undefined {
   const { cause: reason, text: detail } = silence;
   const late = missedUpgrade(chain, reason);
   const cause = late === undefined ? headlineOf(silence) : `NO VOTES for ${chain.chainId}: ${late.words}`;
-  const found = { reason, detail, cause, next: late?.next ?? nextStep(reason) };
+  const found = { reason, detail, cause, next: late?.next ?? nextStep(reason, chain) };
   if (silence.cause !== 'refused') return { ...found, hides: [...LOST_VOTES, ...LOST_NODES] };
   return { ...found, next: heights(chain)?.next ?? found.next, ...belowMark(chain) };
 }
@@ -195,11 +213,30 @@ function heights({ chainId, core }: ChainFacts): Found | undefined {
   };
 }
 
-function unservedNodes({ seen, lacksNode }: ChainFacts): { name: string; words: string }[] {
+function byAddress({ seen }: ChainFacts): [string, Parameters<typeof nodeLine>[1]][] {
   const nodes = seen.flatMap(({ cosigner, nodes: list }) => list.map((node) => ({ cosigner, ...node })));
-  return [...groupBy(nodes, ({ address }) => address)]
-    .map(([address, alike]) => nodeLine(address, alike, !lacksNode, false))
+  return [...groupBy(nodes, ({ address }) => address)];
+}
+
+function unservedNodes(chain: ChainFacts): { name: string; words: string; isRelayAway: boolean }[] {
+  return byAddress(chain)
+    .map(([address, alike]) => ({
+      ...nodeLine(address, alike, !chain.lacksNode, false),
+      isRelayAway: ['away', 'waiting'].includes(relayState(alike) ?? ''),
+    }))
     .filter(({ isFine }) => !isFine);
+}
+
+/** Also if only some cosigners lack it. That costs nothing until the others fail, so nothing else would show it. */
+function absentRelays(chain: ChainFacts): Found[] {
+  return byAddress(chain).flatMap(([subject, alike]) => {
+    const cut = alike.filter(({ connected, relay = 'away' }) => !connected && relay === 'away');
+    if (relayState(alike) === undefined || cut.length === 0) return [];
+    const relay = `the relay ${subject} of ${chain.chainId}`;
+    if (cut.length === alike.length) return { subject, cause: `${relay} is away` };
+    const cause = `${relay} runs, but has no connection with ${cut.map(({ cosigner }) => cosigner).join(', ')}`;
+    return { subject, cause, next: "Read the relay's log. Check the ids in its relay.yaml, and the firewall" };
+  });
 }
 
 function silentNodes({ chainId, height, nodes, memory }: ChainFacts, { nowMs }: RunningFacts): Found[] {

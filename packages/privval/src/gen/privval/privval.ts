@@ -125,6 +125,8 @@ export interface SignedProposalResponse {
 }
 
 export interface PingRequest {
+  /** Only Quorumsign's relay sends it: how it stands with its node. The number is far from CometBFT's. */
+  relay: string;
 }
 
 export interface PingResponse {
@@ -1108,11 +1110,14 @@ export const SignedProposalResponse: MessageFns<SignedProposalResponse> = {
 };
 
 function createBasePingRequest(): PingRequest {
-  return {};
+  return { relay: "" };
 }
 
 export const PingRequest: MessageFns<PingRequest> = {
-  encode(_: PingRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+  encode(message: PingRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.relay !== "") {
+      writer.uint32(8002).string(message.relay);
+    }
     return writer;
   },
 
@@ -1129,6 +1134,14 @@ export const PingRequest: MessageFns<PingRequest> = {
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
+          case 1000: {
+            if (tag !== 8002) {
+              break;
+            }
+
+            message.relay = reader.string();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;

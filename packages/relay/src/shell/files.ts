@@ -1,0 +1,95 @@
+/** The two files of a relay. The identity is an Ed25519 seed in hex, like a cosigner's node identity. */
+
+import { randomBytes, randomUUID } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { link, mkdir, open, rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { KEY_BYTES, secretConnectionIdOf } from '@quorumsign/privval/socket/internal';
+import { assertKnownVersion, readInput, versionKey, versionLine } from '@quorumsign/runtime';
+import { parse } from 'yaml';
+import { type RelayConfig, relayConfigSchema } from '../config.js';
+import { RelayError, reasonOf } from '../errors.js';
+
+const FILE_BYTES_MAX = 256 * 1024;
+
+export interface RelayFiles {
+  readonly config: string;
+  readonly identity: string;
+}
+
+export interface Identity {
+  readonly id: string;
+  readonly seed: Uint8Array;
+}
+
+/** @param home - is asked only if a path is not given */
+export function relayFiles(given: { [Name in keyof RelayFiles]?: string | undefined }, home: () => string): RelayFiles {
+  return { config: given.config ?? join(home(), 'relay.yaml'), identity: given.identity ?? join(home(), 'identity') };
+}
+
+/** @throws RelayError `RELAY_CONFIG`, `RELAY_IDENTITY` */
+export async function loadFiles(files: RelayFiles): Promise<Identity & { readonly config: RelayConfig }> {
+  return { config: await loadConfig(files.config), ...(await loadIdentity(files.identity)) };
+}
+
+/** @throws RelayError `RELAY_CONFIG` */
+export async function loadConfig(file: string): Promise<RelayConfig> {
+  let document: unknown;
+  try {
+    document = parse(await readText(file), { logLevel: 'error' });
+    assertKnownVersion('configuration', versionKey(document), 'it');
+  } catch (cause) {
+    throw new RelayError('RELAY_CONFIG', `${file}: ${reasonOf(cause).split(':\n')[0]}. See docs/nodes/relay.md`, {
+      cause,
+    });
+  }
+  const parsed = relayConfigSchema.safeParse(document);
+  if (parsed.success) return parsed.data;
+  const problems = parsed.error.issues.map(({ path, message }) => `${path.join('.') || 'the file'}: ${message}`);
+  throw new RelayError('RELAY_CONFIG', `${file}: ${problems.join('; ')}`);
+}
+
+/** Makes the identity unless there is one. @returns its id @throws RelayError `RELAY_IDENTITY` */
+export async function ensureIdentity(file: string): Promise<string> {
+  if (!existsSync(file))
+    await storeIdentity(file).catch((cause: NodeJS.ErrnoException) => {
+      // Another command was quicker, and its identity counts.
+      if (cause.code === 'EEXIST' && existsSync(file)) return;
+      throw new RelayError('RELAY_IDENTITY', `cannot write ${file}: ${reasonOf(cause)}`, { cause });
+    });
+  return (await loadIdentity(file)).id;
+}
+
+/** The cosigners will pin the id. So the file is whole and on disk first, and never replaces another. */
+async function storeIdentity(file: string): Promise<void> {
+  await mkdir(dirname(file), { recursive: true, mode: 0o700 });
+  const draft = `${file}.${randomUUID()}`;
+  try {
+    await writeFile(draft, `${randomBytes(KEY_BYTES).toString('hex')}\n`, { mode: 0o600, flag: 'wx', flush: true });
+    await link(draft, file);
+  } finally {
+    await rm(draft, { force: true });
+  }
+  const directory = await open(dirname(file));
+  await directory.sync().finally(() => directory.close());
+}
+
+async function loadIdentity(file: string): Promise<Identity> {
+  try {
+    const text = await readText(file);
+    assertKnownVersion('nodeIdentity', versionLine(text), 'it');
+    if (!/^[0-9a-f]{64}$/.test(text.trim()))
+      throw new Error('these are not 64 hexadecimal digits. Restore the file, or remove it and make a new identity');
+    const seed = Buffer.from(text.trim(), 'hex');
+    return { seed, id: secretConnectionIdOf(seed) };
+  } catch (cause) {
+    const next = existsSync(file) ? '' : '. Make it with quorumsign relay id, and give the cosigners that id';
+    throw new RelayError('RELAY_IDENTITY', `${file}: ${reasonOf(cause)}${next}`, { cause });
+  }
+}
+
+async function readText(file: string): Promise<string> {
+  const content = await readInput(file, FILE_BYTES_MAX);
+  if (content.length > FILE_BYTES_MAX) throw new Error(`it is longer than ${FILE_BYTES_MAX} bytes`);
+  return content.toString('utf8');
+}
