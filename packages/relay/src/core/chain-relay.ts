@@ -48,6 +48,7 @@ export class ChainRelay {
   readonly #deps: ChainRelayDeps;
   readonly #check: SignatureCheck;
   readonly #patience = new Patience();
+  readonly #met = new Set<string>();
   #node: NodeState = 'waiting';
   #poll: Poll | undefined;
   #linkEndedAtMs = Number.NEGATIVE_INFINITY;
@@ -83,7 +84,9 @@ export class ChainRelay {
     if (older !== undefined) this.drop(older, 'it has connected again');
     const link = new Link(name, wire, this.#deps.clock);
     this.cosigners.add(link);
-    this.#deps.say('info', { peer: name }, 'a cosigner has connected');
+    // Two kinds of line, or the throttled log would end with the loss.
+    this.#deps.say('info', { peer: name }, this.#met.has(name) ? 'a cosigner is back' : 'a cosigner has connected');
+    this.#met.add(name);
     if (this.key.current !== undefined) this.#deps.node.start();
     this.#linksChanged();
     return link;

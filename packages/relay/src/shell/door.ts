@@ -97,6 +97,7 @@ export class Door {
     const layer = new SecretConnection({ identityKey });
     const reader = new DelimitedReader(REPLY_BYTES_MAX);
     let link: Link | undefined;
+    let hasReplied = false;
     const channel = openSocketChannel(accepted(socket), () => layer, {
       onConnected: () => socket.resume(),
       onFirstByte: () => {},
@@ -120,13 +121,18 @@ export class Door {
       },
       // The channel ends itself at an error of the reader or the decoder.
       onBytes: (bytes) => {
+        hasReplied = true;
         reader.push(bytes);
         for (let message = reader.next(); link && message; message = reader.next())
           chain.receive(link, decodeReply(message));
       },
       onClosed: (error) => {
         // A `send` can end the channel, and the core must not be entered from within itself.
-        queueMicrotask(() => (link ? chain.drop(link, wordsOf(error)) : refused(from, handshakeWords(error))));
+        queueMicrotask(() => {
+          // A cosigner that pins another id may have proved its own first.
+          if (!hasReplied) refused(from, handshakeWords(error));
+          if (link !== undefined) chain.drop(link, wordsOf(error));
+        });
       },
     });
   }

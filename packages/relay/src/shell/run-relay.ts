@@ -15,6 +15,8 @@ const STOP_MS_MAX = 8000;
 const STOP_LOOK_MS = 5;
 
 export interface RunDeps extends Omit<RelayDeps, 'clock'> {
+  /** The default kills this whole process when it is frozen. */
+  readonly startWatchdog?: typeof startWatchdog;
   stopRequested(): Promise<unknown>;
   /** @returns a function that ends the calls */
   onHangup(callback: () => void): () => void;
@@ -34,7 +36,7 @@ export async function runRelay(files: RelayFiles, deps: RunDeps): Promise<void> 
   watchFile(files.config, { interval: WATCH_MS }, reloadSoon);
   try {
     const relay = await started;
-    const stopWatchdog = startWatchdog(logger);
+    const stopWatchdog = (deps.startWatchdog ?? startWatchdog)(logger);
     logger.info({ id: relay.status().id, version }, 'the relay has started');
     await stopRequested;
     logger.info({}, 'stopping after the next commit');

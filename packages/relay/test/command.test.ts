@@ -1,0 +1,87 @@
+/** `quorumsign relay` as it is built, through the launcher. */
+
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { freePort } from '../../../test/support/ports.js';
+
+const LAUNCHER = fileURLToPath(new URL('../../cli/bin/quorumsign.js', import.meta.url));
+const run = (...args: string[]) => spawnSync(LAUNCHER, ['relay', ...args], { encoding: 'utf8', timeout: 60_000 });
+
+async function makeHome(): Promise<string> {
+  const home = mkdtempSync(join(tmpdir(), 'quorumsign-relay-'));
+  onTestFinished(() => rmSync(home, { recursive: true }));
+  const chains = [
+    { chainId: 'a', listen: `127.0.0.1:${await freePort()}`, node: `tcp://127.0.0.1:${await freePort()}` },
+  ];
+  writeFileSync(
+    join(home, 'relay.yaml'),
+    JSON.stringify({ threshold: 1, cosigners: [{ name: 'a', id: 'a'.repeat(40) }], chains }),
+  );
+  return home;
+}
+
+async function start(home: string, environment: object = {}) {
+  writeFileSync(join(home, 'identity'), '1'.repeat(64));
+  const child = spawn(LAUNCHER, ['--home', home, 'relay'], { env: { ...process.env, ...environment } });
+  onTestFinished(() => void child.kill('SIGKILL'));
+  let log = '';
+  child.stderr.on('data', (text) => {
+    log += text;
+  });
+  const logged = (text: string) => vi.waitUntil(() => log.includes(text), 60_000);
+  await logged('the relay has started');
+  // The watchdog has the log too, so this also waits for its end.
+  return { child, logged, closed: once(child, 'close') };
+}
+
+it('id makes the identity once, and nothing starts without it', async () => {
+  const home = await makeHome();
+  const [config, identity] = [join(home, 'relay.yaml'), join(home, 'identity')];
+  expect(run('--home', home)).toMatchObject({ status: 2, stderr: expect.stringContaining('quorumsign relay id') });
+  const { id } = JSON.parse(run('id', '--home', home, '-o', 'json').stdout);
+  expect(statSync(identity).mode & 0o777).toBe(0o600);
+  expect(run('id', '--identity', identity).stdout).toBe(`${id}\n`);
+  expect(run('check', '--config', config, '--identity', identity).stdout).toContain(`${id} can start`);
+  writeFileSync(config, 'threshold: [');
+  expect(run('check', '--home', home)).toMatchObject({ status: 2, stderr: expect.stringContaining('RELAY_CONFIG') });
+});
+
+it('a running relay loads no code for key shares, Raft or the store', async () => {
+  const home = await makeHome();
+  const coverage = join(home, 'coverage');
+  const { child, logged, closed } = await start(home, { NODE_V8_COVERAGE: coverage });
+  child.kill('SIGHUP');
+  await logged('reloaded');
+  expect(run('--home', home)).toMatchObject({ status: 1, stderr: expect.stringContaining('LISTEN_FAILED') });
+  child.kill('SIGTERM');
+  expect(await closed).toEqual([0, null]);
+  const loaded = readdirSync(coverage)
+    .map((file) => readFileSync(join(coverage, file), 'utf8'))
+    .join();
+  const ours = new Set(loaded.match(/(?<=\/packages\/)[\w-]+(?=\/dist\/(?!log\/))/g));
+  expect([...ours].sort()).toEqual([
+    'cli',
+    'console',
+    'dial',
+    'port-guard',
+    'privval',
+    'relay',
+    'runtime',
+    'sign-state',
+  ]);
+  expect(loaded.match(/node_modules\/(@grpc|\w*sodium|age-)|\/test-node\//g)).toBeNull();
+});
+
+it('the watchdog ends a frozen relay, and none that runs', async () => {
+  const { child, logged, closed } = await start(await makeHome());
+  // This line comes after more than twice the watchdog's time.
+  await logged('the node is not dialled');
+  child.kill('SIGSTOP');
+  expect(await closed).toEqual([null, 'SIGKILL']);
+  await logged('the watchdog has killed the relay');
+});
