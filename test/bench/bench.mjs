@@ -27,6 +27,7 @@ const MEASUREMENTS = {
   regions: { file: 'some-chains', run: 'regions' },
   'one-chain': { file: 'one-chain', run: 'oneChain', hasHorcrux: true, prepare: installReference },
   'first-blocks': { file: 'one-chain', run: 'firstBlocks' },
+  relay: { file: 'relay', run: 'relayed' },
   celestia: { file: 'some-chains', run: 'celestia' },
   busy: { file: 'overload', run: 'busyMachine' },
   flood: { file: 'overload', run: 'flood' },

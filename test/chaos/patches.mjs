@@ -33,6 +33,23 @@ const PATCHES = {
     'mark: mark && reportedMark(mark, true),',
     'mark: mark && reportedMark({ ...mark, height: mark.height + 1000000n, signBytes: undefined }, true),',
   ],
+  /** At every third height, by its name, its replies to a node are wrong. There are five kinds of lie. */
+  'wrong-replies': [
+    '/privval/dist/messages/reply-encoder.js',
+    'export function encodeReply(reply) {',
+    `let height = 0;
+    const turn = ['alpha', 'beta', 'gamma'].findIndex((name) => process.argv.some((word) => word.endsWith(name)));
+    export function encodeReply(reply) {
+      height = Number(reply.vote?.height ?? height);
+      const lies = [
+        { signature: Buffer.alloc(64, 1) },
+        { extensionSignature: undefined },
+        { extensionSignature: reply.signature },
+        { publicKey: Buffer.alloc(32, 1) },
+        reply.vote && { kind: 'refused', request: 'sign-vote', message: 'no' },
+      ];
+      if (height % 3 === turn) reply = { ...reply, ...lies[Math.floor(height / 3) % 5] };`,
+  ],
   /** No lie: it tells its closing only when it has three others. */
   'last-closing': [
     '/cosigner/dist/epochs/ceremony/closer.js',

@@ -16,6 +16,7 @@ import { Oracle } from './oracle.mjs';
 import { planPeer, runPeer } from './peer-target.mjs';
 import { unfoundFaults } from './planted.mjs';
 import { planRaw, RAW_TARGETS, runRaw } from './raw-targets.mjs';
+import { runRelay } from './relay-target.mjs';
 import { runRpc } from './rpc-target.mjs';
 import { Sizes } from './sizes.mjs';
 import { Target } from './target.mjs';
@@ -35,6 +36,7 @@ const TARGETS = {
   ...Object.fromEntries(GRPC_TARGETS.map((name) => [name, { plan: planGrpc, run: runGrpc, signs: true }])),
   peer: { plan: planPeer, run: (target, plan, _chainId, goesOn) => runPeer(target, plan, cluster, goesOn) },
   cosigner: { run: (target) => runCosigner(target, minutes * 60_000) },
+  relay: { run: (target, _plan, chainId) => runRelay(target, chainId, minutes) },
   rpc: { run: (target, _plan, _chainId, goesOn) => runRpc(target, goesOn), reads: true },
   backup: { run: (target, _plan, _chainId, goesOn) => runBackup(target, cluster, goesOn), reads: true },
   http: { plan: planHttp, run: (target, _plan, _chainId, goesOn) => runHttp(target, cluster, goesOn) },
@@ -93,16 +95,16 @@ async function run() {
   await sleep(1000);
   const sizes = new Sizes(new Map(cluster.processes));
   const endMs = performance.now() + minutes * 60_000;
-  // The liar's cluster starts and ends later. Nodes that left before it would raise the alarm for silence.
-  let isLying = names.includes('cosigner');
-  const goesOn = () => (performance.now() < endMs || isLying) && sizes.alive;
+  // The liar's cluster and the relay start and end later. Nodes that left before them would raise the alarm for silence.
+  const late = new Set(names.filter((name) => ['cosigner', 'relay'].includes(name)));
+  const goesOn = () => (performance.now() < endMs || late.size > 0) && sizes.alive;
   const targets = names.map((name) => {
     const chainId = `fuzz-${name}`;
     return new Target(name, seed, TARGETS[name].signs ? new Oracle(chainId, publicKeyOf(cluster, chainId)) : undefined);
   });
   const runs = targets.map(async (target) => {
     await runTarget(target, goesOn);
-    if (target.name === 'cosigner') isLying = false;
+    late.delete(target.name);
   });
   await Promise.all([sizes.watch(goesOn), ...runs]);
   await sizes.quiet();

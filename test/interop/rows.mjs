@@ -4,6 +4,7 @@
 import { isInstalled, Lab } from '../certs/lab.mjs';
 import { install } from '../support/chain/nodes.mjs';
 import { dialled, noise, served } from '../support/chain/served-row.mjs';
+import { buildRelease } from '../support/releases.mjs';
 import { byOpenssl, byQuorumsign } from './certificates.mjs';
 import { changed } from './changed-row.mjs';
 import { control } from './control-row.mjs';
@@ -14,10 +15,13 @@ import { installAge, mishaps } from './mishaps-row.mjs';
 import { outage } from './outage-row.mjs';
 import { catchUp, fasterBlocks } from './pace-rows.mjs';
 import { recovery } from './recovery-row.mjs';
+import { relayed, relayedLiar, relayedMove, relayedRotation } from './relay-rows.mjs';
 import { rotation } from './rotation-row.mjs';
 import { stranger } from './stranger-row.mjs';
 
 const LIMIT_MS = 240_000;
+const RELEASE_0_3 = 'bd15f6e1';
+const REFERENCE = 'priv_val_server 0.38.25';
 const ENABLED_FROM = '2';
 const SOME_PEER_ID = '12D3KooWDmdVvuxt6Y9bCyeqKb8cZVdJM1K3JAi3vcqUSP5endVV';
 
@@ -117,6 +121,20 @@ function blocks(version) {
   };
 }
 
+/** `needs` installs a further program, which `run` gets. */
+function relay(version, note, run, needs = undefined) {
+  return {
+    ...chain(version, 'relay', note),
+    lacking: () => needs?.().reason,
+    run: (each) => run(each, needs?.().program),
+  };
+}
+
+function relayFilled(version, genesis) {
+  const run = (each, appProgram) => relayed({ ...each, genesis, appProgram, check: extensionsFilled });
+  return relay(version, 'filled extensions', run, () => install(`e2e application ${version}`));
+}
+
 function acceptance(transport) {
   return {
     ...chain('0.34.24', transport, 'tm-signer-harness'),
@@ -157,6 +175,24 @@ export const ROWS = [
   chain('1.0.1', 'tcp'),
   chain('1.0.1', 'tcp', 'empty extensions', { genesis: featureExtensions, check: extensionsEnabled }),
   filled('1.0.1', featureExtensions),
+  ...['0.34.33', '0.37.18', '0.40.0'].map((version) => relay(version, '', relayed)),
+  relayFilled('0.38.25', abciExtensions),
+  relayFilled('1.0.1', featureExtensions),
+  relay(
+    '0.38.25',
+    'cosigners of 0.3.0',
+    (each, old) => relayed({ ...each, command: [old] }),
+    () => buildRelease(RELEASE_0_3),
+  ),
+  relay('0.38.25', 'liars', (each) => relayedLiar({ ...each, genesis: abciExtensions })),
+  relay('0.38.25', 'new key by height', (each) => relayedRotation({ ...each, hasRpc: false })),
+  relay('0.38.25', 'new key by rpc', (each) => relayedRotation({ ...each, hasRpc: true })),
+  relay(
+    '0.38.25',
+    'standby and pause',
+    (each, signer) => relayedMove({ ...each, signer }),
+    () => install(REFERENCE),
+  ),
   ...['0.34.33', '0.38.25', '0.40.0', '1.0.1'].map(blocks),
   {
     name: '0.38.25 control of missed',

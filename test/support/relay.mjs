@@ -16,6 +16,7 @@ export class RelayProcess {
   child;
   starts = 0;
   #isStopped = false;
+  #kill = () => this.child?.kill('SIGKILL');
 
   /** Its log is `HOME.log`. `host`: where the cosigners reach it. */
   static async create({ home, chainId, node, host = '127.0.0.1' }) {
@@ -37,14 +38,19 @@ export class RelayProcess {
     this.address = `tcp://${id}@${chain.listen}`;
   }
 
-  /** Writes relay.yaml, and starts. */
+  /** Starts for the cosigners of a cluster. */
   async serve(cluster, threshold = 2) {
     const cosigners = await Promise.all(
       cluster.names.map(async (name) => ({ name, id: secretConnectionIdOf(await identityOf(cluster, name)) })),
     );
+    this.admit(cosigners, threshold);
+  }
+
+  /** Writes relay.yaml, and starts. */
+  admit(cosigners, threshold = 2) {
     const config = { threshold, cosigners, chains: [this.chain], http: this.http };
     writeFileSync(join(this.home, 'relay.yaml'), JSON.stringify(config));
-    process.once('exit', () => this.child?.kill('SIGKILL'));
+    process.once('exit', this.#kill);
     this.#start();
   }
 
@@ -61,7 +67,8 @@ export class RelayProcess {
 
   async stop() {
     this.#isStopped = true;
-    if (this.child?.kill('SIGKILL')) await once(this.child, 'exit');
+    process.off('exit', this.#kill);
+    if (this.#kill()) await once(this.child, 'exit');
   }
 
   #start() {
@@ -78,6 +85,6 @@ export class RelayProcess {
 }
 
 /** The seed with which a cosigner dials. */
-export function identityOf(cluster, name) {
+function identityOf(cluster, name) {
   return readNodeIdentity(homePaths(cluster.home(name)).nodeIdentity);
 }

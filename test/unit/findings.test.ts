@@ -279,3 +279,32 @@ describe('the page', () => {
     expect(text).not.toMatch(/[^\P{C}\n]|\nCluster/u);
   });
 });
+
+describe('a relay', () => {
+  const address = `tcp://${'a'.repeat(40)}@node:1`;
+  const saying = (relay: string, ...more: ConsoleChain['nodes']) =>
+    withChains({
+      ...PLAIN,
+      nodes: [{ address, relay, connected: relay === 'asked', standby: relay === 'spare' }, ...more],
+    });
+  const sentry = { address: 'tcp://sentry:1', connected: true };
+
+  it('is shown with the cosigner that it asks', () => {
+    const { text, page, codes } = shown(saying('asked'), { others: agreeing(saying('spare')) });
+    for (const each of [text, page]) expect(each).toContain('served by alpha through a relay (standby: beta, gamma)');
+    expect(codes).toEqual([]);
+  });
+
+  it('that is away is told from a node that is away', () => {
+    expect(shown(saying('away', sentry)).codes).toEqual(['relay-away']);
+    expect(shown(saying('node-away', sentry)).codes).toEqual(['node-away']);
+    expect(shown(saying('away')).text).toContain('Start the relay');
+    expect(shown(saying('node-away')).text).toContain('Start the node');
+    expect(shown(saying('node-away')).text).toContain('its relay runs, but cannot reach the node');
+  });
+
+  it('that one cosigner does not reach is a warning', () => {
+    const { codes, headline } = shown(saying('away'), { others: agreeing(saying('spare')) });
+    expect([codes, headline]).toEqual([['relay-away'], expect.stringContaining('has no connection with alpha')]);
+  });
+});

@@ -3,12 +3,14 @@
  * `bin.ts`, and so does a mistyped one, which gets the usual message there.
  */
 
+import { createRequire } from 'node:module';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { setFlagsFromString } from 'node:v8';
 import { createLogger, logOutput, withoutBlocking } from '@quorumsign/daemon/log';
-import { RelayError, type RelayFiles, relayFiles, runRelay } from '@quorumsign/relay';
+import type { RelayFiles } from '@quorumsign/relay';
 import { EXIT_FAILED, EXIT_OK, EXIT_USAGE, type ExitCode } from './exit-code.js';
 import { VERSION } from './version.js';
 
@@ -16,7 +18,8 @@ import { VERSION } from './version.js';
 const LAST_LOG_MS_MAX = 200;
 
 interface Start {
-  readonly files: RelayFiles;
+  readonly given: Partial<RelayFiles>;
+  readonly home: string;
   readonly level: string;
   readonly format: string;
 }
@@ -37,30 +40,39 @@ function readCommandLine(): Start | undefined {
     } = values;
     const isKnown = ['debug', 'info', 'warn', 'error'].includes(level) && ['json', 'text'].includes(format);
     if (positionals.join(' ') !== 'relay' || home === '' || !isKnown) return undefined;
-    return { files: relayFiles(values, () => home ?? join(homedir(), '.quorumsign')), level, format };
+    const needsHome = values.config === undefined || values.identity === undefined;
+    return { given: values, home: home ?? (needsHome ? join(homedir(), '.quorumsign') : ''), level, format };
   } catch {
     return undefined; // An unknown flag, or a user without a home directory.
   }
 }
 
-async function run({ files, level, format }: Start): Promise<ExitCode> {
+async function run({ given, home, level, format }: Start): Promise<ExitCode> {
+  // A relay makes little garbage. The young heap would still grow to a cosigner's 16 MiB.
+  setFlagsFromString('--semi-space-growth-factor=1');
+  // As in the launcher, `require` is the quicker way to read many modules.
+  if (process.features.require_module) createRequire(import.meta.url)('@quorumsign/relay');
+  const { RelayError, relayFiles, runRelay } = await import('@quorumsign/relay');
   // A reader of the log that has gone must not end the relay.
   process.stderr.on('error', () => {});
   const log = logOutput(() => withoutBlocking(process.stderr));
   try {
-    await runRelay(files, {
-      version: VERSION,
-      logger: createLogger({ level, format, base: {} }, log),
-      stopRequested: () =>
-        new Promise((resolve) => {
-          // A second signal finds no handler, and ends the process at once.
-          process.once('SIGTERM', resolve).once('SIGINT', resolve);
-        }),
-      onHangup: (callback) => {
-        process.on('SIGHUP', callback);
-        return () => process.off('SIGHUP', callback);
+    await runRelay(
+      relayFiles(given, () => home),
+      {
+        version: VERSION,
+        logger: createLogger({ level, format, base: {} }, log),
+        stopRequested: () =>
+          new Promise((resolve) => {
+            // A second signal finds no handler, and ends the process at once.
+            process.once('SIGTERM', resolve).once('SIGINT', resolve);
+          }),
+        onHangup: (callback) => {
+          process.on('SIGHUP', callback);
+          return () => process.off('SIGHUP', callback);
+        },
       },
-    });
+    );
     return EXIT_OK;
   } catch (error) {
     if (!(error instanceof RelayError)) throw error;

@@ -38,6 +38,14 @@ const refused = (...of: Parameters<typeof request>): HistoryEvent => ({
   reason: 'height-regression: last signed height 900',
 });
 
+it('explain says that a relay has asked several cosigners, and whose logs show an absent one', () => {
+  const node = `tcp://${'a'.repeat(40)}@one:1`;
+  const reports = ['beta', 'gamma'].map((name) => by(name, entry(0, signed({ node }))));
+  expect(storyOf(12n, reports).verdicts.join()).toContain('asked beta and gamma for the same precommit');
+  expect(storyOf(12n, reports.slice(1)).verdicts.join()).not.toContain('relay');
+  expect(storyOf(13n, reports).verdicts.join()).toContain('the relay was away');
+});
+
 it.each([
   { name: 'the same node, a minute later', seconds: 60, node: 'tcp://one:1' },
   { name: 'a new node, a day later', seconds: 86_400, node: 'tcp://two:1' },

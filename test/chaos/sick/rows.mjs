@@ -33,6 +33,8 @@ const CHOICES = {
 };
 /** A shorter fault has no blocks after its onset. */
 const SECONDS_MIN = 8;
+/** More are split into rows, which can run side by side. */
+const ROW_STRIKES_MAX = 50;
 const STRIKE_MS_MAX = 60_000;
 
 export const needsPatch = ({ fault, also = undefined }) => [fault, also?.fault].includes('no-answers');
@@ -89,16 +91,20 @@ export function readOptions(args) {
 
 /** Only a relay and blocks of a second have a goal. The other rows are for comparison. */
 function strikeRows(strikes, { hasRelay, blockMs }) {
+  const length = Math.ceil(strikes / ROW_STRIKES_MAX);
+  const parts = Array.from({ length }, (_, at) => Math.min(ROW_STRIKES_MAX, strikes - at * ROW_STRIKES_MAX));
   return Object.entries(STRIKES)
     .filter(([name]) => hasRelay || !name.startsWith('relay'))
-    .map(([name, each]) => ({
-      name,
-      event: each.event,
-      strikes,
-      forMs: strikes * STRIKE_MS_MAX,
-      isLeadApart: false,
-      mayMiss: 'mayMiss' in each || !hasRelay || blockMs < 1000,
-    }));
+    .flatMap(([name, each]) =>
+      parts.map((part) => ({
+        name,
+        event: each.event,
+        strikes: part,
+        forMs: part * STRIKE_MS_MAX,
+        isLeadApart: false,
+        mayMiss: 'mayMiss' in each || !hasRelay || blockMs < 1000,
+      })),
+    );
 }
 
 /** The lead follows the node, so `leader` and `serving` are one machine unless a row moves them apart. */

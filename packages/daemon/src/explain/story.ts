@@ -1,6 +1,7 @@
 /** Explains the events at a height from the histories of the cosigners. The functions are pure. */
 
 import { type HistoryEntry, isRequest, type RequestEvent } from '@quorumsign/history';
+import { pinnedIdOf } from '@quorumsign/runtime/internal';
 import { equalExceptTimestamp, tryParseSignBytes } from '@quorumsign/sign-state';
 import type { HeightReport } from '../history/questions.js';
 import { type Known, unaskedVerdict } from './unasked.js';
@@ -43,11 +44,21 @@ export function storyOf(height: bigint, reports: readonly HeightReport[], known:
     verdicts: [
       ...(wanted.length === 0 ? [unaskedVerdict(height, reports, known)] : []),
       ...votes.map((asked) => verdictOf(asked, seen)),
+      ...votes.flatMap(relayWords),
       ...silent,
       ...advice.filter((each) => !isDecided || each !== LOST_LATER),
     ],
     lines: seen.filter((entry) => !isRequest(entry) || BigInt(entry.height) === height).map(lineOf),
   };
+}
+
+/** A relay turns to the others only for a reason, and a dead cosigner has no history that shows it. */
+function relayWords(asked: readonly Request[]): string[] {
+  return [...new Set(asked.flatMap(({ node }) => pinnedIdOf(node) ?? []))].flatMap((id) => {
+    const names = new Set(asked.filter(({ node }) => pinnedIdOf(node) === id).map(({ cosigner }) => cosigner));
+    if (names.size < 2) return [];
+    return `the relay ${id} asked ${[...names].join(' and ')} for the same ${asked[0]?.step}: its first choice was late, gone, or gave no valid signature. Its metrics have the whole time that the node waited`;
+  });
 }
 
 function gapsOf({ cosigner, entries, problem, former }: HeightReport): string[] {

@@ -1,6 +1,7 @@
 /** On a quick chain, signatures that each take well under a second can still lose every block. Pure. */
 
 import { isRequest } from '@quorumsign/history';
+import { pinnedIdOf } from '@quorumsign/runtime/internal';
 import type { BlockReport } from '../chain/block-question.js';
 import type { HeightReport } from '../history/questions.js';
 
@@ -22,7 +23,15 @@ export function tooSlowFor(
   const beginMs = (wanted: bigint): number => Math.min(...at(wanted).map((vote) => Date.parse(vote.at) - vote.ms));
   const gapsMs = [beginMs(height) - beginMs(height - 1n), beginMs(height + 1n) - beginMs(height)];
   const blockMs = Math.min(...gapsMs.filter((ms) => ms > 0));
-  const signed = at(height).filter((vote) => vote.kind === 'signed' && vote.round === (round ?? vote.round));
+  const all = at(height).filter((vote) => vote.kind === 'signed' && vote.round === (round ?? vote.round));
+  // A relay may ask several cosigners for one vote, and waits only for the quickest.
+  const signed = all
+    .toSorted((a, b) => a.ms - b.ms)
+    .filter(
+      (vote, index, sorted) =>
+        pinnedIdOf(vote.node) === undefined ||
+        index === sorted.findIndex(({ node, step }) => node === vote.node && step === vote.step),
+    );
   const waitOf = (node: string): number => signed.reduce((sum, vote) => sum + (vote.node === node ? vote.ms : 0), 0);
   const [quickest] = signed.toSorted((a, b) => waitOf(a.node) - waitOf(b.node));
   if (quickest === undefined || !Number.isFinite(blockMs)) return undefined;

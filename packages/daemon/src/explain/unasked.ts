@@ -2,6 +2,7 @@
 
 import { type HistoryEntry, isRequest, type RequestEvent } from '@quorumsign/history';
 import { shellWord } from '@quorumsign/home';
+import { pinnedIdOf } from '@quorumsign/runtime/internal';
 import type { BlockReport } from '../chain/block-question.js';
 import type { HeightReport } from '../history/questions.js';
 
@@ -10,6 +11,8 @@ const RETRY_MS_MAX = 15_000;
 /** The history has no connections of nodes. */
 const SEE_LOGS =
   'If the logs of the cosigners say "lost the connection to the node" or "cannot reach the node" at that time, it was stopped or cut off. Otherwise see its own log';
+const SEE_RELAY_LOGS =
+  'If the logs of the cosigners say "cannot reach the relay" at that time, the relay was away. If the log of the relay says "cannot reach the node", the node was. Otherwise see the log of the node';
 
 type Request = HistoryEntry & RequestEvent;
 
@@ -35,7 +38,7 @@ export function unaskedVerdict(height: bigint, reports: readonly HeightReport[],
     `no node asked for height ${height}${near === '' ? ' or its neighbours' : `, but ${near}`}`,
     ...(mayBeAhead ? ['Perhaps the chain is not there yet'] : []),
     ...(last === undefined ? ['The history may not reach back so far (quorumsign history)'] : []),
-    ...(mayBeMissed(known) && !isHalted ? [SEE_LOGS] : []),
+    ...(mayBeMissed(known) && !isHalted ? [pinnedIdOf((last ?? next)?.node ?? '') ? SEE_RELAY_LOGS : SEE_LOGS] : []),
   ].join('. ');
 }
 
