@@ -112,8 +112,16 @@ export function relayedMove({ signer, ...chain }) {
     await move.signedByOther('the old signer, while the cluster stands by');
     await handOver();
 
-    writeFileSync(state, JSON.parse(await cluster.must('gamma', 'pause', net.chainId, '-o', 'json')).state.cometbft);
-    net.launch('signer', signer, ...args);
+    const paused = JSON.parse(await cluster.must('gamma', 'pause', net.chainId, '-o', 'json')).state.cometbft;
+    writeFileSync(state, paused);
+    // After 3 s in the node's queue it dials again without closing, and each dead connection costs the node 5 s.
+    for (let starts = 1; ; starts++) {
+      net.launch('signer', signer, ...args);
+      await sleep(2500);
+      if (readFileSync(state, 'utf8') !== paused) break;
+      ok(starts < 10, 'the old signer does not get the node');
+      await net.end('signer');
+    }
     await move.untilSigned();
     await move.signedByOther('the old signer, while the cluster is paused');
     equal((await relay.status()).state, 'other-signer');

@@ -125,6 +125,7 @@ function blocks(version) {
 function relay(version, note, run, needs = undefined) {
   return {
     ...chain(version, 'relay', note),
+    limitMs: 2 * LIMIT_MS,
     lacking: () => needs?.().reason,
     run: (each) => run(each, needs?.().program),
   };

@@ -3,7 +3,7 @@ export { FLOOR_ROUND } from './chain-table.js';
 export { causeWords, type Finding, findingText, hiderAmong, type Problem, sentences } from './findings.js';
 export { mayStop, restartRank, type StopVerdict } from './may-stop.js';
 export { groupBy } from './names.js';
-export { isServed, nodeLine, relayState } from './node-view.js';
+export { isServed, nodeLine, RELAY_WORDS, relayState } from './node-view.js';
 export { keepsUp } from './on-chain.js';
 export { ailmentWords } from './sick.js';
 export { MISSED_IN_A_ROW_MIN, partStandby } from './sight-view.js';

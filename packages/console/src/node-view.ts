@@ -7,7 +7,7 @@ import { ageInWords } from './time-words.js';
 export type SeenNode = NodeJson & { readonly cosigner: string };
 
 /** By what a relay says. Any note outranks `away`, which may be one cosigner's own trouble. */
-const RELAY_WORDS: ReadonlyMap<string, string> = new Map([
+export const RELAY_WORDS: ReadonlyMap<string, string> = new Map([
   ['node-away', 'its relay runs, but cannot reach the node'],
   ['other-signer', 'its relay runs, but the node uses another signer'],
   ['waiting', 'its relay waits for more cosigners to name the key'],

@@ -8,6 +8,7 @@
  */
 
 import type { NodeJson, OnChain, Progress, SilenceCause, Unsigned } from '@quorumsign/console';
+import { RELAY_WORDS, relayState } from '@quorumsign/console/internal';
 import { compareHrs, formatHrs, type Hrs, STEP_NUMBER, type Step } from '@quorumsign/sign-state';
 import { GAPS_MAX } from './request-record.js';
 
@@ -174,6 +175,13 @@ function causeOf(facts: ChainFacts, failing: Failing | undefined): Omit<Verdict,
   if (unread !== undefined)
     return { cause: 'refused', why: `A request of ${unread.address} could not be read: ${unread.error}` };
   if (unservedMs > 0) {
+    // A relay says how it stands now. The last failure of its link may be long over.
+    const relay = relayState(heard.flatMap(({ nodes }) => nodes));
+    const words = RELAY_WORDS.get(relay ?? '');
+    if (words !== undefined) {
+      const whom = relay === 'away' || relay === 'waiting' ? 'relay' : 'node';
+      return { cause: 'no-node', why: `No node is connected: ${words}. See whether the ${whom} runs, and its log` };
+    }
     const last = broken[0] === undefined ? '' : ` ${broken[0].address}: ${sentence(broken[0].error)}`;
     return { cause: 'no-node', why: `No node is connected.${last} See whether the node runs, and its log` };
   }
