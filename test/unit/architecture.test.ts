@@ -10,6 +10,7 @@ const PURE = [
   'packages/sign-state/src',
   'packages/raft-ts/src',
   'packages/port-guard/src',
+  'packages/relay/src/core',
   'packages/cluster-file/src/plan',
   'packages/cluster-file/src/recover/plan',
   'packages/cosigner/src/core',
@@ -26,7 +27,7 @@ const PURE = [
 const LAYERS = [
   ['runtime', 'frost', 'sign-state', 'raft-ts', 'store', 'pki', 'grpc-guard', 'port-guard', 'dial', 'history'],
   ['keystore', 'peer', 'privval', 'console', 'redis', 'chain-watch', 'cosmos-sdk'],
-  ['cosigner', 'privval-conformance', 'chaos'],
+  ['cosigner', 'privval-conformance', 'chaos', 'relay'],
   ['home'],
   ['daemon', 'cluster-file'],
   ['cli', 'simulator'],
@@ -236,11 +237,11 @@ describe('a store', () => {
 describe('a running signer', () => {
   it('does not load the code for cluster.yaml', () => {
     const product = ['home', 'daemon', 'cli', 'cosigner'].flatMap((folder) => sources(`packages/${folder}/src`));
-    const isLazy = (file: string) => /home\/src\/apply\/|commands\/cluster\/(?!define)/.test(file);
+    const isLazy = (file: string) => /home\/src\/(apply|channel)\/|commands\/cluster\/(?!define|file-here)/.test(file);
     for (const file of product.filter((each) => !isLazy(each))) {
       const text = readFileSync(file, 'utf8').replace(/^import type .*/gm, '');
       for (const [, imported = ''] of text.matchAll(/(?:from|import) '([^']+)'/g)) {
-        expect(imported, file).not.toMatch(/^@quorumsign\/(cluster-file|home\/apply)/);
+        expect(imported, file).not.toMatch(/^@quorumsign\/(cluster-file|home\/(apply|channel))/);
         expect(imported.startsWith('.') && isLazy(join(file, '..', imported)), `${file}: ${imported}`).toBe(false);
       }
     }

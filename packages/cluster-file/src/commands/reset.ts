@@ -1,8 +1,8 @@
 /** `state reset` for the whole cluster. It needs each cosigner stopped, so they take turns, and other chains sign on. */
 
 import { type AskedStatus, mayStop } from '@quorumsign/console/internal';
-import { assertStartsAgain, LOOK_MS, WAIT_MS_MAX } from '../apply/perform.js';
 import type { Session } from '../apply/session.js';
+import { assertStartsAgain, LOOK_MS, WAIT_MS_MAX } from '../apply/starts.js';
 import { refused } from '../context.js';
 import { serviceOf } from '../file/schema.js';
 import { SERVICE } from '../machines/service.js';

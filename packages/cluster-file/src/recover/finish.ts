@@ -3,8 +3,8 @@
 import { shellWord } from '@quorumsign/home';
 import { applyFile } from '../apply/apply.js';
 import { fetchNewBackups } from '../apply/backups.js';
-import { LOOK_MS, WAIT_MS_MAX } from '../apply/perform.js';
 import type { Session } from '../apply/session.js';
+import { LOOK_MS, WAIT_MS_MAX } from '../apply/starts.js';
 import { messageOf, refused } from '../context.js';
 import { isComplete, planText } from '../plan/text.js';
 import type { Plan, Step } from '../plan/types.js';
@@ -21,6 +21,7 @@ const FOR_MEMBERS: readonly Step['kind'][] = [
   'accept',
   'start',
   'approve',
+  'withdraw',
   'wait',
   'backup',
 ];

@@ -7,8 +7,8 @@
 
 import { shellWord } from '@quorumsign/home';
 import { plannerDeps } from '@quorumsign/home/internal';
-import { LOOK_MS } from '../apply/perform.js';
 import type { Session } from '../apply/session.js';
+import { LOOK_MS } from '../apply/starts.js';
 import type { ForwardRequest } from '../commands/request.js';
 import { refused } from '../context.js';
 import { ignoreSecrets } from '../file/git-ignore.js';
