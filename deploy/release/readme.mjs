@@ -13,7 +13,8 @@ To install it for all users, unpack it in /opt as root. Then make two links:
     ln -sfn /opt/quorumsign/bin/quorumsign /usr/bin/quorumsign
 
 quorumsign.service is the unit for systemd. How to use it is in the repository:
-docs/operation/installing-as-a-service.md. LICENSE is the license of Quorumsign.
+docs/operation/installing-as-a-service.md. quorumsign-relay.service is that of a relay:
+docs/operation/a-relay.md. LICENSE is the license of Quorumsign.
 Those of the packages in program/node_modules are in their directories.
 `;
 }

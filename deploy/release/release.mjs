@@ -76,6 +76,7 @@ function release({ commit, source, installed, programFor, layers, debian }) {
     mkdirSync(join(own, 'bin'));
     copy(join(source, 'deploy/release/quorumsign.sh'), 'bin/quorumsign');
     copy(join(source, 'deploy/systemd/quorumsign.service'), 'quorumsign.service');
+    copy(join(source, 'deploy/systemd/quorumsign-relay.service'), 'quorumsign-relay.service');
     copy(join(source, 'LICENSE'), 'LICENSE');
     const node = pinnedNode(platform);
     mkdirSync(join(own, 'node'));

@@ -1,7 +1,7 @@
 // Archives with the layout of a release, from a tree that is built already. That takes seconds, and
 // can give the program another version.
 
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, cpSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { isNeeded } from '../../deploy/release/program.mjs';
 import { PLATFORM } from '../../deploy/release/system.mjs';
@@ -25,7 +25,7 @@ export function packTree(state, tree, version) {
   run(work, 'tar', '-xf', 'program.tar', '-C', dirname(place('program/packages')));
   writeFileSync(place('program/packages/cli/dist/version.js'), `export const VERSION = '${version}';\n`);
   copyFileSync(join(tree, 'deploy/release/quorumsign.sh'), place('bin/quorumsign'));
-  copyFileSync(join(tree, 'deploy/systemd/quorumsign.service'), place('quorumsign.service'));
+  cpSync(join(tree, 'deploy/systemd'), join(work, name), { recursive: true });
   copyFileSync(process.execPath, place('node/node'));
   run(work, 'tar', '--mode=u=rwX,go=rX', '-I', 'gzip -1', '-cf', `${name}.tar.gz`, name);
   return join(work, `${name}.tar.gz`);

@@ -14,6 +14,7 @@ import { blocksOf } from '../support/pages.mjs';
 import { packTree } from './archives.mjs';
 import { OWN_ADDRESS, until } from './hosts.mjs';
 import { Operator } from './operator.mjs';
+import { RELAY_ROWS } from './relay.mjs';
 import { rented } from './rented.mjs';
 import { worstDay } from './worst-day.mjs';
 
@@ -215,6 +216,7 @@ export const ROWS = [
   { what: 'add twenty chains', play: addTwenty, goal: [1, 1] },
   { what: 'restarts: a killed run, then two at once', play: killed },
   { what: 'two administrators at once', play: twoAdministrators },
+  ...RELAY_ROWS,
   { what: 'take over and upgrade a cluster of 0.2.0', play: takeOver, hasNoChain: true },
   { what: 'rented machines: odd logins and secrets', play: rented, hasNoChain: true },
 ];

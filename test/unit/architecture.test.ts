@@ -13,6 +13,7 @@ const PURE = [
   'packages/relay/src/core',
   'packages/cluster-file/src/plan',
   'packages/cluster-file/src/recover/plan',
+  'packages/cluster-file/src/relays/plan',
   'packages/cosigner/src/core',
   'packages/cosigner/src/epochs',
   'packages/cosigner/src/recovery',

@@ -12,7 +12,7 @@ import { NO_ANSWER } from './machines/machine.js';
 import type { Observed, Seen } from './plan/types.js';
 
 const word = z.string().regex(/^[\w-]{1,32}$/);
-const probeSchema = z.object({
+export const probeSchema = z.object({
   id: z.string().max(64),
   linked: z.string().max(255),
   seconds: z.int().min(0),
@@ -38,10 +38,21 @@ const NOTHING: HomeReport = {
   held: [],
 };
 
-/** @param only - no other machine is ever contacted. @throws HomeError `REFUSED` for an unknown name */
-export function hostsOf(context: ClusterContext, wanted: Wanted, only: readonly string[] = []): Host[] {
+/**
+ * @param only - no other machine is ever contacted
+ * @param relays - further names that `only` may have
+ * @throws HomeError `REFUSED` for an unknown name
+ */
+export function hostsOf(
+  context: ClusterContext,
+  wanted: Wanted,
+  only: readonly string[] = [],
+  relays: readonly string[] = [],
+): Host[] {
   const names = wanted.cosigners.map(({ name }) => name);
-  const unknown = only.find((name) => !names.includes(name));
+  const unknown = only.find((name) => !names.includes(name) && !relays.includes(name));
+  if (wanted.relays?.some(({ name }) => name === unknown))
+    throw refused(`--only: ${unknown} is a relay, and this command needs cosigners`);
   if (unknown !== undefined) throw refused(`--only: the file has no ${unknown}. Its cosigners are ${names.join(', ')}`);
   return wanted.cosigners
     .filter(({ name }) => only.length === 0 || only.includes(name))

@@ -46,6 +46,8 @@ export interface Call {
 export function changes({ what }: Call): boolean {
   return ![
     'probe',
+    'relay-probe',
+    'keys show',
     'report',
     'knowledge',
     'leader show',
@@ -77,6 +79,8 @@ export class Lab {
     chains: [],
   };
   readonly calls: Call[] = [];
+  /** The machines without a cosigner. */
+  readonly others = new Map<string, (call: Call) => Promise<Outcome>>();
   /** All that the machines have answered, and all that the operator was told. */
   heard = '';
   told = '';
@@ -231,7 +235,7 @@ export class Lab {
       argv[0] === 'sh' ? argv[3] : argv.includes('part') ? JSON.parse(stdin).do : words.slice(0, 2).join(' ');
     const call = { machine, argv, stdin, what };
     this.calls.push(call);
-    const outcome = await this.between(call, () => answer(call));
+    const outcome = await this.between(call, () => (this.others.get(machine) ?? answer)(call));
     this.heard += outcome.stdout + outcome.stderr;
     return outcome;
   }

@@ -6,9 +6,10 @@ import { shellWord } from '@quorumsign/home';
 import { type ClusterContext, refused } from '../context.js';
 import { ignoreSecrets } from '../file/git-ignore.js';
 import { loadFile, withAddresses } from '../file/load.js';
-import { plan } from '../plan/plan.js';
 import { stepText } from '../plan/text.js';
-import type { Plan, Step } from '../plan/types.js';
+import { isRelayStep, type Plan, type Step } from '../plan/types.js';
+import { planWithRelays } from '../relays/plan/plan.js';
+import { Relays } from '../relays/relays.js';
 import { BACKUPS_MAX } from './backups.js';
 import { perform } from './perform.js';
 import { Session } from './session.js';
@@ -39,7 +40,7 @@ export async function planFile(context: ClusterContext, request: PlanRequest): P
 
 /** @returns the steps that were taken, and what is left. @throws HomeError, KeystoreError, PkiError, MachineError */
 export async function applyFile(context: ClusterContext, request: ApplyRequest): Promise<Plan> {
-  const { session, planNow } = await begin(context, request);
+  const { session, relays, look, planNow } = await begin(context, request);
   const { offline, backups, chains } = session.wanted;
   await ignoreSecrets(context, request.file, [offline, backups, ...chains.map(({ keyFile }) => keyFile)]);
   const approved = new Set<string>();
@@ -48,12 +49,12 @@ export async function applyFile(context: ClusterContext, request: ApplyRequest):
   const tried = new Set<string>();
   let waiting: { readonly sinceMs: number; readonly text: string } | undefined;
   try {
-    for (let round = 0; round < ROUNDS_MAX; round++, await session.look()) {
+    for (let round = 0; round < ROUNDS_MAX; round++, await look()) {
       const next = planNow();
       const [first] = next.steps;
       if (first === undefined) return { ...next, steps: done, notes: [...next.notes, ...closingNotes(session)] };
       const steps = firstSteps(next.steps);
-      assertProgress(steps, done);
+      if (!isRelayStep(first)) assertProgress(steps, done);
       const isNew = steps.some((step) => !approved.has(stepText(step)));
       const mustAsk = isNew && first.kind !== 'wait' && (first.kind !== 'backup' || approved.size === 0);
       if (mustAsk) {
@@ -61,7 +62,10 @@ export async function applyFile(context: ClusterContext, request: ApplyRequest):
         for (const step of next.steps) approved.add(stepText(step));
       }
       // The operator may have thought for an hour, and another run may have worked until the lock.
-      if ((approved.size > 0 && (await session.lock())) || mustAsk) continue;
+      if ((approved.size > 0 && (await session.lock())) || mustAsk) {
+        relays.forget();
+        continue;
+      }
       // The trial takes seconds, so another look decides on the stop.
       if (first.kind === 'restart' && !tried.has(first.name)) {
         await assertStartsAgain(session, first.name);
@@ -82,8 +86,7 @@ export async function applyFile(context: ClusterContext, request: ApplyRequest):
       }
       waiting = undefined;
       tried.clear();
-      await take(session, steps);
-      done.push(...steps);
+      if (await take(session, relays, steps)) done.push(...steps);
     }
     throw refused('The machines keep changing. See quorumsign status, and run this again');
   } finally {
@@ -94,18 +97,26 @@ export async function applyFile(context: ClusterContext, request: ApplyRequest):
 async function begin(
   context: ClusterContext,
   { file, only, renewCertificates }: PlanRequest,
-): Promise<{ session: Session; planNow(): Plan }> {
-  const session = new Session(context, await withAddresses(context, await loadFile(file)), only);
+): Promise<{ session: Session; relays: Relays; look(): Promise<void>; planNow(): Plan }> {
+  const wanted = await withAddresses(context, await loadFile(file));
+  const relayNames = wanted.relays?.map(({ name }) => name);
+  const session = new Session(context, wanted, only, relayNames);
+  const relays = new Relays(session, only);
+  const look = (): Promise<void> => session.look().then(() => relays.look());
   session.readsFitness = true;
   const stray = resolve(dirname(file), '~');
   if (existsSync(stray))
     context.tell(
       `!! ${stray} may have keys and backups: release 0.3.0 took ~ for a name. Move its content into your home directory, and remove it with rmdir ${shellWord(stray)}`,
     );
-  await session.look();
+  await look();
   const renew = renewCertificates ? session.observed.seen.flatMap(({ certificate }) => certificate ?? []) : [];
-  const planNow = (): Plan => plan(session.wanted, session.observed, { only, renew, nowMs: context.now().getTime() });
-  return { session, planNow };
+  const planNow = (): Plan =>
+    planWithRelays(
+      { wanted: session.wanted, observed: session.observed, relays: relays.observed },
+      { only, renew, nowMs: context.now().getTime() },
+    );
+  return { session, relays, look, planNow };
 }
 
 /** A large cluster could spare a second cosigner. But a release that never gets ready should cost only one. */
@@ -121,17 +132,20 @@ function firstSteps(steps: readonly Step[]): Step[] {
   return steps.slice(0, end < 0 ? undefined : end);
 }
 
-async function take(session: Session, steps: readonly Step[]): Promise<void> {
-  const width = Math.max(...session.hosts.map(({ name }) => name.length));
+/** @returns false if a relay's step has failed, which ends no run. Such a step comes alone */
+async function take(session: Session, relays: Relays, steps: readonly Step[]): Promise<boolean> {
+  const width = Math.max(...[...session.hosts, ...(session.wanted.relays ?? [])].map(({ name }) => name.length));
   const begun: Promise<void>[] = [];
   for (const step of steps) {
     session.context.tell(stepText(step, width));
+    if (isRelayStep(step)) return await relays.take(step);
     if (AT_ONCE.includes(step.kind)) begun.push(perform(session, step));
     else await perform(session, step);
   }
   // The leases are given back only when every step has ended.
   await Promise.allSettled(begun);
   await Promise.all(begun);
+  return true;
 }
 
 function assertProgress(steps: readonly Step[], done: readonly Step[]): void {

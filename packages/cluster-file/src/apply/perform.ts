@@ -1,4 +1,4 @@
-/** Takes one step of a plan. Whether it may be taken is for the planner to say. */
+/** Takes one step for the cosigners. Whether it may be taken is for the planner to say. */
 
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
@@ -22,7 +22,7 @@ import { activate } from './starts.js';
 export { LOOK_MS, WAIT_MS_MAX } from './starts.js';
 
 /** An archive has about 40 MB. */
-const UPLOAD_MS_MAX = 8 * 60_000;
+export const UPLOAD_MS_MAX = 8 * 60_000;
 
 /** @throws HomeError, KeystoreError, PkiError, MachineError */
 export async function perform(session: Session, step: Step): Promise<void> {
@@ -77,12 +77,17 @@ export async function perform(session: Session, step: Step): Promise<void> {
 
 async function install({ wanted }: Session, host: Host): Promise<void> {
   const { archive = '', name = '' } = releaseOf(wanted, host.entry) ?? {};
-  const stdin = await readFile(archive).catch((error: unknown) => {
+  await host.script('install', [name], { stdin: await readArchive(archive), timeoutMs: UPLOAD_MS_MAX });
+}
+
+/** @throws HomeError `REFUSED` */
+export async function readArchive(archive: string): Promise<Buffer> {
+  const content = await readFile(archive).catch((error: unknown) => {
     throw refused(`The release ${archive} cannot be read: ${fileProblem(error)}`);
   });
   const sums = join(dirname(archive), 'SHA256SUMS');
-  const line = `${createHash('sha256').update(stdin).digest('hex')}  ${basename(archive)}`;
+  const line = `${createHash('sha256').update(content).digest('hex')}  ${basename(archive)}`;
   if (existsSync(sums) && !(await readFile(sums, 'utf8')).includes(line))
     throw refused(`${archive} does not have the checksum in ${sums}. Copy both again`);
-  await host.script('install', [name], { stdin, timeoutMs: UPLOAD_MS_MAX });
+  return content;
 }

@@ -26,10 +26,15 @@ export class Session {
   readonly replacedSettings = new Map<string, Seen['settings']>();
   readonly #locked = new Set<string>();
 
-  constructor(context: ClusterContext, wanted: Wanted, only: readonly string[] | undefined) {
+  constructor(
+    context: ClusterContext,
+    wanted: Wanted,
+    only: readonly string[] | undefined,
+    relays?: readonly string[],
+  ) {
     this.context = context;
     this.wanted = wanted;
-    this.hosts = hostsOf(context, wanted, only);
+    this.hosts = hostsOf(context, wanted, only, relays);
     this.run = `${computer()}.${process.pid}.${Buffer.from(context.randomBytes(6)).toString('hex')}`;
   }
 

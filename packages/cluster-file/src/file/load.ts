@@ -37,6 +37,7 @@ export async function loadFile(path: string): Promise<Wanted> {
       home: entry.local ? beside(entry.home) : entry.home?.replace(HOME, '.'),
     })),
     chains: file.chains.map((chain) => ({ ...chain, keyFile: beside(chain.keyFile) })),
+    relays: file.relays?.map((entry) => ({ ...entry, release: beside(entry.release) })),
     // Named after the cluster, so that an older copy of the file in this directory finds it too.
     pin: await readPin(at(`${encodeURIComponent(file.cluster)}.ca.pem`)),
     hasCaKey: false,

@@ -11,6 +11,7 @@ import {
   typedNameProblem,
 } from '@quorumsign/home';
 import { z } from 'zod';
+import { entryProblems } from '../relays/plan/entry.js';
 
 /** The name that `npm run release` gives an archive. */
 export const ARCHIVE: RegExp = /(?:^|\/)(quorumsign-(\d+\.\d+\.\d+)-linux-(?:x64|arm64))\.tar\.gz$/;
@@ -43,6 +44,19 @@ const cosigner = z.strictObject({
   chains: z.record(chainIdText, chain.omit({ chainId: true }).partial()).optional(),
 });
 
+const relay = cosigner.pick({ name: true, sudo: true, release: true }).extend({
+  ssh: cosigner.shape.ssh.unwrap(),
+  http: argument.optional().describe('Where it serves its health and metrics'),
+  chains: z.array(
+    z.strictObject({
+      chainId: chainIdText,
+      address: peerAddress.describe('Where the cosigners dial the relay'),
+      listen: argument.optional().describe('Without it: the port of address, on every interface'),
+      node: argument.describe("The node's priv_validator_laddr, such as tcp://127.0.0.1:26669"),
+    }),
+  ),
+});
+
 const fields = z.strictObject({
   cluster: shape.cluster,
   threshold: shape.threshold,
@@ -56,13 +70,18 @@ const fields = z.strictObject({
     .min(1, 'give at least one chain')
     .max(CHAINS_MAX),
   settings: settings.optional(),
+  relays: z.array(relay).optional().describe("Each runs on a node's machine"),
   remove: z
-    .strictObject({ cosigners: z.array(cosignerName).optional(), chains: z.array(chainIdText).optional() })
+    .strictObject({
+      cosigners: z.array(cosignerName).optional(),
+      chains: z.array(chainIdText).optional(),
+      relays: z.array(cosignerName).optional(),
+    })
     .optional(),
 });
 
 export const clusterSchema = fields.superRefine((file, context) => {
-  const add = (path: (string | number)[], message: string | undefined): void => {
+  const add = (path: PropertyKey[], message: string | undefined): void => {
     if (message !== undefined) context.addIssue({ code: 'custom', path, message });
   };
   add(['threshold'], thresholdProblem(file.threshold, file.cosigners.length));
@@ -88,10 +107,19 @@ export const clusterSchema = fields.superRefine((file, context) => {
     if (ids.indexOf(chainId) < at || file.remove?.chains?.includes(chainId)) add(path, `the file has ${chainId} twice`);
     if (keyFile !== undefined && (key ?? keyOf) !== undefined) add(path, 'give only one of keyFile, key and keyOf');
   }
+  const entries = [...file.chains, ...file.cosigners.flatMap(({ chains = {} }) => Object.values(chains))];
+  const rest = {
+    chainIds: ids,
+    names: [...file.cosigners.map(({ name }) => name), ...leaving],
+    removed: file.remove?.relays ?? [],
+    nodes: entries.flatMap(({ nodes = [] }) => nodes.flatMap((node) => (node.kind === 'dial' ? node.address : []))),
+  };
+  for (const [path, message] of entryProblems(file.relays ?? [], rest)) add(['relays', ...path], message);
 });
 
 export type ClusterFile = z.input<typeof fields>;
 export type CosignerEntry = ClusterFile['cosigners'][number];
+export type RelayEntry = z.input<typeof relay>;
 /** A quorumsign.yaml as it is written, without defaults. */
 export type Settings = z.input<typeof configSchema>;
 
@@ -107,6 +135,10 @@ export interface Wanted extends ClusterFile {
   readonly backupKeys: readonly { readonly name: string; readonly recipient: string; readonly file: string }[];
   /** The whole backups in `backups`. */
   readonly fetched: readonly { readonly cosigner: string; readonly content: string }[];
+  /** By relay: the id that its machine has named in this run. */
+  readonly relayIds?: ReadonlyMap<string, string>;
+  /** The cosigners whose settings cannot have a relay's name. */
+  readonly takesNoRelayName?: readonly string[];
 }
 
 export function clusterJsonSchema(): object {
@@ -120,7 +152,7 @@ export function leavers(
 }
 
 /** Who installs, starts and stops this cosigner. */
-export function serviceOf({ kubectl, home }: CosignerEntry): 'systemd' | 'helm' | 'operator' {
+export function serviceOf({ kubectl, home }: Pick<CosignerEntry, 'kubectl' | 'home'>): 'systemd' | 'helm' | 'operator' {
   if (kubectl !== undefined) return 'helm';
   return home === undefined ? 'systemd' : 'operator';
 }
@@ -131,7 +163,10 @@ export interface Release {
   readonly version: string;
 }
 
-export function releaseOf(file: Pick<ClusterFile, 'release'>, entry: CosignerEntry): Release | undefined {
+export function releaseOf(
+  file: Pick<ClusterFile, 'release'>,
+  entry: Pick<CosignerEntry, 'release' | 'kubectl' | 'home'>,
+): Release | undefined {
   const archive = entry.release ?? file.release ?? '';
   const [, name, version] = ARCHIVE.exec(archive) ?? [];
   return name && version && serviceOf(entry) === 'systemd' ? { archive, name, version } : undefined;

@@ -32,18 +32,7 @@ export const SCRIPTS = {
     fi
     echo '}'`,
 
-  /** $1 names the release, whose archive is the input. Nothing that runs is touched. */
-  install: `
-    umask 022
-    id ${SERVICE} >/dev/null 2>&1 || useradd -r -U -M -d ${SERVICE_HOME} -s /usr/sbin/nologin ${SERVICE}
-    install -d -m 700 -o ${SERVICE} -g ${SERVICE} ${SERVICE_HOME}
-    [ ! -e "/opt/$1" ] || exit 0
-    work=$(mktemp -d /opt/.quorumsign.XXXXXX)
-    trap 'rm -rf "$work"' EXIT
-    tar -xzof - -C "$work"
-    "$work/$1/bin/quorumsign" version
-    sync -f "$work"
-    mv -T "$work/$1" "/opt/$1"`,
+  install: installScript(SERVICE, SERVICE_HOME),
 
   ...SECRET_SCRIPTS,
 
@@ -68,3 +57,18 @@ export const SCRIPTS = {
     fi
     systemctl "$1" ${SERVICE}`,
 } as const;
+
+/** $1 names the release, whose archive is the input. Nothing that runs is touched. */
+export function installScript(user: string, home: string): string {
+  return `
+    umask 022
+    id ${user} >/dev/null 2>&1 || useradd -r -U -M -d ${home} -s /usr/sbin/nologin ${user}
+    install -d -m 700 -o ${user} -g ${user} ${home}
+    [ ! -e "/opt/$1" ] || exit 0
+    work=$(mktemp -d /opt/.quorumsign.XXXXXX)
+    trap 'rm -rf "$work"' EXIT
+    tar -xzof - -C "$work"
+    "$work/$1/bin/quorumsign" version
+    sync -f "$work"
+    mv -T "$work/$1" "/opt/$1"`;
+}

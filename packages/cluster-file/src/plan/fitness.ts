@@ -1,10 +1,10 @@
 /** Whether a machine can take the release, and whether its cosigner could start again. */
 
-import { passphraseCommandFor, releaseOf, type Wanted } from '../file/schema.js';
-import type { Draft, Seen } from './types.js';
+import { passphraseCommandFor, type Release, releaseOf, type Wanted } from '../file/schema.js';
+import type { Draft, Fitness, Seen } from './types.js';
 
 /** The first with LoadCredential=. */
-const SYSTEMD_MIN = 247;
+export const SYSTEMD_MIN = 247;
 /** An unpacked release, with some room to spare. */
 const FREE_MB_MIN = 200;
 const CPUS: Readonly<Record<string, string>> = { x86_64: 'x64', aarch64: 'arm64' };
@@ -12,7 +12,7 @@ const CPUS: Readonly<Record<string, string>> = { x86_64: 'x64', aarch64: 'arm64'
 /** A machine is refused only for what a step would need. One that runs as it is may be as old as it likes. */
 export function* fitnessProblems(wanted: Wanted, { name, entry, probe, isRead, hasChannel }: Seen): Generator<string> {
   if (probe?.fitness === undefined) return;
-  const { systemd, cpu, megabytes, lacks, fetches } = probe.fitness;
+  const { systemd, fetches } = probe.fitness;
   const release = releaseOf(wanted, entry);
   const command = passphraseCommandFor(wanted, entry);
   if (!fetches) yield `${name} lacks ${JSON.stringify(command?.[0])}, the program of keys.passphraseCommand`;
@@ -21,6 +21,14 @@ export function* fitnessProblems(wanted: Wanted, { name, entry, probe, isRead, h
   if (!probe.has.files && command && isRead && !hasChannel && (release === undefined || probe.has.release))
     yield `${name} needs a release after 0.3.0 to make its home with keys.passphraseCommand`;
   if (release === undefined || (probe.has.release && probe.has.user)) return;
+  yield* installProblems(name, probe.fitness, release);
+}
+
+export function* installProblems(
+  name: string,
+  { cpu, megabytes, lacks }: Fitness,
+  release: Release,
+): Generator<string> {
   const missing = lacks.filter((each) => each !== 'systemd-creds');
   if (missing.length > 0) yield `${name} lacks ${missing.join(', ')}. Install that there`;
   if (!release.name.endsWith(`-${CPUS[cpu]}`))

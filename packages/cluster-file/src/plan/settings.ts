@@ -5,6 +5,7 @@
 
 import { configSchema, peerListenOf } from '@quorumsign/home';
 import { type CosignerEntry, hasSecret, type Settings, type Wanted } from '../file/schema.js';
+import { withRelays } from '../relays/plan/nodes.js';
 import type { Epoch } from './types.js';
 
 export { NEED_A_RESTART } from '@quorumsign/home/apply';
@@ -21,8 +22,8 @@ export function settingsFor(
   const keys = { ...wanted.settings?.keys, ...entry.settings?.keys };
   const made = wanted.backupKeys.filter(({ name }) => name === entry.name).map(({ recipient }) => recipient);
   const chains = wanted.chains.flatMap(({ keyFile: _keyFile, ...shared }): Settings['chains'] => {
-    const chain = { ...shared, ...entry.chains?.[shared.chainId] };
-    const listed = present.chains.find(({ chainId }) => chainId === chain.chainId);
+    const listed = present.chains.find(({ chainId }) => chainId === shared.chainId);
+    const chain = withRelays(wanted, entry.name, { ...shared, ...entry.chains?.[shared.chainId] }, listed);
     if (listed !== undefined) {
       const { floor, standBy, nextKey } = listed;
       const secret = listed.rpc?.filter(hasSecret) ?? [];
@@ -67,7 +68,12 @@ export interface Differences {
 /** A default that is written out, and the order of the chains, make no difference. */
 export function differences(before: Settings, after: Settings): Differences {
   const { chains: entries, version: _version, ...others } = configSchema.shape;
-  const byId = ({ chains }: Settings) => new Map(chains.map((each) => [each.chainId, entries.element.parse(each)]));
+  // A cosigner has no use for a relay's name, so its schema drops that.
+  const read = (written: Settings['chains'][number]): Record<string, unknown> => {
+    const chain = entries.element.parse(written);
+    return { ...chain, nodes: chain.nodes.map((node, at) => [node, written.nodes?.[at]?.relay]) };
+  };
+  const byId = ({ chains }: Settings) => new Map(chains.map((each) => [each.chainId, read(each)]));
   const rest = (settings: Record<string, unknown>): Record<string, unknown> =>
     Object.fromEntries(Object.entries(others).map(([key, schema]) => [key, schema.parse(settings[key])]));
   const [old, next] = [byId(before), byId(after)];

@@ -1,6 +1,6 @@
 /** A plan for people, and for scripts. Neither has the value of a setting. */
 
-import type { Plan, Step } from './types.js';
+import { isRelayStep, type Plan, type Step } from './types.js';
 
 const HERE = 'here';
 
@@ -30,5 +30,7 @@ export function planText(plan: Plan): string {
 
 export function planJson({ steps, ...rest }: Plan): object {
   const shown = steps.filter(({ kind }) => kind !== 'wait');
-  return { steps: shown.map(({ kind, name, text }) => ({ kind, cosigner: name || null, text })), ...rest };
+  const whose = (step: Step): object =>
+    isRelayStep(step) ? { cosigner: null, relay: step.name } : { cosigner: step.name || null };
+  return { steps: shown.map((step) => ({ kind: step.kind, ...whose(step), text: step.text })), ...rest };
 }

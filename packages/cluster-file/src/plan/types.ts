@@ -2,6 +2,7 @@
 
 import type { ChangeFile } from '@quorumsign/home';
 import type { HomeReport } from '@quorumsign/home/apply';
+import type { RelayConfig } from '@quorumsign/relay/config';
 import type { CosignerEntry, Settings, Wanted } from '../file/schema.js';
 
 export type Change = Pick<ChangeFile, 'id' | 'change'>;
@@ -78,10 +79,12 @@ export type Action =
   | { readonly kind: 'settings'; readonly settings: Settings; readonly needs: 'reload' | 'restart' }
   | { readonly kind: 'generate'; readonly chainId: string }
   | { readonly kind: 'admit'; readonly change: MemberChange; readonly settings: Settings }
-  | { readonly kind: 'approve'; readonly change: MemberChange };
+  | { readonly kind: 'approve'; readonly change: MemberChange }
+  | { readonly kind: 'relay-install' }
+  | { readonly kind: 'relay-settings' | 'relay-start'; readonly config: RelayConfig };
 
 export type Step = Action & {
-  /** The cosigner; empty for a step on this computer. */
+  /** The cosigner or relay; empty for a step on this computer. */
   readonly name: string;
   readonly text: string;
   /** What is missing at this moment. The runner waits for it, and does not take the step. */
@@ -89,6 +92,12 @@ export type Step = Action & {
   /** The runner waits so much longer for this step. */
   readonly turnsMs?: number;
 };
+
+export type RelayStep = Extract<Step, { kind: `relay-${string}` }>;
+
+export function isRelayStep(step: Step): step is RelayStep {
+  return step.kind.startsWith('relay-');
+}
 
 export interface Plan {
   readonly steps: Step[];

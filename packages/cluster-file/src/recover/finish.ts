@@ -43,6 +43,10 @@ export async function finish(session: Session, file: string, { epoch, takers, la
     await until(session, 'the cluster to sign', () => canSign(session.observed));
     context.tell('The cluster can sign again');
   }
+  if (wanted.relays?.length)
+    context.tell(
+      `LATER: The relays still admit the homes that were kept or restored. For any other, run quorumsign cluster apply -f ${shellWord(file)} afterwards`,
+    );
   if (later.length > 0) {
     await backUp(session).catch((error: unknown) => context.tell(`!! ${messageOf(error)}`));
     for (const text of later) context.tell(`LATER: ${text}`);
@@ -84,7 +88,9 @@ async function completeMembers(session: Session, file: string): Promise<void> {
     if (plan.steps.some(({ kind }) => !FOR_MEMBERS.includes(kind))) throw unfinished(plan);
   };
   await session.unlock();
-  const left = await applyFile(session.context, { file, approve });
+  // The operator has approved nothing on a relay's machine.
+  const only = session.wanted.cosigners.map(({ name }) => name);
+  const left = await applyFile(session.context, { file, approve, only });
   if (!isComplete(left)) throw unfinished({ ...left, steps: [] });
 }
 

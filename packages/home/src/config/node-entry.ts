@@ -68,6 +68,8 @@ export function parseGrpcListen(text: string): { readonly host: string; readonly
 
 const addressText = text(nodeAddressProblem);
 const listenText = text(grpcListenProblem);
+/** By this, `cluster apply` knows the entry that it has made for a relay. The cosigner does not use it. */
+const relayName = z.string().regex(/^[\w.-]{1,63}$/, "expected the relay's name in cluster.yaml");
 const path = z.string().min(1, 'expected a path').max(PATH_CHARACTERS_MAX);
 const names = z.array(text(subjectAltNameProblem)).max(ALLOWED_MAX).default([]);
 const fingerprints = z.array(text(fingerprintProblem)).max(ALLOWED_MAX).default([]);
@@ -107,7 +109,12 @@ const KEYS: Readonly<Record<TlsMode, readonly string[]>> = {
 };
 
 export const nodeEntry = z
-  .strictObject({ address: addressText.optional(), listen: listenText.optional(), tls: tls.optional() })
+  .strictObject({
+    address: addressText.optional(),
+    listen: listenText.optional(),
+    tls: tls.optional(),
+    relay: relayName.optional(),
+  })
   .transform(({ address, listen, tls }, context): NodeConfig => {
     const fail = (message: string): never => {
       context.addIssue({ code: 'custom', message });

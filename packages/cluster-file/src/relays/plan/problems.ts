@@ -1,0 +1,74 @@
+/** What refuses a file, and what only leaves one relay as it is. No relay's machine can refuse a run. */
+
+import { relayConfigSchema } from '@quorumsign/relay/config';
+import { releaseOf } from '../../file/schema.js';
+import { installProblems, SYSTEMD_MIN } from '../../plan/fitness.js';
+import type { Seen } from '../../plan/types.js';
+import { configNow } from './config.js';
+import { type NodeEntry, pinOf, relayOf } from './nodes.js';
+import type { SeenRelay, Situation } from './types.js';
+
+/** The first release with `quorumsign relay`, and with `relay` in a node's entry. */
+export const FIRST_RELEASE = '0.4.0';
+
+/** Each is a version, or the name of a release. False if one has no version. */
+export function isOlder(one: string, other: string): boolean {
+  const [a, b] = [one, other].map((text) => /\d+\.\d+\.\d+/.exec(text)?.[0]);
+  return a !== undefined && b !== undefined && a.localeCompare(b, 'en', { numeric: true }) < 0;
+}
+
+export function nodesOf({ settings }: Pick<Seen, 'settings'>, chainId?: string): NodeEntry[] {
+  return (settings?.chains ?? []).flatMap((each) => ((chainId ?? each.chainId) === each.chainId && each.nodes) || []);
+}
+
+export function* fileProblems({ wanted, observed: { seen } }: Situation): Generator<string> {
+  const { relays = [], remove } = wanted;
+  const known = [...relays.map(({ name }) => name), ...(remove?.relays ?? [])];
+  for (const { chainId, nodes: shared } of wanted.chains) {
+    const pinned = seen.flatMap((machine) => nodesOf(machine, chainId)).map((node) => relayOf(wanted, node));
+    const added = relays.find(
+      ({ name, chains }) => !pinned.includes(name) && chains.some((each) => each.chainId === chainId),
+    );
+    for (const machine of seen) {
+      const given = machine.entry.chains?.[chainId]?.nodes ?? shared ?? [];
+      const isSigned = !machine.held.includes(chainId) && machine.entry.kubectl === undefined;
+      for (const node of nodesOf(machine, chainId)) {
+        const name = relayOf(wanted, node);
+        if (given.some(({ address, relay }) => address === node.address || (relay && relay === name))) continue;
+        if (name !== undefined && !known.includes(name))
+          yield `The cluster has the relay ${name}, and the file does not. Is the file old? Add it, or name it in remove.relays`;
+        if (name === undefined && node.address !== undefined && added !== undefined && isSigned)
+          yield `The node ${JSON.stringify(node.address)} would have no signer until it uses the relay ${added.name}. Keep it in the nodes of ${chainId} for this run`;
+      }
+    }
+  }
+}
+
+export function* machineProblems(situation: Situation, relay: SeenRelay): Generator<string> {
+  const { entry, probe, id, config, running, linked } = relay;
+  const { name } = entry;
+  const release = releaseOf(situation.wanted, entry);
+  for (const other of situation.relays.seen.filter((each) => each !== relay))
+    if (other.probe.id === probe.id || (id !== undefined && other.id === id))
+      yield `${name} has the machine or the identity of ${other.entry.name}. Give each relay its own`;
+  if (release === undefined ? id === undefined : isOlder(release.version, FIRST_RELEASE))
+    yield `${name} needs release ${FIRST_RELEASE} or newer. Set release in the file, or in its entry`;
+  const newer = [running, linked].find((each) => isOlder(release?.version ?? '', each));
+  if (newer !== undefined) yield `${name} has ${newer}, and the file names ${release?.version}. Correct release`;
+  if (probe.fitness && running === '' && probe.fitness.systemd < SYSTEMD_MIN)
+    yield `${name} needs systemd ${SYSTEMD_MIN} or newer, and runs ${probe.fitness.systemd || 'none'}`;
+  if (probe.fitness && release && !probe.has.release) yield* installProblems(name, probe.fitness, release);
+  const next = configNow(situation, relay);
+  if (isOfAnotherCluster(situation, relay))
+    yield `${name} admits none of these cosigners, so it may serve another cluster. Correct its entry, or remove its relay.yaml`;
+  else if (config !== undefined || next.cosigners.length >= next.threshold)
+    for (const { message } of relayConfigSchema.safeParse(next).error?.issues ?? [])
+      yield `The settings of ${name} would not be valid: ${message}`;
+}
+
+function isOfAnotherCluster({ observed: { seen }, relays }: Situation, { id, config }: SeenRelay): boolean {
+  if (config === undefined || seen.length === 0) return false;
+  const ids = [...relays.cosignerIds.values()];
+  const isPinned = id !== undefined && seen.some((machine) => nodesOf(machine).some((node) => pinOf(node)?.id === id));
+  return !isPinned && !config.cosigners.some((each) => ids.includes(each.id));
+}

@@ -1,0 +1,36 @@
+/** What the planner knows of the relays. */
+
+import type { RelayConfig } from '@quorumsign/relay/config';
+import type { RelayEntry, Wanted } from '../../file/schema.js';
+import type { Observed, Seen } from '../../plan/types.js';
+
+export interface SeenRelay {
+  readonly entry: RelayEntry;
+  readonly probe: NonNullable<Seen['probe']>;
+  /** Undefined until its user, a release and its identity are there. */
+  readonly id: string | undefined;
+  /** Undefined if relay.yaml is missing or not valid. */
+  readonly config: RelayConfig | undefined;
+  /** The release of the process. Empty if none runs. */
+  readonly running: string;
+  /** The release of the next start. */
+  readonly linked: string;
+  /** Where the process listens. */
+  readonly ports: readonly number[];
+  /** The process has another identity than the file. */
+  readonly isStale: boolean;
+}
+
+export interface ObservedRelays {
+  readonly seen: readonly SeenRelay[];
+  /** These are left alone for the rest of the run. */
+  readonly failed: readonly { readonly name: string; readonly reason: string; readonly isAway: boolean }[];
+  /** By cosigner: the id of its node identity, from its own machine. */
+  readonly cosignerIds: ReadonlyMap<string, string>;
+}
+
+export interface Situation {
+  readonly wanted: Wanted;
+  readonly observed: Observed;
+  readonly relays: ObservedRelays;
+}
