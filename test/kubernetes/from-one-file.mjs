@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { allReady, kubectl, must, NAMESPACE, pods, run, status, tryKubectl, until } from './kube.mjs';
 
-function edit(path, change) {
+export function edit(path, change) {
   const content = parse(readFileSync(path, 'utf8'));
   change(content);
   writeFileSync(path, stringify(content, { defaultStringType: 'QUOTE_DOUBLE' }));

@@ -6,12 +6,13 @@
 // documentation (docs/operation/kubernetes.md) there.
 
 import { execFileSync, spawn } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { packImage } from '../../deploy/release/image.mjs';
-import { tar } from '../../deploy/release/tar.mjs';
+import { libraries } from '../../deploy/release/system.mjs';
+import { entriesIn, tar } from '../../deploy/release/tar.mjs';
 import { install } from '../support/chain/nodes.mjs';
 import { root } from '../support/cluster.mjs';
 import { installPrograms, missingHere } from './programs.mjs';
@@ -36,6 +37,7 @@ async function run() {
   const machine = (...args) => ({ file: join(here, 'machine', 'machine.sh'), args });
   try {
     const image = prepare(state, programs.folder);
+    packNode(state, node.program);
     const written = join(state, 'tmp');
     const env = { ...environment, IMAGE: image, TMPDIR: written, HOME: written };
     const call = async ({ file, args }) => {
@@ -54,6 +56,22 @@ async function run() {
     else rmSync(state, { recursive: true, force: true });
   }
   return undefined;
+}
+
+/** The image that deploy/kubernetes/sentries.yaml names for its node. */
+function packNode(state, program) {
+  const [folder, layer] = [join(state, 'node-root'), join(state, 'node.layer')];
+  cpSync(program, join(folder, 'cometbft'));
+  for (const file of libraries(program)) cpSync(file, join(folder, file), { dereference: true });
+  tar({ file: layer, parts: [{ folder, entries: entriesIn(folder) }], seconds: 0 });
+  packImage({
+    layers: [layer],
+    work: join(state, 'node-image'),
+    file: join(state, 'images', 'node.tar'),
+    name: 'localhost/node:1',
+    seconds: 0,
+    settings: { Entrypoint: ['/cometbft'] },
+  });
 }
 
 /** Makes a release, and the images for the nodes. @returns the name of the cosigner's image */

@@ -34,6 +34,7 @@ import {
   until,
   ZONES,
 } from './kube.mjs';
+import { sidecarEvents } from './sidecar.mjs';
 
 const { values: flags } = parseArgs({
   options: { only: { type: 'string', multiple: true }, 'by-hand': { type: 'boolean' } },
@@ -257,6 +258,7 @@ const EVENTS = [
     },
   },
   ...eventsFromOneFile({ program, cluster, names: COSIGNERS, upgrade, emptyVolume }),
+  ...sidecarEvents({ program, cluster, names: COSIGNERS, upgrade, ownAddress: OWN_ADDRESS }),
 ];
 
 async function emptyVolume(name) {

@@ -36,8 +36,9 @@ function planned(
   relays: Partial<SeenRelay>[],
   each = (_name: string): Partial<Seen> => ({}),
   file: Partial<Wanted> = {},
+  reached = NAMES,
 ): Plan {
-  const seen = NAMES.map((name) => ({ ...machine(name), hasChannel: true, ...dialling(name, PIN), ...each(name) }));
+  const seen = reached.map((name) => ({ ...machine(name), hasChannel: true, ...dialling(name, PIN), ...each(name) }));
   const cosignerIds = new Map(CONFIG.cosigners.map(({ name, id }) => [name, id]));
   const situation = {
     wanted: { ...WANTED, relays: [relays[0]?.entry ?? ENTRY], ...file },
@@ -71,6 +72,8 @@ it('a new address reaches the cosigners only after the relay has it', () => {
   const entry = serving({ address: 'node.example:26671' });
   expect(planned([], undefined, { relays: [entry] })).toMatchObject({ steps: [], refusals: [] });
   expect(kinds(planned([{ entry }]))).toEqual(['relay-settings', 'settings', 'settings', 'settings']);
+  const alone = planned([{ entry }], undefined, {}, ['beta']);
+  expect(alone).toMatchObject({ steps: [], later: [expect.stringContaining('reaches 2 cosigners')] });
 });
 
 it('a cosigner of release 0.3.0 gets the pin without the name, and keeps it', () => {

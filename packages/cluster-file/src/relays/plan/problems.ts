@@ -59,6 +59,11 @@ export function* machineProblems(situation: Situation, relay: SeenRelay): Genera
     yield `${name} needs systemd ${SYSTEMD_MIN} or newer, and runs ${probe.fitness.systemd || 'none'}`;
   if (probe.fitness && release && !probe.has.release) yield* installProblems(name, probe.fitness, release);
   const next = configNow(situation, relay);
+  const moves = next.chains.some(({ chainId, listen }) =>
+    config?.chains.some((each) => each.chainId === chainId && each.listen !== listen),
+  );
+  if (moves && running !== '' && situation.observed.seen.length < next.threshold)
+    yield `${name} moves to its new address in a run that reaches ${next.threshold} cosigners. The others would lose it`;
   if (isOfAnotherCluster(situation, relay))
     yield `${name} admits none of these cosigners, so it may serve another cluster. Correct its entry, or remove its relay.yaml`;
   else if (config !== undefined || next.cosigners.length >= next.threshold)
