@@ -12,12 +12,13 @@ import { root } from '../support/cluster.mjs';
 import { edit } from './from-one-file.mjs';
 import { apply, diskFolder, kubectl, must, NAMESPACE, pods, tryKubectl, until } from './kube.mjs';
 
+const { IMAGE } = process.env;
 const PODS = ['sentry-0', 'sentry-1'];
 
 function example(name) {
   return readFileSync(join(root, 'deploy/kubernetes', name), 'utf8').replace(
     'localhost/quorumsign:VERSION',
-    process.env.IMAGE,
+    IMAGE,
   );
 }
 
