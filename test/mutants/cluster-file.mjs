@@ -200,6 +200,12 @@ const CLUSTER_FILE = [
     'machines',
     ['a cosigner that cannot start is not stopped', 'if (isLost(machine))', 'if (false)'],
   ],
+  [
+    'cluster-file/src/commands/leave',
+    'way-out',
+    ['no key leaves without a pause', 'await pausedMark(session, chainId)', 'undefined'],
+  ],
+  ['cluster-file/src/commands/reset', 'commands', ['a reset stops no needed cosigner', 'verdict.may ?', 'true ?']],
   ['cluster-file/src/file/git-ignore', 'paths', ['secrets stay out of Git', ', ...inside]', ']']],
   [
     'home/src/channel/serve',

@@ -23,6 +23,10 @@ describe('commands.md', () => {
   const commands = new Map(all(program, 'quorumsign'));
   const TABLE = /^<!-- flags: (.+) -->\n(?:\|.*\n)*/gm;
 
+  /** The page explains these two once. */
+  const ownFlags = ({ options }: Command) =>
+    options.filter(({ long, defaultValue }) => long !== '--only' && (long !== '--file' || defaultValue));
+
   const row = ({ flags, description, argChoices, defaultValue, envVar, mandatory }: Option) => {
     const form = flags.replace(/<(.+)>/, (_, name: string) => argChoices?.join('|') ?? name.toUpperCase());
     const notes = [mandatory ? 'required' : [], typeof defaultValue === 'string' ? `default \`${defaultValue}\`` : []];
@@ -31,7 +35,8 @@ describe('commands.md', () => {
 
   it('has the flags of each command, as --help says them', async () => {
     const made = page.replace(TABLE, (_, name: string) => {
-      const { options } = commands.get(name) ?? expect.fail(`no command ${name}`);
+      const options = ownFlags(commands.get(name) ?? expect.fail(`no command ${name}`));
+      if (options.length === 0) return '';
       return `<!-- flags: ${name} -->\n| \`${name}\` | |\n| --- | --- |\n${options.map(row).join('')}`;
     });
     const fixed = [...FIXED_SETTINGS.map(([name]) => name), ...FIXED].map((name) => `\`${name}\``).join(', ');
@@ -41,8 +46,8 @@ describe('commands.md', () => {
 
   it('has a table for each command with flags, and names each one without', () => {
     const tables = [...page.matchAll(TABLE)].map(([, name]) => name);
-    const missing = [...commands].filter(([name, { options, commands: below }]) =>
-      options.length > 0 ? !tables.includes(name) : below.length === 0 && !page.includes(name),
+    const missing = [...commands].filter(([name, command]) =>
+      ownFlags(command).length > 0 ? !tables.includes(name) : command.commands.length === 0 && !page.includes(name),
     );
     expect(missing.map(([name]) => name)).toEqual([]);
   });

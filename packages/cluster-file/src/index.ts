@@ -1,5 +1,6 @@
 export { applyFile, type PlanRequest, planFile } from './apply/apply.js';
 export { forward } from './commands/forward.js';
+export { leave } from './commands/leave.js';
 export type { Answer, ForwardRequest } from './commands/request.js';
 export { readStatuses } from './commands/statuses.js';
 export type { Forwarded } from './commands/table.js';

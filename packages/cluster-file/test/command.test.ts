@@ -95,7 +95,7 @@ it('no command with --file sends a key to a cosigner', async () => {
     /^2 .*--out does not go/,
   );
   expect(await command('keys', 'next', '--chain-id', 'main-1', '--key', key, file)).toMatch(/^2 .*add --never-signed/);
-  expect(await command('keys', 'export', file)).toMatch(/^2 .*Log in to the cosigner/);
+  expect(await command('keys', 'export', '--to=tmkms', '--out=x', file)).toMatch(/^2 .*Name the chain/);
 });
 
 it('doctor names each fault once, with its machines', () => {

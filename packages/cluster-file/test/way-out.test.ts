@@ -1,12 +1,71 @@
-import { readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { findSealedSeed } from '@quorumsign/keystore';
-import { afterAll, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it } from 'vitest';
 import { ALL } from '../../cli/test/running-cluster.js';
-import { Lab } from './lab.js';
+import { leave as leaveCluster } from '../src/index.js';
+import { GONE, Lab } from './lab.js';
 
-const lab = await Lab.create();
-afterAll(() => lab.cluster.end());
+let lab: Lab;
+beforeEach(async () => {
+  lab = await Lab.create();
+});
+afterEach(() => lab.cluster.end());
+
+it('one chain leaves after all checks, while the other signs on, and can come back', async () => {
+  const { keyFile } = lab.addChain('one');
+  const key = JSON.parse(readFileSync(keyFile, 'utf8'));
+  lab.file.chains.push({ chainId: 'two', key: 'generate' });
+  await lab.apply();
+  rmSync(keyFile);
+  await lab.forward('resume', '--floor=70', 'one');
+  await lab.forward('keys refresh');
+  const out = join(lab.desk, 'out');
+  const read = (path) => JSON.parse(readFileSync(join(out, path), 'utf8'));
+  const held = () =>
+    lab.cluster
+      .cosigner('alpha')
+      .status()
+      .chains.flatMap(({ chainId, pause }) => (pause ? chainId : []));
+  const leave = (more = {}) =>
+    leaveCluster(lab.context, {
+      file: lab.save(),
+      only: [],
+      chainId: 'one',
+      to: 'cometbft',
+      out,
+      approve: async () => true,
+      show: () => {},
+      ...more,
+    });
+
+  await expect(leave({ chainId: 'two' })).rejects.toThrow('no seed of two');
+  await expect(leave({ chainId: 'typo' })).rejects.toThrow('No cosigner shows a key');
+  await expect(leave({ out: lab.desk })).rejects.toThrow('WOULD_OVERWRITE');
+  await expect(leave({ only: ['alpha'] })).rejects.toThrow('needs 2 cosigners');
+  renameSync(join(lab.desk, 'offline'), join(lab.desk, 'safe'));
+  await expect(leave()).rejects.toThrow('Bring the backup keys of 2');
+  renameSync(join(lab.desk, 'safe'), join(lab.desk, 'offline'));
+  await leave({ approve: async () => false });
+  lab.between = async ({ what }, pass) => (what === 'pause one' ? GONE : pass());
+  await expect(leave()).rejects.toThrow('No key was written');
+  lab.between = async ({ machine }, pass) => (machine === 'gamma' ? GONE : pass());
+  await expect(leave()).rejects.toThrow('name the others with --only');
+  expect([held(), existsSync(out)]).toEqual([[], false]);
+
+  await leave({ only: ['alpha', 'beta'] });
+  expect(held()).toEqual(['one']);
+  expect(read('one/priv_validator_key.json')).toEqual(key);
+  expect(read('one/priv_validator_state.json')).toMatchObject({ height: '70', step: 3 });
+  expect(readFileSync(join(lab.desk, '.gitignore'), 'utf8')).toContain('/out\n');
+  await expect(leave({ only: ['alpha', 'beta'] })).rejects.toThrow('WOULD_OVERWRITE');
+
+  lab.between = (_call, pass) => pass();
+  await lab.forward('resume', '--floor=80', 'one');
+  rmSync(out, { recursive: true });
+  await leave({ chainId: 'two', to: 'horcrux' });
+  expect([held(), read('cosigner_3/two_shard.json').id]).toEqual([['two'], 3]);
+}, 180_000);
 
 it('a cluster made by apply gives its key file back, on a machine that came later', async () => {
   const { cluster } = lab;
@@ -18,7 +77,7 @@ it('a cluster made by apply gives its key file back, on a machine that came late
   lab.file.cosigners[2] = { ...(await lab.entry('delta')), replaces: 'gamma' };
   await lab.apply();
 
-  // docs/operation/back-to-one-signer.md
+  // docs/by-hand/leaving.md
   const out = join(cluster.folder, 'out');
   const leave = (machine: string, flag: string) =>
     cluster.command(

@@ -1,3 +1,3 @@
 export { HOME_KEY_FILE, lockShare, unlockShare } from './home-key.js';
-export { parsePublicPart } from './share-files.js';
+export { parsePublicPart, parseShare } from './share-files.js';
 export { EPOCH_FILE, epochOfFolder, parseEpoch } from './share-sets.js';

@@ -4,6 +4,7 @@ import type { Session } from '../apply/session.js';
 import { hasTooFewRunning, pauseHomes } from './pause-homes.js';
 import {
   type Answer,
+  type Asking,
   best,
   type ForwardRequest,
   isUnclear,
@@ -13,7 +14,7 @@ import {
   runOn,
 } from './request.js';
 
-export function pause(session: Session, request: ForwardRequest<'pause'>): Promise<Answer> {
+export function pause(session: Session, request: Asking<'pause'>): Promise<Answer> {
   if (hasTooFewRunning(session)) return pauseHomes(session, request);
   // A second pause does no harm, so another machine stands in for one that is lost on the way.
   return inTurn(session, request, (answer) => isUnconfirmed(answer) || isUnclear(answer));
@@ -28,7 +29,7 @@ export async function resume(session: Session, request: ForwardRequest<'resume'>
 /** A cluster with a safety margin needs the same word from several cosigners. Any other refusal stands. */
 async function inTurn(
   session: Session,
-  { operation, output }: ForwardRequest,
+  { operation, output }: Asking,
   needsMore: (answer: Answer) => boolean,
 ): Promise<Answer> {
   let answer = await runOn(session, best(session), operation, { output });

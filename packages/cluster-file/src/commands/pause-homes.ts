@@ -11,7 +11,7 @@ import { refused } from '../context.js';
 import { MachineError } from '../machines/host.js';
 import { isSameEpoch } from '../plan/refusals.js';
 import type { Epoch, Seen } from '../plan/types.js';
-import { type Answer, type ForwardRequest, isUnconfirmed, runOn } from './request.js';
+import { type Answer, type Asking, isUnconfirmed, runOn } from './request.js';
 
 const stoppedSchema = z.object({ stopped: z.literal(true), epoch: z.int(), mark: z.base64().nullable() });
 
@@ -26,7 +26,7 @@ export function hasTooFewRunning({ observed: { seen }, wanted }: Session): boole
 }
 
 /** @throws HomeError `REFUSED` unless t members of the newest epoch have stored it */
-export async function pauseHomes(session: Session, { operation, output }: ForwardRequest<'pause'>): Promise<Answer> {
+export async function pauseHomes(session: Session, { operation, output }: Asking<'pause'>): Promise<Answer> {
   const answers = await Promise.all(
     session.observed.seen.map(({ name, status }) =>
       runOn(session, name, operation, { output: status ? output : 'json' }),

@@ -16,11 +16,14 @@ const PAUSE_MS_MAX = 45_000;
 /** The exit codes with which a command says what it has done. With 4, it has lost its cosigner. */
 const CLEAR_ENDS: readonly number[] = [0, 1, 2, 3, 5];
 
-export interface ForwardRequest<Name extends Operation['do'] = Operation['do']> {
-  readonly file: string;
-  readonly only: readonly string[];
+export interface Asking<Name extends Operation['do'] = Operation['do']> {
   readonly operation: OperationOf<Name>;
   readonly output: 'text' | 'json';
+}
+
+export interface ForwardRequest<Name extends Operation['do'] = Operation['do']> extends Asking<Name> {
+  readonly file: string;
+  readonly only: readonly string[];
   /** For `keys next`: a file on this computer. Only its key shares leave it. */
   readonly nextKey?: { readonly keyFile: string; readonly whileHeld: boolean } | undefined;
   /** Asks the operator, once for all machines. It throws to say no. @param risk - in place of the command's usual one */

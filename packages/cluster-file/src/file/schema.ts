@@ -106,7 +106,7 @@ export interface Wanted extends ClusterFile {
   /** The backup keys in `offline`. */
   readonly backupKeys: readonly { readonly name: string; readonly recipient: string; readonly file: string }[];
   /** The whole backups in `backups`. */
-  readonly fetched: readonly { readonly cosigner: string; readonly content: string }[];
+  readonly fetched: readonly { readonly cosigner: string; readonly content: string; readonly file: string }[];
 }
 
 export function clusterJsonSchema(): object {

@@ -15,12 +15,15 @@ export interface Machine {
   open(argv: readonly string[]): Promise<Channel>;
 }
 
+/** A login lasts as long as this process, so a recovery and the `apply` that finishes it share one. */
+const logins = new Map<string, Promise<string[]>>();
+
 export function connect(entry: CosignerEntry, wanted: Pick<Wanted, 'sshConfig'>): Machine {
-  let sharing: Promise<string[]> | undefined;
   const lineOf = async (argv: readonly string[]): Promise<string[]> => {
     const line = commandLine(entry, wanted, argv);
-    if (entry.ssh !== undefined) sharing ??= shareLogin(line);
-    return line.toSpliced(1, 0, ...((await sharing) ?? []));
+    const login = JSON.stringify([entry.name, entry.ssh, wanted.sshConfig]);
+    if (entry.ssh !== undefined && !logins.has(login)) logins.set(login, shareLogin(line));
+    return line.toSpliced(1, 0, ...((await logins.get(login)) ?? []));
   };
   const judge = (outcome: Outcome): Outcome => {
     if (entry.kubectl === undefined || outcome.code === 0) return outcome;

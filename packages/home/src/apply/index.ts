@@ -4,6 +4,7 @@ export { checksumOfBackup, parseBackupName } from '../backup/directory.js';
 export { readClusterAuthority } from '../certs/cluster-authority.js';
 export { parseChangeFile } from '../change-file.js';
 export { CONFIG_BYTES_MAX, parseWritten } from '../config/parse-config.js';
+export type { ExportedKeys } from '../keys/export-keys.js';
 export { type BackedUpHome, backedUpHome } from './backed-up-home.js';
 export { dealingOf, PREPARED_KEY_FILE } from './delivery.js';
 export { type Told, toldSchema } from './knowledge.js';
@@ -19,3 +20,4 @@ export {
 export { doPart } from './part.js';
 export { archiveFor } from './restore.js';
 export { formerEntry, NEED_A_RESTART, withoutRestart } from './taken-back.js';
+export { prepareWholeKey, type WholeKeyRequest } from './whole-key.js';

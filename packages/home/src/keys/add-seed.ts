@@ -1,5 +1,6 @@
 /** Gives a home the sealed seed of a key that was split without it. The cosigner may be running. */
 
+import { join } from 'node:path';
 import {
   addressOf,
   findSealedSeed,
@@ -10,9 +11,11 @@ import {
   parseSealedSeed,
   readSavedFile,
   renderSealedSeed,
+  replacePrivateFile,
+  seedFileName,
   writePrivateFile,
 } from '@quorumsign/keystore';
-import { chainOfKeyId } from '@quorumsign/sign-state';
+import { chainOfKeyId, equalBytes } from '@quorumsign/sign-state';
 import { assertNotRootIn } from '../checks/assert-not-root.js';
 import { HomeError, usageError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
@@ -70,7 +73,11 @@ export async function addSeed(home: string, source: SeedSource): Promise<AddedSe
     throw refused(
       `This is the key of ${address}, and this home has no share of it. Compare that address with quorumsign keys show. A node with a remote signer has a dummy key in its key file`,
     );
-  const isNew = await keepSealedSeed(shares, address, [sealed]);
+  // A seed has one sealed form. Any other was signed by somebody who had only the scalar, and does not open.
+  const before = (await findSealedSeed(shares, address)).sealed;
+  const isOther = before !== undefined && !equalBytes(before, sealed);
+  if (isOther) await replacePrivateFile(join(shares, seedFileName(address)), renderSealedSeed(sealed));
+  const isNew = isOther || (await keepSealedSeed(shares, address, [sealed]));
   const found = await findSealedSeed(shares, address);
   if (found.kind !== 'good') throw refused(noSeedText(found, chainIds.join(', '), address));
   return { address, chainIds, isNew };

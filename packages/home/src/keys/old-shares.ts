@@ -1,17 +1,7 @@
-/**
- * Makes shares for the current members from t shares of an ended epoch, for `keys rescue --from`.
- * It is the resharing of a change of epoch, with all dealers in one process.
- */
+/** Makes shares for the current members from t shares of an ended epoch, for `keys rescue --from`. */
 
 import { resolve } from 'node:path';
-import {
-  type Frost,
-  type GroupPublic,
-  loadFrost,
-  type ResharingDeal,
-  type ResharingPlan,
-  type SigningShare,
-} from '@quorumsign/frost';
+import { type Frost, type GroupPublic, loadFrost, type SigningShare } from '@quorumsign/frost';
 import {
   addressOf,
   type DiskShare,
@@ -28,9 +18,8 @@ import { HomeError, usageError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import { findPassphrase, passphraseCommandOf } from '../passphrase.js';
 import type { PassphraseCommand } from '../passphrase-command.js';
+import { reshare } from './reshare.js';
 import { holdersOf, type SplitTarget } from './split-keys.js';
-
-const CONTEXT_BYTES = 32;
 
 interface OldShare extends DiskShare {
   /** The copy of `shares/` that has it, with the key of its home. */
@@ -113,7 +102,6 @@ export async function dealAgain(
   const frost = await loadFrost();
   frost.checkGroup(group);
   const opened: SigningShare[] = [];
-  const deals = new Map<number, ReadonlyMap<number, ResharingDeal>>();
   try {
     for (const file of files) {
       const isOwn = command !== undefined && resolve(file.directory) === resolve(homePaths(command.home).shares);
@@ -125,16 +113,8 @@ export async function dealAgain(
       throw refused(
         `Some of these directories are of the same cosigner. The key needs ${group.threshold} different ones`,
       );
-    const plan: ResharingPlan = { group, dealers: [...byHolder.keys()].sort((a, b) => a - b), identifiers, threshold };
-    const unique = context.randomBytes(CONTEXT_BYTES);
-    for (const [dealer, share] of byHolder) deals.set(dealer, frost.dealResharing(plan, share, unique));
-    const made = identifiers.map((holder) => {
-      const own = [...deals].flatMap(([dealer, each]) => {
-        const deal = each.get(holder);
-        return deal === undefined ? [] : [[dealer, deal] as const];
-      });
-      return frost.combineResharing(plan, holder, new Map(own));
-    });
+    const tools = { frost, randomBytes: (length: number) => context.randomBytes(length) };
+    const made = reshare({ group, identifiers, threshold }, [...byHolder.values()], tools);
     // A mounted share is taken only if it names the current epoch.
     const shares = made.map(({ share }) => inEpoch(share, epoch, frost));
     const seeds = await Promise.all(files.map(({ directory }) => findSealedSeed(directory, address)));
@@ -142,7 +122,6 @@ export async function dealAgain(
     return { group: { ...(made[0]?.group ?? group), epoch }, shares, address, state: undefined, sealedSeed };
   } finally {
     for (const share of opened) share.destroy();
-    for (const each of deals.values()) for (const { subShare } of each.values()) subShare.fill(0);
   }
 }
 

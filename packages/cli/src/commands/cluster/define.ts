@@ -12,6 +12,7 @@ import { nextStepLines } from '../../next-steps.js';
 import { type CommandMaker, listOption } from '../command-maker.js';
 import type { InitFlags, PlanFlags } from './file-commands.js';
 import { DEFAULT_FILE, fileHere } from './file-here.js';
+import type { LeaveFlags } from './leave.js';
 
 const FILE = '-f, --file <file>';
 /** With `--file`, these run on the machines of the cluster in place of this one. */
@@ -81,11 +82,15 @@ export function addClusterFile(
         if (file !== undefined) throw usageError(nextStepLines([step], { file }).join('\n'));
       });
   find(program, 'keys export')
-    .option(FILE, 'refused: the whole key is written only on its own machine')
-    .on('option:file', () => {
-      throw usageError(
-        'keys export does not take --file, because a whole key never travels. Log in to the cosigner that is to stay, and follow docs/operation/back-to-one-signer.md',
-      );
+    .option(FILE, 'pause one chain of this cluster.yaml, and write its key on this computer')
+    .addOption(only())
+    .hook('preAction', async (command) => {
+      const flags = command.opts<LeaveFlags>();
+      const file: string | undefined = flags.file ?? fileHere(command);
+      if (file === undefined && flags.only.length > 0) throw usageError('--only needs --file');
+      if (file === undefined) return;
+      await (await import('./leave.js')).leaveCluster({ ...flags, file }, globals(command), context);
+      skipAction();
     });
   find(program, 'keys next')
     .option('--while-held', 'with --key and --file: the key has signed elsewhere, and the cluster holds the chain')
@@ -105,9 +110,13 @@ export function addClusterFile(
         if (flags.file === undefined && flags.only.length > 0) throw usageError('--only needs --file');
         if (flags.file === undefined) return;
         end(await (await import('./on-machines.js')).onMachines(name, command, globals(command), context));
-        // commander has no other way to leave out the command's own action.
-        throw new CommanderError(0, 'forwarded', '');
+        skipAction();
       });
+}
+
+/** commander has no other way to leave out a command's own action. */
+function skipAction(): never {
+  throw new CommanderError(0, 'forwarded', '');
 }
 
 function find(program: Command, name: string): Command {

@@ -122,12 +122,21 @@ export function addKeys(keys: Command, { verb, option, globals }: CommandMaker, 
 }
 
 function addLeaving(keys: Command, { verb, option, globals }: CommandMaker, context: CommandContext): void {
-  verb(keys, 'export', 'the whole key for another signer; on the last cosigner, stopped. This home never signs again')
+  verb(
+    keys,
+    'export',
+    'the whole key for another signer. Without --file: on the last cosigner, stopped, which never signs again',
+  )
     .addOption(
       option('--to <signer>', 'the other signer').choices(['cometbft', 'horcrux', 'tmkms']).makeOptionMandatory(),
     )
     .addOption(option('--out <dir>', 'where the files are written').makeOptionMandatory())
-    .addOption(option('--chain-id <id>', 'only this id of a key, if its other ids are over'))
+    .addOption(
+      option(
+        '--chain-id <id>',
+        'the chain that leaves; without --file: only this id of a key, if its other ids are over',
+      ),
+    )
     .addOption(option('--passphrase-file <file>', 'passphrase of the shares'))
     .option('--shards <n>', 'for Horcrux: its cosigners; default 3')
     .option('--threshold <t>', 'for Horcrux: its threshold; default the smallest majority')

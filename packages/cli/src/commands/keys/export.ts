@@ -16,15 +16,19 @@ export interface ExportFlags extends Pick<ExportRequest, 'out' | 'chainId' | 'pa
 
 type Request = Omit<ExportRequest, 'approve'> & { readonly to: StateForm };
 
-const SIGNERS: Readonly<Record<StateForm, string>> = { cometbft: 'CometBFT', horcrux: 'Horcrux', tmkms: 'tmkms' };
-const TMKMS_LIMIT = 'Check your version of tmkms first: tmkms 0.15.0 cannot sign for a chain with vote extensions.';
+export const SIGNERS: Readonly<Record<StateForm, string>> = {
+  cometbft: 'CometBFT',
+  horcrux: 'Horcrux',
+  tmkms: 'tmkms',
+};
+export const TMKMS_LIMIT =
+  'Check your version of tmkms first: tmkms 0.15.0 cannot sign for a chain with vote extensions.';
 
 /** @throws CliError `USAGE`; and as `exportKeys` */
 export async function keysExport(flags: ExportFlags, options: GlobalOptions, context: CommandContext): Promise<void> {
   const request: Request = {
     ...flags,
-    shards: wholeNumber('--shards', flags.shards),
-    threshold: wholeNumber('--threshold', flags.threshold),
+    ...formatOf(flags),
     home: options.home,
     warn: warnOn(context),
   };
@@ -48,7 +52,7 @@ export async function keysExport(flags: ExportFlags, options: GlobalOptions, con
         ({ chainId, address }) => `${chainId}: the key of ${address}, and what it has signed, are in ${out}`,
       ),
       'The shares of these keys are destroyed, and this home never signs again',
-      nextSteps(request, exported),
+      handOverText(request, exported),
     ].join('\n'),
   });
 }
@@ -72,7 +76,14 @@ async function rehearse(request: Request, options: GlobalOptions, context: Comma
   });
 }
 
-function nextSteps(request: Request, { out, chains }: Awaited<ReturnType<typeof exportKeys>>): string {
+type Format = Pick<Request, 'to' | 'shards' | 'threshold'>;
+
+/** @throws CliError `USAGE` */
+export function formatOf({ to, shards, threshold }: ExportFlags): Required<Format> {
+  return { to, shards: wholeNumber('--shards', shards), threshold: wholeNumber('--threshold', threshold) };
+}
+
+export function handOverText(request: Format, { out, chains }: Awaited<ReturnType<typeof exportKeys>>): string {
   switch (request.to) {
     case 'tmkms':
       return tmkmsFiles(chains);
