@@ -1,5 +1,6 @@
 /** The seed of a key, from the split to the export, in clusters that run. */
 
+import { sign } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -161,6 +162,14 @@ it("a cluster of 0.3.0 adds its seed, and another key's file is refused", async 
   await cluster.must('no-home', 'keys', 'add-seed', '--key', path('key.json'), '--out', path('sealed'));
   expect((await add('--sealed', path('sealed'))).out).toContain('needs a new backup');
   expect((await add('--key', path('key.json'))).out).toContain('already');
+  // The key has signed this copy too, but it does not open.
+  const body = (await findSealedSeed(cluster.shares('beta'), KEY.address)).sealed.slice(0, 65).fill(7, 33);
+  const pair = Buffer.from(KEY.priv_key.value, 'base64');
+  const key = { kty: 'OKP', crv: 'Ed25519', d: pair.toString('base64url', 0, 32), x: pair.toString('base64url', 32) };
+  const signed = Buffer.concat([Buffer.from('\0quorumsign/sealed-seed/1/signature'), body]);
+  await writeFile(seedFile('beta'), renderSealedSeed([...body, ...sign(null, signed, { key, format: 'jwk' })]));
+  expect((await findSealedSeed(cluster.shares('beta'), KEY.address)).kind).toBe('good');
+  expect((await add('--key', path('key.json'))).out).toContain('needs a new backup');
   // beta passes it on, without a restart.
   await leaveAlone(ALL);
   await cluster.stop();
