@@ -8,8 +8,7 @@ export const PROCEDURES = {
   install: { page: 'README.md', section: 'Install, run, test', suite: 'installs' },
   realCluster: { page: 'README.md', section: 'A real cluster', suite: 'apply' },
   oneMachine: { page: 'docs/tutorial.md', section: 'On one machine', suite: 'manual' },
-  threeMachines: { page: 'docs/tutorial.md', section: 'On three machines', suite: 'manual' },
-  moveByHand: { page: 'docs/operation/moving-a-validator.md', section: 'By hand', suite: 'manual' },
+  moveByHand: { page: 'docs/by-hand/a-new-cluster.md', section: 'The steps', suite: 'manual' },
 };
 
 /** Whole blocks without their comments, each with its reason. A block that is edited is no longer excused. */

@@ -16,7 +16,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Net, run, SENTRIES } from '../support/chain/net.mjs';
 import { judge } from '../support/chain/outcome.mjs';
-import { configure } from '../support/chain/settings.mjs';
 import { root } from '../support/cluster.mjs';
 import { Procedure } from './procedures.mjs';
 import { Terminal, until } from './terminal.mjs';
@@ -30,7 +29,7 @@ import { Terminal, until } from './terminal.mjs';
 const NAMES = ['alpha', 'beta', 'gamma'];
 const ADDRESSES = ['10.0.1.5', '10.0.2.5', '10.0.3.5', '10.0.1.9'];
 const READY = /INFO +ready /;
-const WALKS = { oneMachine, threeMachines, moveByHand };
+const WALKS = { oneMachine, moveByHand };
 
 /** @param {{ name: keyof typeof WALKS, program: string }} options @returns {Promise<number>} seconds */
 export async function walk({ name, program }) {
@@ -94,24 +93,6 @@ async function oneMachine({ program, open }) {
 }
 
 /** @param {Lab} lab */
-async function threeMachines(lab) {
-  const page = new Procedure('threeMachines');
-  const { created, alpha } = await startByHand(lab, page, lab.open('desk'));
-  const node = lab.open('node');
-  run(lab.program, 'init', '--home', node.home);
-  const genesis = join(node.home, 'config/genesis.json');
-  const key = { type: 'tendermint/PubKeyEd25519', value: JSON.parse(created.trim().split('\n').at(-1)).key };
-  const ours = { chain_id: 'my-chain-1', validators: [{ pub_key: key, power: '10' }] };
-  writeFileSync(genesis, JSON.stringify({ ...JSON.parse(readFileSync(genesis, 'utf8')), ...ours }));
-  configure(join(node.home, 'config/config.toml'), { priv_validator_laddr: 'tcp://10.0.1.9:26659' });
-  symlinkSync(lab.program, join(node.home, 'cometbft'));
-  node.start('./cometbft start --home . --proxy_app kvstore');
-  await moreBlocks();
-  match(await alpha.run(page.next('quorumsign status')), /signs, with 3 of 3/);
-  page.end();
-}
-
-/** @param {Lab} lab */
 async function moveByHand(lab) {
   const net = Net.create({ program: lab.program, commit: '1s', ports: await Net.freePorts() });
   const { address } = net;
@@ -147,7 +128,7 @@ async function moveByHand(lab) {
   }
 }
 
-/** The steps that both pages have, from three empty machines to a running cluster. @param {Lab} lab @param {Procedure} page @param {Terminal} desk */
+/** The steps from three empty machines to a running cluster. @param {Lab} lab @param {Procedure} page @param {Terminal} desk */
 async function startByHand({ open }, page, desk) {
   const machines = NAMES.map((name) => ({ name, terminal: open(name) }));
   const init = page.next('keys init');

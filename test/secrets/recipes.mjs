@@ -10,12 +10,14 @@ import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { Checker } from '../support/checker.mjs';
 import { Cluster, root } from '../support/cluster.mjs';
+import { blocksOf } from '../support/pages.mjs';
 import { Validator } from '../support/validator.mjs';
 import { run, STORES } from './stores.mjs';
 
 const page = readFileSync(join(root, 'docs', 'operation', 'secret-stores.md'), 'utf8');
 const sections = new Map(page.split(/^#+ /m).map((text) => [text.slice(0, text.indexOf('\n')), text]));
 const block = (heading, kind) => new RegExp(`^\`\`\`${kind}\n(.*?)^\`\`\``, 'ms').exec(sections.get(heading))[1];
+const makeSecret = blocksOf('docs/by-hand/a-new-cluster.md').find(({ text }) => text.includes('keys init')).text;
 const PATH = [join(root, 'node_modules', '.bin'), process.env.PATH].join(delimiter);
 const find = (program) =>
   PATH.split(delimiter)
@@ -52,7 +54,7 @@ async function follow(heading, store, { folder, env }) {
   const names = ['alpha', 'beta'];
   for (const name of names) {
     mkdirSync(join(folder, name));
-    await shell(block('A secret for each cosigner', 'sh').replaceAll('alpha', name), join(folder, name), env);
+    await shell(makeSecret.replaceAll('alpha', name), join(folder, name), env);
   }
   const validator = new Validator({ chainId: 'secret-1', checker: new Checker() });
   const keyFlags = names.flatMap((name) => ['--home-key', `${name}=${join(folder, name, `${name}.json`)}`]);
