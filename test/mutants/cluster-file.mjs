@@ -143,7 +143,7 @@ const CLUSTER_FILE = [
   [
     'cluster-file/src/commands/forward',
     'approvals',
-    ['a forwarded command needs an approval', "operation.do !== 'recover'", 'false'],
+    ['a forwarded command needs an approval', '!row.asksItself', 'false'],
   ],
   [
     'cluster-file/src/commands/keys',

@@ -50,6 +50,9 @@ export function hostsOf(context: ClusterContext, wanted: Wanted, only: readonly 
 
 export const LATE = 'it answers much later than the others, and this command does not need it';
 
+/** Stopped homes can be paused too. But they may be out of date, so a slow machine gets more time to say so. */
+const UNREADY_PATIENCE_MS = 10_000;
+
 export interface LookOptions {
   /** Its leases are renewed. */
   readonly run: string;
@@ -62,20 +65,22 @@ export async function observe(hosts: readonly Host[], wanted: Wanted, options: L
   const observed: Observed = { seen: [], away: [], unreadable: [] };
   const late = new AbortController();
   setMaxListeners(hosts.length, late.signal);
-  let timer: NodeJS.Timeout | undefined;
-  let ready = 0;
+  const timers: NodeJS.Timeout[] = [];
+  let [ready, homes] = [0, 0];
   const answers = await Promise.allSettled(
     hosts.map(async (host) => {
       const seen = await look(host, wanted, options, late.signal).catch((error: unknown) => {
         throw late.signal.aborted ? new MachineError(host.name, { code: NO_ANSWER, stdout: '', stderr: LATE }) : error;
       });
       if (seen.status?.ready) ready++;
-      if (options.patienceMs !== undefined && ready >= (seen.epoch ?? wanted).threshold)
-        timer ??= setTimeout(() => late.abort(), options.patienceMs);
+      if (seen.epoch !== undefined) homes++;
+      const { threshold } = seen.epoch ?? wanted;
+      if (options.patienceMs !== undefined && Math.max(ready, homes) >= threshold)
+        timers.push(setTimeout(() => late.abort(), ready >= threshold ? options.patienceMs : UNREADY_PATIENCE_MS));
       return seen;
     }),
   );
-  clearTimeout(timer);
+  for (const timer of timers) clearTimeout(timer);
   for (const [at, answer] of answers.entries()) {
     const name = hosts[at]?.name ?? '';
     if (answer.status === 'fulfilled') {

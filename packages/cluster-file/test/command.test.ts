@@ -20,7 +20,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 async function command(...args: string[]): Promise<string> {
   const context = testContext(folder);
-  return `${await run(args, context)} ${context.out}${context.err}`;
+  return `${await run(args, context)} ${context.out}${context.err.replace(/^Here, each .*\n/, '')}`;
 }
 
 describe('a machine', () => {

@@ -38,8 +38,14 @@ it('a command beside the file means its cluster, unless there is a home', () => 
 });
 
 it('a reset restarts one cosigner at a time, and none that another chain needs', async () => {
-  const reset = () => lab.forward('state reset', 'test-1', '--reset-number=1');
+  const reset = () => lab.forward('state reset', 'test-1', '--reset-number=1', '--forget-up-to=9');
   await expect(lab.forward('state reset', 'test-1')).rejects.toThrow('Give --reset-number');
+  lab.approve = async () => {
+    expect(lab.told).toMatch(/alpha forgets its votes.*NOTHING checks/s);
+    await lab.cluster.must('alpha', 'resume', 'test-1', '--floor=9', '--yes');
+  };
+  await expect(reset()).rejects.toThrow('may STILL BE SIGNED');
+  lab.approve = async () => {};
   lab.calls.length = 0;
   expect(await reset()).toMatchObject(Array(3).fill({ result: { resetNumber: 1, repeated: false } }));
   const turns = () => lab.calls.filter(({ what }) => /^(stop|activate)/.test(what)).map(({ machine }) => machine);
@@ -52,6 +58,7 @@ it('a reset restarts one cosigner at a time, and none that another chain needs',
   await expect(reset()).rejects.toThrow('it waits');
   lab.context.sleep = sleep;
   expect(turns()).toEqual([]);
+  expect(lab.calls.filter(({ what }) => what === 'state reset')).toMatchObject([{ machine: 'gamma' }]);
 }, 180_000);
 
 it('another machine takes a pause that was lost on the way', async () => {

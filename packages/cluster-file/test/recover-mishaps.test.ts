@@ -44,7 +44,7 @@ describe('recover --file', () => {
       };
       await day
         .recover('--destroyed=beta', '--lost=gamma', '--floor=200')
-        .catch((error: unknown) => isKilled || Promise.reject(error));
+        .catch((error: unknown) => isKilled || /nothing to recover/.test(error) || Promise.reject(error));
       expect(day.asked.length, `after ${kills}: ${lab.told}`).toBeLessThanOrEqual(1);
     }
     expect(kills).toEqual(

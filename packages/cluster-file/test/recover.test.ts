@@ -155,9 +155,8 @@ describe('recover --file', () => {
     }
   });
 
-  it('a second run changes nothing', async () => {
-    expect(await day.recover(...BOTH)).toEqual([]);
-    expect(lab.told).toContain('nothing to recover');
+  it('a second run changes nothing, and is no success, because running snapshots look the same', async () => {
+    await expect(day.recover(...BOTH)).rejects.toThrow(/nothing to recover.*set NO floor/s);
     expect([day.asked, day.changed()]).toEqual([[], []]);
   });
 

@@ -61,7 +61,11 @@ it('one chain leaves after all checks, while the other signs on, and can come ba
   await expect(leave({ only: ['alpha', 'beta'] })).rejects.toThrow('WOULD_OVERWRITE');
 
   lab.between = (_call, pass) => pass();
+  await expect(lab.forward('resume', `--state=${out}/one/priv_validator_state.json`, 'one')).rejects.toThrow(
+    'keys export wrote',
+  );
   await lab.forward('resume', '--floor=80', 'one');
+  await expect(leave()).rejects.toThrow('one IS NOT PAUSED');
   rmSync(out, { recursive: true });
   await leave({ chainId: 'two', to: 'horcrux' });
   expect([held(), read('cosigner_3/two_shard.json').id]).toEqual([['two'], 3]);

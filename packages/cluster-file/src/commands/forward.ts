@@ -24,8 +24,7 @@ export async function forward(context: ClusterContext, request: ForwardRequest<F
   if (problems.length > 0) throw refused(problems.join('\n'));
   for (const { name, reason } of away) context.tell(`!! ${name} is away: ${reason}`);
   for (const { name, reason } of unreadable) context.tell(`!! ${name}: ${reason}`);
-  // `recover` asks when it has a plan to show.
-  if (operation.do !== 'recover') await request.approve(session.wanted.cluster);
+  if (!row.asksItself) await request.approve(session.wanted.cluster);
   try {
     const given = await row.run(session, request);
     if (given === undefined) return;

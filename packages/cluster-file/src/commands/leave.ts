@@ -5,9 +5,10 @@
  * members, each machine must take part. Nothing is destroyed: the chain stays paused, with its key shares.
  */
 
-import { resolve } from 'node:path';
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { shellWord } from '@quorumsign/home';
-import { type ExportedKeys, prepareWholeKey, type WholeKeyRequest } from '@quorumsign/home/apply';
+import { EXPORTED_STATE_FILE, type ExportedKeys, prepareWholeKey, type WholeKeyRequest } from '@quorumsign/home/apply';
 import { type MarkRecord, nextKeyId } from '@quorumsign/sign-state';
 import { z } from 'zod';
 import { fetchNewBackups } from '../apply/backups.js';
@@ -34,7 +35,7 @@ export interface LeaveRequest extends Omit<WholeKeyRequest, 'address' | 'backups
   /** Called when all checks have passed. @returns false for a rehearsal */
   approve(key: { readonly address: string; readonly out: string }): Promise<boolean>;
   /** Called before new backups are fetched, because the validator misses votes meanwhile. */
-  show(exported: ExportedKeys): void;
+  show(exported: ExportedKeys & { readonly warnings: string[] }): void;
 }
 
 /** @throws HomeError; BackupError, KeystoreError, MachineError */
@@ -44,19 +45,25 @@ export async function leave(context: ClusterContext, request: LeaveRequest): Pro
   const session = new Session(context, await loadFile(file), request.only);
   await session.look();
   settledKey(session, chainId);
+  const wasHeld = session.observed.seen.every(({ held }) => held.includes(chainId));
+  if (!wasHeld && existsSync(join(out, EXPORTED_STATE_FILE)))
+    throw refused(
+      `${out} has an earlier export, and ${chainId} IS NOT PAUSED. Start no signer for it with those files. Give a new directory`,
+    );
   try {
     await session.lock();
     const backups = await openableBackups(session);
     const address = settledKey(session, chainId);
     const write = await prepareWholeKey(context, { ...request, out, address, backups });
-    for (const warning of warningsOf(session, chainId, address)) context.tell(`!! ${warning}`);
+    const warnings = [...warningsOf(session, chainId, address)];
+    for (const warning of warnings) context.tell(`!! ${warning}`);
     if (!(await request.approve({ address, out }))) return;
     await session.look();
     if (settledKey(session, chainId) !== address) throw refused(`${chainId} has another key now. Run this again`);
     await ignoreSecrets(context, file, [out]);
     const back = `quorumsign resume ${shellWord(chainId)} -f ${shellWord(file)}`;
-    context.tell(`Pausing ${chainId}. If no files follow, run this again, or sign on with: ${back}`);
-    request.show(await write(await pausedMark(session, chainId)));
+    if (!wasHeld) context.tell(`Pausing ${chainId}. If no files follow, run this again, or sign on with: ${back}`);
+    request.show({ ...(await write(await pausedMark(session, chainId))), warnings });
     context.tell('Take your next step now. Meanwhile, this fetches backups that have the pause');
     await fetchNewBackups(session).catch((error: unknown) =>
       context.tell(`!! A backup is missing, so run quorumsign cluster apply. ${messageOf(error)}`),
@@ -115,7 +122,7 @@ async function openableBackups(session: Session): Promise<WholeKeyRequest['backu
 
 function* warningsOf({ observed: { seen } }: Session, chainId: string, address: string): Generator<string> {
   if (seen.some(({ held }) => held.includes(chainId)))
-    yield `${chainId} is held already, and its state will have only what this cluster knows. If another signer has had the key meanwhile, stop that one, and use ITS state.`;
+    yield `${chainId} was held before, so the exported state has only what this cluster knows. If another signer has had the key meanwhile, stop that one, and use ITS state.`;
   for (const { keyId, address: other } of seen[0]?.keys ?? [])
     if (other === address && keyId !== chainId)
       yield `${keyId} has the same key, and is not paused by this. Never use these files for it: export it by itself.`;

@@ -1,6 +1,7 @@
 /** `state reset` for the whole cluster. It needs each cosigner stopped, so they take turns, and other chains sign on. */
 
 import { type AskedStatus, mayStop } from '@quorumsign/console/internal';
+import type { OperationOf } from '@quorumsign/home/channel';
 import type { Session } from '../apply/session.js';
 import { assertStartsAgain, LOOK_MS, WAIT_MS_MAX } from '../apply/starts.js';
 import { refused } from '../context.js';
@@ -10,15 +11,25 @@ import { statusesOf } from '../plan/quorum.js';
 import { type Answer, type ForwardRequest, runOn } from './request.js';
 
 /** The first refusal ends it. With its number, a second run forgets no vote. @throws HomeError `REFUSED`; MachineError */
-export async function reset(session: Session, { operation, output }: ForwardRequest<'state reset'>): Promise<Answer[]> {
-  if (await session.lock()) await session.look();
+export async function reset(session: Session, request: ForwardRequest<'state reset'>): Promise<Answer[]> {
+  const { operation, output } = request;
+  const shown = factsOf(session, operation);
+  for (const fact of shown) session.context.tell(`!! ${fact}`);
+  await request.approve(session.wanted.cluster);
+  await session.lock();
+  await session.look();
+  const news = factsOf(session, operation).find((fact) => !shown.includes(fact));
+  if (news !== undefined)
+    throw refused(`${operation.chainId} may STILL BE SIGNED, so nothing was changed. Since the question: ${news}`);
   const running = session.observed.seen.filter(({ status }) => status);
   const unmanaged = running.find(({ entry }) => serviceOf(entry) !== 'systemd');
   if (unmanaged !== undefined)
     throw refused(`Only you can stop ${unmanaged.name}. Stop one cosigner at a time, and run this with --only for it`);
   const answers: Answer[] = [];
-  const isSeen = ({ name }: { readonly name: string }): number => Number(session.seen(name) !== undefined);
-  for (const host of session.hosts.toSorted((a, b) => isSeen(b) - isSeen(a))) {
+  // Stopped homes need no turn. A machine that is away ends the run, so it is last.
+  const rank = (name: string): number =>
+    session.seen(name) === undefined ? 2 : Number(Boolean(session.seen(name)?.status));
+  for (const host of session.hosts.toSorted((a, b) => rank(a.name) - rank(b.name))) {
     const { name } = host;
     const runs = running.some((each) => each.name === name);
     if (runs) {
@@ -36,6 +47,23 @@ export async function reset(session: Session, { operation, output }: ForwardRequ
   return answers;
 }
 
+/** What each cosigner would say before its own question. */
+function factsOf({ observed: { seen } }: Session, { chainId, resetNumber }: OperationOf<'state reset'>): string[] {
+  const isIt = (each: { readonly chainId: string }): boolean => each.chainId === chainId;
+  const facts = seen.flatMap(({ name, status, resets }) => {
+    const from = (status?.chains ?? resets)?.find(isIt)?.resetNumber ?? 0;
+    const height = status?.chains.find(isIt)?.height;
+    if (Number(resetNumber) === from) return [];
+    if (Number(resetNumber) < from)
+      return `${name} takes its reset ${from} back. That is right only if the chain has not begun again.`;
+    const again = from === 0 ? '' : ` It has reset number ${from}, so this is ANOTHER reset.`;
+    return `${name} forgets its votes${height ? ` up to height ${height}` : ''}.${again}`;
+  });
+  return facts.length === 0
+    ? []
+    : [...facts, `Unless an RPC endpoint shows its new blocks, NOTHING checks that ${chainId} does not go on.`];
+}
+
 /** The chain that begins again has no votes to lose. */
 function whyNotStop({ observed }: Session, name: string, chainId: string): string | undefined {
   const ofOthers = (status: AskedStatus): AskedStatus => ({
@@ -43,7 +71,9 @@ function whyNotStop({ observed }: Session, name: string, chainId: string): strin
     chains: status.chains.filter((each) => each.chainId !== chainId),
     others: status.others?.map((each) => ({ ...each, status: each.status && ofOthers(each.status) })) ?? [],
   });
-  const verdict = mayStop(name, statusesOf(observed.seen).map(ofOthers));
+  const statuses = statusesOf(observed.seen).map(ofOthers);
+  if (statuses.every(({ chains }) => chains.length === 0)) return undefined;
+  const verdict = mayStop(name, statuses);
   return verdict.may ? undefined : `${name} was not stopped: ${verdict.reason}`;
 }
 
@@ -55,6 +85,6 @@ async function waitWhile(session: Session, problem: () => string | undefined): P
     await context.sleep(LOOK_MS);
   }
   throw refused(
-    `${problem()}. See quorumsign status, and run this again. Cosigners that you have stopped are reset at once`,
+    `${problem()}. quorumsign cluster apply starts or replaces a missing cosigner. Or stop the others yourself, which costs votes. Then run this again`,
   );
 }

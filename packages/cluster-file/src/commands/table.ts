@@ -22,6 +22,8 @@ export interface Row<Name extends Forwarded = Forwarded> {
   /** Votes are missed until the operator's next step, so no machine is waited for that it does not need. */
   readonly isUrgent?: true;
   readonly readsFitness?: true;
+  /** It asks when it has the facts to show. */
+  readonly asksItself?: true;
 }
 
 function one(on: typeof runOn): (session: Session, request: ForwardRequest) => Promise<Answer> {
@@ -50,8 +52,8 @@ export const TABLE: { readonly [Name in Forwarded]: Row<Name> } = {
   'leader transfer': { run: onLeader },
   'config reload': { run: each(runOn) },
   'members withdraw': { run: each(runOn) },
-  'state allow-jump': { run: each(runOn), isUrgent: true },
-  'state reset': { run: reset, outdatesBackups: true, readsFitness: true },
+  'state allow-jump': { run: each(runOn) },
+  'state reset': { run: reset, asksItself: true, outdatesBackups: true, readsFitness: true },
   pause: { run: pause, outdatesBackups: true, isUrgent: true },
   resume: { run: resume, outdatesBackups: true, isUrgent: true },
   'keys generate': { run: generateKey, outdatesBackups: true },
@@ -60,7 +62,7 @@ export const TABLE: { readonly [Name in Forwarded]: Row<Name> } = {
   'keys switch': { run: one(runOn), outdatesBackups: true, isUrgent: true },
   'keys remove': { run: removeKey, outdatesBackups: true },
   'keys add-seed': { run: each(runOn), outdatesBackups: true },
-  recover: { run: recover, readsFitness: true },
+  recover: { run: recover, asksItself: true, readsFitness: true },
 };
 
 async function doctor(session: Session, request: ForwardRequest): Promise<Answer[]> {

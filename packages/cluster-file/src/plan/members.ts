@@ -12,7 +12,7 @@ import type { Change, Draft, Epoch, MemberChange, Seen } from './types.js';
 import { neverMet, otherChangeText, planOpenings, planWithdrawals } from './unfinished.js';
 import { planSettings } from './upkeep.js';
 
-const BY_HAND = 'docs/operation/changing-the-members.md';
+const BY_HAND = 'docs/by-hand/changing-the-members.md';
 type Difference = Omit<MemberChange, 'known' | 'proposer'>;
 
 /** A machine has made the change, so it counts only if it does exactly what the file asks for. */

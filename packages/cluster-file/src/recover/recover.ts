@@ -25,7 +25,8 @@ import { takeSurvey } from './survey.js';
 
 /** Cosigners that have just started have a leader long before the last of these. */
 const SETTLING_LOOKS_MAX = 15;
-const UNFINISHED = '!! The recovery is not finished. Unless a message says otherwise, run the same command again';
+const UNFINISHED =
+  '!! The recovery is not finished. Unless a message says otherwise, run the same command again, with a new height in each --floor';
 
 /** @param session - has looked. @throws HomeError, KeystoreError, PkiError, MachineError */
 export async function recover(session: Session, request: ForwardRequest<'recover'>): Promise<undefined> {
@@ -91,7 +92,7 @@ async function recoverCluster(session: Session, request: ForwardRequest, flags: 
   for (const chainId of new Set(session.observed.seen.flatMap(({ held }) => held)))
     if (wanted.chains.some((each) => each.chainId === chainId) && !plan.forecast?.leftOut.includes(chainId))
       context.tell(
-        `${chainId} is held. To sign it, stop any other signer, and run quorumsign resume ${shellWord(chainId)} -f ${shellWord(request.file)}`,
+        `${chainId} is held. If it has left for another signer, this file is old. Only when no other signer has its key, run quorumsign resume ${shellWord(chainId)} -f ${shellWord(request.file)}`,
       );
 }
 

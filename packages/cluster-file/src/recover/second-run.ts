@@ -3,7 +3,7 @@
 import { fetchNewBackups } from '../apply/backups.js';
 import type { Session } from '../apply/session.js';
 import type { ForwardRequest } from '../commands/request.js';
-import { refused } from '../context.js';
+import { messageOf, refused } from '../context.js';
 import { finish } from './finish.js';
 import { leftToOperator } from './plan/afterwards.js';
 import { namedIn } from './plan/machines.js';
@@ -11,11 +11,14 @@ import type { Flags } from './plan/types.js';
 import { askHomes, tryCa } from './survey.js';
 
 const SIGNS = 'The cluster can sign, so nothing was stopped';
+/** Snapshots that were started together look like a healthy cluster. */
+const IF_COPIES =
+  'This run has set NO floor. If these cosigners run from snapshots or clones and were not recovered since, they CAN DOUBLE SIGN: stop them now (systemctl stop quorumsign), and run this again';
 
 /** @throws HomeError `REFUSED` if the cluster needs something else than a recovery; and as `finish` */
 export async function finishEarlierRun(session: Session, request: ForwardRequest, flags: Flags): Promise<void> {
   const { context, wanted, observed } = session;
-  const notNeeded = refused(`${SIGNS}. To replace a lost cosigner, run quorumsign cluster apply`);
+  const notNeeded = refused(`${SIGNS}. To replace a lost cosigner, run quorumsign cluster apply.\n${IF_COPIES}`);
   if (flags.dryRun) throw notNeeded;
   const ready = observed.seen.filter(({ status }) => status?.ready);
   const { told } = await askHomes(session, { lost: [] });
@@ -27,9 +30,9 @@ export async function finishEarlierRun(session: Session, request: ForwardRequest
   if (recovered === undefined) {
     const isWhole = wanted.cosigners.every(({ name }) => session.seen(name)?.status);
     if (!isWhole || namedIn(flags).length === 0) throw notNeeded;
-    if (wanted.backups !== undefined) await fetchNewBackups(session);
-    context.tell(`${SIGNS}. It has all its members, and there is nothing to recover`);
-    return request.show([], true);
+    if (wanted.backups !== undefined)
+      await fetchNewBackups(session).catch((error: unknown) => context.tell(`!! ${messageOf(error)}`));
+    throw refused(`${SIGNS}. It has all its members, and seems to have nothing to recover.\n${IF_COPIES}`);
   }
   const { number } = recovered.epoch;
   const takers = observed.seen.flatMap(({ name, epoch }) =>
@@ -40,7 +43,7 @@ export async function finishEarlierRun(session: Session, request: ForwardRequest
   );
   const later = leftToOperator({ wanted, observed, flags, caProblem: await tryCa(session, []) }, { takers, leftOut });
   const names = wanted.cosigners.map(({ name }) => name);
-  context.tell(`${SIGNS}. It still has the key shares with which it was recovered`);
+  context.tell(`${SIGNS}. It still has the key shares with which it was recovered.\n!! ${IF_COPIES}`);
   if (later.length === 0)
     await request.approve(
       wanted.cluster,

@@ -12,6 +12,7 @@ import {
   renderSignerState,
   seedFileName,
   syncFolder,
+  writePrivateFile,
 } from '@quorumsign/keystore';
 import { parsePublicPart, parseShare, unlockShare } from '@quorumsign/keystore/internal';
 import type { MarkRecord } from '@quorumsign/sign-state';
@@ -24,6 +25,9 @@ import { chooseFormat, type FormatRequest } from '../keys/export-formats.js';
 import type { ExportedKeys } from '../keys/export-keys.js';
 import { areExported, writeChains } from '../keys/exported-chains.js';
 import { reshare } from '../keys/reshare.js';
+
+/** A copy of the state as it was handed out. By it, `resume` tells that file from the new signer's own. */
+export const EXPORTED_STATE_FILE = '.exported-state';
 
 export interface WholeKeyRequest extends FormatRequest {
   readonly chainId: string;
@@ -79,7 +83,10 @@ export async function prepareWholeKey(
     const chain = { chainId, address, keys, unchecked: [], state: renderSignerState(mark, format.signer) };
     // A killed run may have left the whole key there.
     for (const left of await unfinishedFolders(out)) await rm(left, { recursive: true });
-    await writeFreshFolder(out, context, (building) => writeChains(building, [chain], format));
+    await writeFreshFolder(out, context, async (building) => {
+      await writePrivateFile(join(building, EXPORTED_STATE_FILE), chain.state);
+      await writeChains(building, [chain], format);
+    });
     await syncFolder(dirname(out));
     if (!(await areExported(out, [chain], format, tools)))
       throw new HomeError({

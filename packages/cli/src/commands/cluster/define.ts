@@ -3,9 +3,11 @@
  * so that no cosigner has it in its memory.
  */
 
+import { resolve } from 'node:path';
 import type { Forwarded } from '@quorumsign/cluster-file';
+import { shellWord } from '@quorumsign/home';
 import { type Command, CommanderError, type Option } from 'commander';
-import type { CommandContext } from '../../context.js';
+import { type CommandContext, withoutControls } from '../../context.js';
 import { usageError } from '../../errors.js';
 import type { ExitCode } from '../../exit-code.js';
 import { nextStepLines } from '../../next-steps.js';
@@ -43,6 +45,10 @@ export function addClusterFile(
   const only = (): Option => listOption('--only <name>', 'log in only to this cosigner of the file; repeatable');
   const withFile = (name: string, description: string): Command =>
     verb(cluster, name, description).option(FILE, 'the file of the cluster', DEFAULT_FILE);
+  const remind = (command: Command, file: string): void => {
+    if (globals(command).output === 'text' && resolve(fileHere(command) ?? '') !== resolve(file))
+      context.stderr.write(withoutControls(`Here, each command that is suggested needs -f ${shellWord(file)}\n`));
+  };
   withFile('init', 'write a cluster.yaml: an example, or that of a running cluster')
     .addOption(listOption('--ssh <destination>', 'a machine of a running cluster; once for each'))
     .option('--sudo', 'those logins are not root')
@@ -89,6 +95,7 @@ export function addClusterFile(
       const file: string | undefined = flags.file ?? fileHere(command);
       if (file === undefined && flags.only.length > 0) throw usageError('--only needs --file');
       if (file === undefined) return;
+      remind(command, file);
       await (await import('./leave.js')).leaveCluster({ ...flags, file }, globals(command), context);
       skipAction();
     });
@@ -109,6 +116,7 @@ export function addClusterFile(
         const flags = command.opts<{ file?: string; only: string[] }>();
         if (flags.file === undefined && flags.only.length > 0) throw usageError('--only needs --file');
         if (flags.file === undefined) return;
+        remind(command, flags.file);
         end(await (await import('./on-machines.js')).onMachines(name, command, globals(command), context));
         skipAction();
       });

@@ -37,7 +37,12 @@ export async function leaveCluster(flags: LeaveFlags, options: GlobalOptions, co
         { output: options.output, place: { file } },
         {
           json: exported,
-          text: `${chainId} is paused, and keeps its key shares. Its key and state are in ${exported.out}\n${handOverText(format, exported)}`,
+          text: [
+            `${chainId} is paused, and keeps its key shares. Its key and state are in ${exported.out}`,
+            handOverText(format, exported),
+            "Never put this state in place of a signer's own that is higher",
+            ...exported.warnings.map((each) => `!! ${each}`),
+          ].join('\n'),
           next: [
             { text: remove, command: ['cluster', 'apply'] },
             {

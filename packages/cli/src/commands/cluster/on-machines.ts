@@ -1,8 +1,6 @@
 /** A command for the whole cluster: its question is asked here, and the machines' answers are printed here. */
 
-import { resolve } from 'node:path';
 import { type Answer, type Forwarded, forward } from '@quorumsign/cluster-file';
-import { shellWord } from '@quorumsign/home';
 import { type Operation, parseJson } from '@quorumsign/home/channel';
 import type { Command } from 'commander';
 import { z } from 'zod';
@@ -14,7 +12,6 @@ import { printPaused } from '../pause.js';
 import { riskOfResume } from '../resume.js';
 import { doctorText } from './doctor-text.js';
 import { clusterContext } from './file-commands.js';
-import { fileHere } from './file-here.js';
 import { operationOf } from './operation-of.js';
 
 /** @throws CliError `USAGE`, `REFUSED`; and as `forward` */
@@ -46,9 +43,6 @@ export async function onMachines(
       exitCode = ([0, 1, 2, 3, 4, 5] as const).find((each) => each === code) ?? EXIT_UNREACHABLE;
     },
   });
-  const mayAdvise = exitCode !== EXIT_OK || ['status', 'doctor', 'explain'].includes(name);
-  if (mayAdvise && options.output === 'text' && resolve(fileHere(command) ?? '') !== resolve(file))
-    context.stderr.write(withoutControls(`Here, a command that a cosigner suggests needs -f ${shellWord(file)}\n`));
   return exitCode;
 }
 

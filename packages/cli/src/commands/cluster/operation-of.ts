@@ -1,7 +1,10 @@
 /** Makes a typed request of a parsed command line. Files are read here, on the operator's computer. */
 
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import type { Forwarded, ForwardRequest } from '@quorumsign/cluster-file';
 import { readTextFile, sealedSeedText } from '@quorumsign/home';
+import { EXPORTED_STATE_FILE } from '@quorumsign/home/apply';
 import { type OperationOf, operationSchema } from '@quorumsign/home/channel';
 import type { Command } from 'commander';
 import { usageError } from '../../errors.js';
@@ -59,6 +62,11 @@ function fieldsOf(name: Forwarded): string[] {
 /** The key file lies beside the state, and old nodes have both in one file. Neither may leave this computer. */
 async function readState(file: string): Promise<string> {
   const text = await readTextFile(file, STATE_BYTES_MAX);
+  for (const up of ['..', '../..', '../../..'])
+    if ((await readFile(join(file, up, EXPORTED_STATE_FILE), 'utf8').catch(() => '')) === text)
+      throw usageError(
+        `${file} is the state that keys export wrote, and has no vote of the other signer. Give that signer's own file, or leave --state out`,
+      );
   if (/"(last_)?height"\s*:/.test(text) && !/priv_?key/i.test(text)) return text;
   throw usageError(
     `${file} is no sign state, or has a private key too. Nothing was sent. Give the state alone, or --floor`,
