@@ -101,6 +101,11 @@ export const SUITES = [
   },
   { name: 'chaos-sick-of-5', shows: 'two of five are sick', long: [1800, 'npm run chaos:sick -- --cluster 3-of-5'] },
   {
+    name: 'power-cuts',
+    shows: 'behind a relay, 100 power cuts cost no block',
+    long: [3600, 'npm run chaos:sick -- --relay --strikes 100 --only power-cut --jobs 2'],
+  },
+  {
     name: 'fuzz',
     shows: '[bad input at every port, in RPC answers and in backups](fuzz/README.md)',
     short: [300, 'npm run fuzz -- --minutes 0.4 --seed 1 --only tcp --only grpc-none --only rpc --only backup'],

@@ -121,6 +121,17 @@ describe('a silence', () => {
     expect(alpha && viewCluster(alpha, await cluster.others('alpha')).verdict.words).toMatch(/^NO VOTES for one/);
   });
 
+  it.each([
+    ['away', 'its relay is away. See whether the relay runs'],
+    ['node-away', 'cannot reach the node. See whether the node runs'],
+  ])('says what is missing behind a relay: %s', async (relay, words) => {
+    const cluster = await voting();
+    cluster.served.clear();
+    cluster.relay = relay;
+    await cluster.pass(SECONDS_MAX);
+    expect(JSON.stringify(await cluster.others('alpha'))).toContain(words);
+  });
+
   it('is found if the only cosigner with a node is gone', async () => {
     const cluster = await voting();
     cluster.running.delete('alpha');

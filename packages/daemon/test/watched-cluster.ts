@@ -31,6 +31,8 @@ export class WatchedCluster {
   /** By node: the cosigner that it asks. */
   readonly served = new Map<string, Name>([[NODES[0], 'alpha']]);
   nodes: readonly string[] = NODES;
+  /** What a relay at each node says. */
+  relay: string | undefined;
   lastFailure: { cause: string; error: string; ageMs: number } | undefined;
   /** What the endpoints of each cosigner show. */
   readonly onChain = new Map<Name, OnChain>();
@@ -144,6 +146,7 @@ export class WatchedCluster {
         address,
         connected: by === name,
         standby: by !== undefined && by !== name,
+        relay: this.relay,
         failures: {},
         lastFailure: this.lastFailure,
       };
