@@ -17,6 +17,8 @@ const FOREIGN = [
   ...['gRPC', 'kB', 'macOS'],
   // X.509
   ...['clientAuth', 'serverAuth', 'digitalSignature', 'subjectAltName'],
+  // Kubernetes
+  'shareProcessNamespace',
   // Horcrux and tmkms
   ...['signMode', 'thresholdMode', 'keyDir', 'providers.softsign'],
   // A method of raft-ts, in an error for the programmer who calls it.

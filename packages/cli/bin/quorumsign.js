@@ -52,7 +52,7 @@ const built = new URL(mayBeRelay ? '../dist/relay-bin.js' : '../dist/bin.js', im
 if (existsSync(fileURLToPath(built))) {
   // `require` reads the program's many modules without a trip through the thread pool for each. That
   // saves a fifth of a command's time. Node 22 can do it from 22.12 on.
-  if (process.features.require_module && !mayBeRelay) createRequire(built)('./main.js');
+  if (process.features.require_module) createRequire(built)(mayBeRelay ? '@quorumsign/relay' : './main.js');
   import(built.href);
 } else {
   process.stderr.write(

@@ -3,7 +3,6 @@
  * `bin.ts`, and so does a mistyped one, which gets the usual message there.
  */
 
-import { createRequire } from 'node:module';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -50,8 +49,6 @@ function readCommandLine(): Start | undefined {
 async function run({ given, home, level, format }: Start): Promise<ExitCode> {
   // A relay makes little garbage. The young heap would still grow to a cosigner's 16 MiB.
   setFlagsFromString('--semi-space-growth-factor=1');
-  // As in the launcher, `require` is the quicker way to read many modules.
-  if (process.features.require_module) createRequire(import.meta.url)('@quorumsign/relay');
   const { RelayError, relayFiles, runRelay } = await import('@quorumsign/relay');
   // A reader of the log that has gone must not end the relay.
   process.stderr.on('error', () => {});

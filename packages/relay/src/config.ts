@@ -1,7 +1,7 @@
 /** `@quorumsign/relay/config`: the schema of relay.yaml. `docs/nodes/relay.md` describes it. */
 
 import { isLoopback } from '@quorumsign/privval/socket/internal';
-import { parseHostPort } from '@quorumsign/runtime/internal';
+import { type HostPort, parseHostPort } from '@quorumsign/runtime/internal';
 import { CHAIN_ID_BYTES_MAX } from '@quorumsign/sign-state';
 import { z } from 'zod';
 
@@ -13,7 +13,7 @@ const ID = 'expected 40 hexadecimal digits in quotes: the tcp id of quorumsign k
 
 const listenAddress = z
   .string()
-  .refine((text) => hostOf(text) !== undefined, 'expected HOST:PORT, such as 10.0.1.9:26659');
+  .refine((text) => partsOf(text) !== undefined, 'expected HOST:PORT, such as 10.0.1.9:26659');
 
 const cosigner = z.strictObject({
   name: z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/, "expected the cosigner's name"),
@@ -35,7 +35,7 @@ const chain = z.strictObject({
   node: z
     .string()
     .refine(
-      (text) => text.startsWith(TCP) && isLoopback(hostOf(text.slice(TCP.length)) ?? ''),
+      (text) => text.startsWith(TCP) && isLoopback(partsOf(text.slice(TCP.length))?.host ?? ''),
       'expected tcp://127.0.0.1:PORT. The node must listen on loopback, because it takes any client as its signer',
     ),
 });
@@ -66,15 +66,15 @@ export const relayConfigSchema = z
 
 export type RelayConfig = z.infer<typeof relayConfigSchema>;
 
-function hostOf(address: string): string | undefined {
+function partsOf(address: string): HostPort | undefined {
   const parsed = parseHostPort(address);
-  return 'problem' in parsed || parsed.port === 0 ? undefined : parsed.host;
+  return 'problem' in parsed || parsed.port === 0 ? undefined : parsed;
 }
 
 /** A listener on all addresses takes the port on loopback too, and the node could not start. */
 function covers(listener: string, other: string): boolean {
-  const isWide = ['0.0.0.0', '::'].includes(hostOf(listener) ?? '');
-  return isWide ? other.endsWith(listener.slice(listener.lastIndexOf(':'))) : other === listener;
+  const isWide = ['0.0.0.0', '::'].includes(partsOf(listener)?.host ?? '');
+  return isWide ? partsOf(other)?.port === partsOf(listener)?.port : other === listener;
 }
 
 function repeated(values: readonly string[]): string[] {

@@ -164,9 +164,9 @@ export function endOfPause(chainId: string, { cause, text }: NonNullable<ChainFa
     : text;
 }
 
-function nextStep(reason: string, chain: ChainFacts): string {
-  if (reason === 'no-node' && unservedNodes(chain).some(({ isRelayAway }) => isRelayAway)) return START_RELAY;
-  return NEXT_STEPS[reason] ?? 'See docs/operation/runbook.md';
+function nextStep(code: string, chain: ChainFacts): string {
+  if (code === 'no-node' && unservedNodes(chain).some(({ isRelayAway }) => isRelayAway)) return START_RELAY;
+  return NEXT_STEPS[code] ?? 'See docs/operation/runbook.md';
 }
 
 function noVotes(chain: ChainFacts, { own }: RunningFacts): Found | undefined {
