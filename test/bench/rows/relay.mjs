@@ -21,7 +21,7 @@ const CHAIN = 'relayed-1';
 /** Between two requests of a block. */
 const STEP_MS = 50;
 /** Blocks without a pause. A relay runs for months, so its code is compiled. */
-const WARM_UP_BLOCKS = 1500;
+const WARM_UP_MS = 25_000;
 
 /** @param {import('./cells.mjs').Options} options */
 export function relayed({ program, quick }) {
@@ -46,7 +46,8 @@ export function relayed({ program, quick }) {
 
 async function measure({ cluster, relay, nodes }, quick) {
   let height = 0n;
-  for (let left = quick ? 20 : WARM_UP_BLOCKS; left > 0; left--) await block(nodes.get('relay'), ++height, 0);
+  const warmMs = performance.now() + (quick ? 1000 : WARM_UP_MS);
+  while (performance.now() < warmMs) await block(nodes.get('relay'), ++height, 0);
   await lead(cluster, (await relay.status()).asks);
   await sleep(BLOCK_MS);
   const before = await relay.status();
