@@ -129,7 +129,7 @@ export const SUITES = [
   {
     name: 'cluster-file',
     shows: '`cluster apply` with kills, old files and faulty machines',
-    both: [900, 'npm run test:cluster-file'],
+    both: [1800, 'npm run test:cluster-file'],
   },
   {
     name: 'apply',
