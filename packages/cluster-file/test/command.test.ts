@@ -20,7 +20,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 async function command(...args: string[]): Promise<string> {
   const context = testContext(folder);
-  return `${await run(args, context)} ${context.out}${context.err}`;
+  return `${await run(args, context)} ${context.out}${context.err.replace(/^Here, each .*\n/, '')}`;
 }
 
 describe('a machine', () => {
@@ -95,7 +95,7 @@ it('no command with --file sends a key to a cosigner', async () => {
     /^2 .*--out does not go/,
   );
   expect(await command('keys', 'next', '--chain-id', 'main-1', '--key', key, file)).toMatch(/^2 .*add --never-signed/);
-  expect(await command('keys', 'export', file)).toMatch(/^2 .*Log in to the cosigner/);
+  expect(await command('keys', 'export', '--to=tmkms', '--out=x', file)).toMatch(/^2 .*Name the chain/);
 });
 
 it('doctor names each fault once, with its machines', () => {

@@ -134,7 +134,7 @@ export interface Wanted extends ClusterFile {
   /** The backup keys in `offline`. */
   readonly backupKeys: readonly { readonly name: string; readonly recipient: string; readonly file: string }[];
   /** The whole backups in `backups`. */
-  readonly fetched: readonly { readonly cosigner: string; readonly content: string }[];
+  readonly fetched: readonly { readonly cosigner: string; readonly content: string; readonly file: string }[];
   /** By relay: the id that its machine has named in this run. */
   readonly relayIds?: ReadonlyMap<string, string>;
   /** The cosigners whose settings cannot have a relay's name. */

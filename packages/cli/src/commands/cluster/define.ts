@@ -3,15 +3,18 @@
  * so that no cosigner has it in its memory.
  */
 
+import { resolve } from 'node:path';
 import type { Forwarded } from '@quorumsign/cluster-file';
+import { shellWord } from '@quorumsign/home';
 import { type Command, CommanderError, type Option } from 'commander';
-import type { CommandContext } from '../../context.js';
+import { type CommandContext, withoutControls } from '../../context.js';
 import { usageError } from '../../errors.js';
 import type { ExitCode } from '../../exit-code.js';
 import { nextStepLines } from '../../next-steps.js';
 import { type CommandMaker, listOption } from '../command-maker.js';
 import type { InitFlags, PlanFlags } from './file-commands.js';
 import { DEFAULT_FILE, fileHere } from './file-here.js';
+import type { LeaveFlags } from './leave.js';
 
 const FILE = '-f, --file <file>';
 /** With `--file`, these run on the machines of the cluster in place of this one. */
@@ -42,6 +45,10 @@ export function addClusterFile(
   const only = (): Option => listOption('--only <name>', 'log in only to this cosigner of the file; repeatable');
   const withFile = (name: string, description: string): Command =>
     verb(cluster, name, description).option(FILE, 'the file of the cluster', DEFAULT_FILE);
+  const remind = (command: Command, file: string): void => {
+    if (globals(command).output === 'text' && resolve(fileHere(command) ?? '') !== resolve(file))
+      context.stderr.write(withoutControls(`Here, each command that is suggested needs -f ${shellWord(file)}\n`));
+  };
   withFile('init', 'write a cluster.yaml: an example, or that of a running cluster')
     .addOption(listOption('--ssh <destination>', 'a machine of a running cluster; once for each'))
     .option('--sudo', 'those logins are not root')
@@ -81,11 +88,16 @@ export function addClusterFile(
         if (file !== undefined) throw usageError(nextStepLines([step], { file }).join('\n'));
       });
   find(program, 'keys export')
-    .option(FILE, 'refused: the whole key is written only on its own machine')
-    .on('option:file', () => {
-      throw usageError(
-        'keys export does not take --file, because a whole key never travels. Log in to the cosigner that is to stay, and follow docs/operation/back-to-one-signer.md',
-      );
+    .option(FILE, 'pause one chain of this cluster.yaml, and write its key on this computer')
+    .addOption(only())
+    .hook('preAction', async (command) => {
+      const flags = command.opts<LeaveFlags>();
+      const file: string | undefined = flags.file ?? fileHere(command);
+      if (file === undefined && flags.only.length > 0) throw usageError('--only needs --file');
+      if (file === undefined) return;
+      remind(command, file);
+      await (await import('./leave.js')).leaveCluster({ ...flags, file }, globals(command), context);
+      skipAction();
     });
   find(program, 'keys next')
     .option('--while-held', 'with --key and --file: the key has signed elsewhere, and the cluster holds the chain')
@@ -104,10 +116,15 @@ export function addClusterFile(
         const flags = command.opts<{ file?: string; only: string[] }>();
         if (flags.file === undefined && flags.only.length > 0) throw usageError('--only needs --file');
         if (flags.file === undefined) return;
+        remind(command, flags.file);
         end(await (await import('./on-machines.js')).onMachines(name, command, globals(command), context));
-        // commander has no other way to leave out the command's own action.
-        throw new CommanderError(0, 'forwarded', '');
+        skipAction();
       });
+}
+
+/** commander has no other way to leave out a command's own action. */
+function skipAction(): never {
+  throw new CommanderError(0, 'forwarded', '');
 }
 
 function find(program: Command, name: string): Command {
