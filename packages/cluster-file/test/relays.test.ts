@@ -111,7 +111,7 @@ it('an away relay keeps its pin', async () => {
   await vi.waitFor(async () => expect((await lab.plan()).refusals).toEqual([]), PATIENCE);
   expect(await lab.apply()).toMatchObject({ ...DONE, away: [{ name: 'sentry' }] });
   expect(lab.told).toMatch(/lost its disk.*change priority/s);
-  for (const name of ['alpha', 'beta']) expect(nodesOf(name)).toEqual(pins());
+  for (const name of names()) expect(nodesOf(name)).toEqual(pins());
   lab.calls.length = 0;
   expect([await lab.apply({ only: names() }), logins()]).toMatchObject([{ ...DONE, steps: [] }, []]);
 });
@@ -135,12 +135,33 @@ it('recover does not log in to the relay, which admits the restored homes', asyn
 });
 
 it('a changed identity of the relay is a step of the plan', async () => {
+  const moved = [{ ...entry, chains: [{ ...served, node: 'tcp://127.0.0.1:1' }] }];
+  expect(planText(await lab.plan({ relays: moved }))).toContain('STOP SERVING the node');
   rmSync(machine.files.identity);
+  expect(await lab.apply({ only: ['sentry'] })).toMatchObject({
+    steps: [],
+    later: [expect.stringContaining('new identity')],
+  });
   expect(planText(await lab.plan())).toContain(
     `NEW IDENTITY of the relay sentry, in place of ${machine.relay?.status().id}`,
   );
   expect([await lab.apply(), lab.questions]).toMatchObject([DONE, 1]);
   await expectServed();
+});
+
+it('a node keeps its direct signer until it uses the relay', async () => {
+  const node = new TestNode({ listen: 'tcp://127.0.0.1:0', chainId: 'main-1' }, { clock: systemClock, randomBytes });
+  await node.start();
+  lab.file.chains[0].nodes = [{ address: node.address }];
+  await lab.apply();
+  lab.file.chains[0].nodes = undefined;
+  await vi
+    .waitFor(async () => {
+      await node.getPublicKey();
+      expect((await lab.plan()).refusals).toEqual([expect.stringContaining('would have no signer')]);
+    }, PATIENCE)
+    .finally(() => node.stop());
+  await vi.waitFor(async () => expect(await lab.apply()).toMatchObject(DONE), PATIENCE);
 });
 
 it('a higher release upgrades it', async () => {
@@ -161,6 +182,8 @@ it('a relay that the file just leaves out is refused, and remove.relays takes it
   lab.file.relays = undefined;
   expect(await lab.apply()).toMatchObject({ steps: [], refusals: [expect.stringMatching(/node-1.*Is the file old/)] });
   lab.file.remove = { relays: ['node-1'] };
+  expect((await lab.plan()).refusals).toEqual([expect.stringContaining('main-1 has no node')]);
+  await lab.forward('pause', 'main-1');
   expect(planText(await lab.apply())).toMatch(/STOP SERVING the relay node-1.*systemctl disable/s);
   expect([names().flatMap((name) => nodesOf(name) ?? []), logins()]).toEqual([[], []]);
   await vi.waitFor(() => expect(listed().filter(({ connected }) => connected)).toEqual([]), PATIENCE);
@@ -174,6 +197,7 @@ it('killed after each step, apply finishes', async () => {
   expect(await lab.applyWithKills()).toEqual(
     expect.arrayContaining(['relay-install sentry', 'relay-activate sentry', 'accept epsilon', 'settings alpha']),
   );
+  await lab.forward('resume', `--floor=${height++}`, 'main-1');
   await expectServed();
   expect(await lab.plan()).toMatchObject({ ...DONE, steps: [] });
 });

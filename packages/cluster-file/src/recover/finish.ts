@@ -45,7 +45,7 @@ export async function finish(session: Session, file: string, { epoch, takers, la
   }
   if (wanted.relays?.length)
     context.tell(
-      `LATER: The relays still admit the homes that were kept or restored. For any other, run quorumsign cluster apply -f ${shellWord(file)} afterwards`,
+      `LATER: The relays still admit the homes that were kept or restored. A new home, or one from a backup that is older than a relay, gives it NO VOTES before quorumsign cluster apply -f ${shellWord(file)}`,
     );
   if (later.length > 0) {
     await backUp(session).catch((error: unknown) => context.tell(`!! ${messageOf(error)}`));

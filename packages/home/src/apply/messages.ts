@@ -84,6 +84,7 @@ const status = z.object({
         round: z.int().nullish(),
         step: z.enum(['proposal', 'prevote', 'precommit']).nullish(),
         resetNumber: z.int().optional(),
+        nodes: z.array(z.object({ address: z.string(), connected: z.boolean(), relay: word.optional() })).optional(),
         pause: z.object({ cause: word }).optional(),
         onChain: z.object({ active: z.boolean().nullable() }).optional(),
       }),

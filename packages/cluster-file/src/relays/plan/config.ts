@@ -43,7 +43,12 @@ export function changeText(before: RelayConfig | undefined, after: RelayConfig):
   const served = only(after.chains, chains).map(
     ({ chainId, listen, node }) => `serve ${chainId} at ${listen}, for the node at ${node}`,
   );
-  return [...lines, ...served].join('\n');
+  const left = chains.flatMap(({ chainId, node }) =>
+    after.chains.some((each) => each.chainId === chainId && each.node !== node)
+      ? `STOP SERVING the node at ${JSON.stringify(node)}: it has NO SIGNER until it restarts with the new address`
+      : [],
+  );
+  return [...lines, ...left, ...served].join('\n');
 }
 
 /** A reload opens the new listeners before it closes the old ones, so it cannot hand a port from one to another. */

@@ -9,6 +9,7 @@
 import type { RelayConfig } from '@quorumsign/relay/config';
 import { releaseOf, type Wanted } from '../../file/schema.js';
 import { plan } from '../../plan/plan.js';
+import { isSame } from '../../plan/settings.js';
 import type { Plan, PlanOptions, Seen, Step } from '../../plan/types.js';
 import { changeText, configNow, needsRestart } from './config.js';
 import { FUTURE_ID, portsOf } from './entry.js';
@@ -22,7 +23,10 @@ export function planWithRelays(situation: Situation, options: PlanOptions): Plan
   const fit = relays.seen.filter((_relay, at) => problems[at]?.length === 0);
   const wanted: Wanted = {
     ...situation.wanted,
-    relayIds: new Map(fit.map(({ entry, id = FUTURE_ID }) => [entry.name, id])),
+    relayIds: new Map([
+      ...pinsForNewHomes(situation),
+      ...fit.map(({ entry, id = FUTURE_ID }) => [entry.name, id] as const),
+    ]),
     takesNoRelayName: observed.seen.flatMap((each) => (takesName(situation.wanted, each) ? [] : each.name)),
   };
   const base = plan(wanted, observed, options);
@@ -38,6 +42,18 @@ export function planWithRelays(situation: Situation, options: PlanOptions): Plan
   let steps = base.steps.map((step) => withPinText(wanted, observed.seen, step));
   for (const relay of fit) steps = withStepsOf(situation, relay, { steps, later });
   return { ...base, steps, away, later, notes: [...base.notes, ...notesOf(situation, fit, options)] };
+}
+
+/** While a relay's machine is away, a new home gets the pin that t others have. It then alerts until it is admitted. */
+function* pinsForNewHomes({ wanted, observed: { seen }, relays }: Situation): Generator<readonly [string, string]> {
+  for (const { name, chains } of wanted.relays ?? []) {
+    const held = seen.map((machine) => nodesOf(machine).filter((node) => relayOf(wanted, node) === name));
+    const id = pinOf(held.flat()[0] ?? {})?.id;
+    const expected = chains.map(({ address }) => `tcp://${id}@${address}`).sort();
+    const pins = held.filter((nodes) => nodes.length > 0).map((nodes) => nodes.map(({ address }) => address).sort());
+    const isAgreed = pins.length >= wanted.threshold && pins.every((each) => isSame(each, expected));
+    if (id && isAgreed && relays.failed.some((each) => each.name === name)) yield [name, id];
+  }
 }
 
 /** A cosigner gets new settings only when it runs the file's release. Helm has its own settings. */
@@ -129,13 +145,19 @@ function forHelm(seen: readonly Seen[], { entry, id = 'ID' }: SeenRelay): string
   });
 }
 
-function* notesOf({ wanted }: Situation, fit: readonly SeenRelay[], { only = [] }: PlanOptions): Generator<string> {
+function* notesOf(
+  { wanted, relays }: Situation,
+  fit: readonly SeenRelay[],
+  { only = [] }: PlanOptions,
+): Generator<string> {
   for (const { name, chains } of fit.map(({ entry }) => entry))
     for (const { chainId, node } of chains)
       yield `The node of ${chainId} on ${name} uses the relay once it is started with this in config.toml: priv_validator_laddr = "${node}"`;
   for (const { name } of wanted.relays ?? [])
     if (only.length > 0 && !only.includes(name))
       yield `The relay ${name} is left as it is. A new home serves it only after a run that reaches both`;
+  for (const { name } of relays.failed)
+    yield `The relay ${name} admits no new home until a run reaches it. If it knows too few members, its node gets NO VOTES`;
   for (const name of wanted.remove?.relays ?? [])
     yield `The machine of ${name} is not changed. If it needs no relay, run systemctl disable --now quorumsign-relay there`;
 }

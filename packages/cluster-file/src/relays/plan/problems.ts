@@ -3,8 +3,10 @@
 import { relayConfigSchema } from '@quorumsign/relay/config';
 import { releaseOf } from '../../file/schema.js';
 import { installProblems, SYSTEMD_MIN } from '../../plan/fitness.js';
+import { isSame } from '../../plan/settings.js';
 import type { Seen } from '../../plan/types.js';
 import { configNow } from './config.js';
+import { servedBy } from './entry.js';
 import { type NodeEntry, pinOf, relayOf } from './nodes.js';
 import type { SeenRelay, Situation } from './types.js';
 
@@ -26,9 +28,10 @@ export function* fileProblems({ wanted, observed: { seen } }: Situation): Genera
   const known = [...relays.map(({ name }) => name), ...(remove?.relays ?? [])];
   for (const { chainId, nodes: shared } of wanted.chains) {
     const pinned = seen.flatMap((machine) => nodesOf(machine, chainId)).map((node) => relayOf(wanted, node));
-    const added = relays.find(
-      ({ name, chains }) => !pinned.includes(name) && chains.some((each) => each.chainId === chainId),
-    );
+    const serving = relays.filter(({ chains }) => chains.some((each) => each.chainId === chainId));
+    const links = seen.flatMap(({ status }) => status?.chains.find((each) => each.chainId === chainId)?.nodes ?? []);
+    const isUnused = links.some(({ relay }) => relay === 'node-away') && !links.some(({ relay }) => relay === 'asked');
+    const hasDirect = wanted.cosigners.some(({ chains }) => (chains?.[chainId]?.nodes ?? shared)?.length);
     for (const machine of seen) {
       const given = machine.entry.chains?.[chainId]?.nodes ?? shared ?? [];
       const isSigned = !machine.held.includes(chainId) && machine.entry.kubectl === undefined;
@@ -37,8 +40,13 @@ export function* fileProblems({ wanted, observed: { seen } }: Situation): Genera
         if (given.some(({ address, relay }) => address === node.address || (relay && relay === name))) continue;
         if (name !== undefined && !known.includes(name))
           yield `The cluster has the relay ${name}, and the file does not. Is the file old? Add it, or name it in remove.relays`;
+        // A chain without nodes is silent on purpose, so no alert would follow.
+        else if (name !== undefined && serving.length === 0 && !hasDirect && isSigned)
+          yield `Without the relay ${name}, ${chainId} has no node. Is the file old? Give the chain a node, or pause it first`;
+        const isInUse = isUnused && links.some(({ address, connected }) => connected && address === node.address);
+        const added = serving.find((each) => isInUse || !pinned.includes(each.name));
         if (name === undefined && node.address !== undefined && added !== undefined && isSigned)
-          yield `The node ${JSON.stringify(node.address)} would have no signer until it uses the relay ${added.name}. Keep it in the nodes of ${chainId} for this run`;
+          yield `The node ${JSON.stringify(node.address)} would have no signer until it uses the relay ${added.name}. Keep it in the nodes of ${chainId} until then`;
       }
     }
   }
@@ -64,6 +72,10 @@ export function* machineProblems(situation: Situation, relay: SeenRelay): Genera
   );
   if (moves && running !== '' && situation.observed.seen.length < next.threshold)
     yield `${name} moves to its new address in a run that reaches ${next.threshold} cosigners. The others would lose it`;
+  else if (running !== '' && situation.observed.seen.length < next.threshold && (relay.isStale || id === undefined))
+    yield `${name} gets its new identity in a run that reaches ${next.threshold} cosigners. The others would lose it`;
+  else if (!isSame(next.chains, servedBy(entry).chains))
+    yield `${name} has other chains or nodes than the file. They change in a run that reaches a cosigner too`;
   if (isOfAnotherCluster(situation, relay))
     yield `${name} admits none of these cosigners, so it may serve another cluster. Correct its entry, or remove its relay.yaml`;
   else if (config !== undefined || next.cosigners.length >= next.threshold)

@@ -235,7 +235,13 @@ function absentRelays(chain: ChainFacts): Found[] {
     const relay = `the relay ${subject} of ${chain.chainId}`;
     if (cut.length === alike.length) return { subject, cause: `${relay} is away` };
     const cause = `${relay} runs, but has no connection with ${cut.map(({ cosigner }) => cosigner).join(', ')}`;
-    return { subject, cause, next: "Read the relay's log. Check the ids in its relay.yaml, and the firewall" };
+    // The node is served, so no other alert tells of this.
+    return {
+      subject,
+      cause,
+      kind: 'node',
+      next: "Read the relay's log. Check the ids in its relay.yaml, and the firewall",
+    };
   });
 }
 
