@@ -130,7 +130,7 @@ const CLUSTER_FILE = [
     'approvals',
     ['the plan needs an approval', 'await request.approve(next);', ''],
     ['each new step needs an approval', 'steps.some((step) => !approved', 'steps.every((step) => !approved'],
-    ['an approval is followed by a new look', ' || mustAsk) continue', ') continue'],
+    ['an approval is followed by a new look', ' || mustAsk) {', ') {'],
     ['a step waits for what it needs', 'waitsFor !== undefined', "first.kind === 'wait'"],
   ],
   [

@@ -30,7 +30,13 @@ export function commandProblems(text: string, program: Command): string[] {
     if (wrong !== undefined && isCommand) problems.push(`no command: ${[...names, wrong].join(' ')}`);
     if (wrong !== undefined || !isCommand) continue;
     const [own = ''] = rest.split(OTHER_PROGRAM);
-    problems.push(...flagProblems(own, [...program.options, ...command.options], names.join(' ')));
+    problems.push(
+      ...flagProblems(
+        own,
+        [...program.options, ...(command.parent?.options ?? []), ...command.options],
+        names.join(' '),
+      ),
+    );
     checkedTo = index + start.length + clause.length;
   }
   const all = (command: Command): Option[] => [...command.options, ...command.commands.flatMap(all)];

@@ -97,7 +97,7 @@ describe('the check of advice', () => {
     [template('#{id} bytes; raise requestBytesMax if the chain needs it'), 'no setting: requestBytesMax'],
     ["'raise limits.roundsMax'", 'no setting: limits.roundsMax'],
     ["'raise raft.deadline.'", 'no setting: raft.deadline'],
-    [template('look at chains[#{id}].node in the file'), 'no setting: chains.node'],
+    [template('look at chains[#{id}].sentry in the file'), 'no setting: chains.sentry'],
     ["'set timeout in quorumsign.yaml'", 'no setting: timeout'],
     ["'run quorumsign repair'", 'no command: repair'],
     ["'run quorumsign state ' + 'forget'", 'no command: state forget'],

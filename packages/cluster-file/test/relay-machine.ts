@@ -29,7 +29,7 @@ export class RelayMachine {
       const { version = '', chains = [], id: used = id } = this.relay?.status() ?? {};
       const ports = chains.map(({ listen }) => Number(listen.split(':')[1]));
       const config = existsSync(files.config) ? readFileSync(files.config, 'base64') : '';
-      return json({ id, running: version, linked: version, ports, isStale: used !== id, config });
+      return json({ id, running: version, linked: version, ports, stale: used !== id, config });
     }
     if (what === 'relay-install') {
       this.#releases.add(release);

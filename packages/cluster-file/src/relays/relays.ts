@@ -28,7 +28,7 @@ const answerSchema = z.object({
   running: release,
   linked: release,
   ports: z.array(z.int()).max(1000),
-  isStale: z.boolean(),
+  stale: z.boolean(),
   config: z.string().max(512 * 1024),
 });
 
@@ -117,8 +117,15 @@ export class Relays {
     const { entry, host } = machine;
     const wanted = releaseOf(this.#session.wanted, entry)?.name ?? 'quorumsign-relay';
     const probe = host.parse(probeSchema, await host.script('probe', [wanted, 'fitness', '']));
-    const answer = host.parse(answerSchema, await this.#script(machine, 'relay-probe', []));
-    machine.seen = { ...answer, entry, probe, id: answer.id || undefined, config: decodeConfig(answer.config) };
+    const { stale: isStale, ...answer } = host.parse(answerSchema, await this.#script(machine, 'relay-probe', []));
+    machine.seen = {
+      ...answer,
+      entry,
+      probe,
+      isStale,
+      id: answer.id || undefined,
+      config: decodeConfig(answer.config),
+    };
   }
 
   async #askIdentity(name: string): Promise<void> {

@@ -37,7 +37,7 @@ export const RELAY_SCRIPTS = {
     id= stale=false
     if [ -d "$release" ] && own test -e ${HOME}/identity 2>/dev/null; then id=$(relay id); fi
     [ ! -s ${IDENTITY_SUM} ] || own sha256sum -c ${IDENTITY_SUM} >/dev/null 2>&1 || stale=true
-    printf '{"id":"%s","running":"%s","linked":"%s","ports":[%s],"isStale":%s,"config":"%s"}' \\
+    printf '{"id":"%s","running":"%s","linked":"%s","ports":[%s],"stale":%s,"config":"%s"}' \\
       "$id" "$(readlink "$(main)/exe" | cut -d/ -f3)" "\${linked##*/}" "$(ports)" $stale \\
       "$(own cat ${CONFIG} 2>/dev/null | base64 -w0)"`,
 
