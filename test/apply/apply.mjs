@@ -1,7 +1,7 @@
 // Runs a cluster from one file, through a real sshd and systemd on test hosts, beside a real chain.
 //
-// `npm run test:apply`. `--only TEXT`: after the move, only the rows with this text, and with an archive
-// of the checkout in place of a real release. `--keep`: leaves the hosts' files and logs.
+// `npm run test:apply`. `--only TEXT`: after the move, only the rows with this text or the story of this name,
+// and with an archive of the checkout in place of a real release. `--keep`: leaves the hosts' files and logs.
 // `--old-systemd DIR`: one of the rented machines runs this unpacked systemd package of Debian 11.
 
 import { spawnSync } from 'node:child_process';
@@ -15,12 +15,15 @@ import { root } from '../support/cluster.mjs';
 import { cacheFolder, fromDebian, installOnce, run } from '../support/programs.mjs';
 import { buildRelease } from '../support/releases.mjs';
 import { packTree } from './archives.mjs';
+import { chooseRows } from './rows.mjs';
 
 const { values: flags } = parseArgs({
   options: { only: { type: 'string', multiple: true }, keep: { type: 'boolean' }, 'old-systemd': { type: 'string' } },
 });
 /** When the story ends, so does every process that it has started. */
 const UNSHARE = ['--mount', '--net', '--pid', '--fork', '--kill-child', '--mount-proc'];
+const RELEASES = { '0.2.0': '5b62f30d', '0.3.0': 'bd15f6e1' };
+const FOR_HOSTS = ['openssh-server', 'libwrap0', 'sudo', 'iptables', 'libip4tc2', 'libip6tc2', 'libxtables12'];
 const FOR_RENTED = [
   ...['tcsh', 'swtpm', 'swtpm-libs', 'libtpms0', 'tpm2-tools'],
   ...['esys-3.0.2-0', 'sys1', 'mu0', 'rc0', 'tcti-swtpm0', 'tctildr0'].map((part) => `libtss2-${part}`),
@@ -36,7 +39,7 @@ function play() {
   const mount = /^\S+ (\S+) cgroup2 rw/m.exec(readFileSync('/proc/mounts', 'utf8'))?.[1];
   if (mount === undefined || !existsSync('/usr/lib/systemd/systemd'))
     return 'this needs systemd and cgroups of version 2';
-  const programs = installOnce('sshd', (folder) => fromDebian(folder, 'openssh-server', 'libwrap0', 'sudo'));
+  const programs = installOnce('sshd-iptables', (folder) => fromDebian(folder, ...FOR_HOSTS));
   const node = install('CometBFT 0.38.25');
   if (programs.folder === undefined || node.program === undefined) return programs.reason ?? node.reason;
   // Not in the temporary folder, whose file system may not take the layers of the hosts.
@@ -50,20 +53,25 @@ function play() {
     const archive = flags.only
       ? packTree(state, root, VERSION)
       : join(state, 'release', `quorumsign-${VERSION}-${PLATFORM}.tar.gz`);
-    const previous = (flags.only ?? ['0.2.0']).includes('0.2.0') ? buildRelease('5b62f30d') : {};
-    const extras = installOnce('tcsh-swtpm', (folder) => fromDebian(folder, ...FOR_RENTED));
+    const stories = chooseRows(flags.only);
+    const isNamed = (text) => Object.values(stories).flat().some(({ what }) => what.includes(text));
+    const needed = Object.entries(RELEASES).filter(([version]) => isNamed(version));
     const given = {
       ...flags,
-      extras,
-      state,
-      cgroup,
+      extras: installOnce('tcsh-swtpm', (folder) => fromDebian(folder, ...FOR_RENTED)),
       archive,
-      previous,
+      releases: Object.fromEntries(needed.map(([version, commit]) => [version, buildRelease(commit)])),
+      horcrux: isNamed('Horcrux') ? install('Horcrux 3.3.2') : {},
       programs: programs.folder,
       cometbft: node.program,
     };
-    const story = [process.execPath, join(import.meta.dirname, 'story.mjs'), JSON.stringify(given)];
-    process.exitCode = spawnSync('unshare', [...UNSHARE, ...story], { stdio: 'inherit' }).status ?? 1;
+    for (const [at, story] of Object.keys(stories).entries()) {
+      const places = { state: join(state, String(at)), cgroup: join(cgroup, String(at)) };
+      for (const place of Object.values(places)) mkdirSync(place);
+      const args = [join(import.meta.dirname, 'story.mjs'), JSON.stringify({ ...given, ...places, story })];
+      if (spawnSync('unshare', [...UNSHARE, process.execPath, ...args], { stdio: 'inherit' }).status !== 0)
+        process.exitCode = 1;
+    }
   } finally {
     spawnSync('find', [cgroup, '-depth', '-type', 'd', '-delete']);
     if (flags.keep) console.log(`kept: ${state}`);

@@ -9,6 +9,7 @@ import { sleep } from '../support/cluster.mjs';
 
 /** Where the hosts reach the nodes. */
 export const OWN_ADDRESS = '10.77.0.1';
+export const HOST_ENV = { PATH: '/usr/sbin:/usr/bin' };
 const WAIT_MS_MAX = 120_000;
 const PERMIT = ['auth', 'account', 'session'].map((kind) => `${kind} required pam_permit.so\n`).join('');
 const ETC = {
@@ -26,12 +27,15 @@ const ETC = {
   'systemd/system/service.d/log.conf': '[Service]\nStandardOutput=append:/var/log/%N.log\n',
 };
 
+export const fromHosts = (url) => url.replace('127.0.0.1', OWN_ADDRESS);
+/** NaN if the process has none. */
+export const childOf = (pid) => Number.parseInt(readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8'), 10);
 const ip = (words) => execFileSync('ip', words.split(' '));
 const makeKey = (file) => execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', file]);
 
-export async function until(what, isTrue) {
-  for (const endMs = performance.now() + WAIT_MS_MAX; !(await isTrue()); await sleep(250))
-    if (performance.now() > endMs) throw new Error(`expected ${what} within ${WAIT_MS_MAX} ms`);
+export async function until(what, isTrue, msMax = WAIT_MS_MAX) {
+  for (const endMs = performance.now() + msMax; !(await isTrue()); await sleep(250))
+    if (performance.now() > endMs) throw new Error(`expected ${what} within ${msMax} ms`);
 }
 
 export class Hosts {
@@ -76,7 +80,7 @@ export class Hosts {
     const first = [join(import.meta.dirname, 'host.sh'), join(this.state, name), this.programs, name];
     const { pid } = spawn('sh', ['-c', enter, join(this.cgroup, name), ...first], { stdio: ['ignore', 2, 2] });
     this.all.set(name, { address, pid });
-    await until(`the namespaces of ${name}`, () => readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8') !== '');
+    await until(`the namespaces of ${name}`, () => childOf(pid) > 0);
     ip(`link add name to-${name} type veth peer name eth0 netns ${pid}`);
     ip(`link set dev to-${name} master fabric up`);
     const input = `link set lo up\naddr add ${address}/24 dev eth0\nlink set eth0 up\n`;
@@ -85,9 +89,25 @@ export class Hosts {
     return { name, address: `${address}:7070`, ssh: `root@${name}` };
   }
 
+  /** The arguments of nsenter that lead into a host. That needs no login, so all logins are the operator's. */
+  entrance(name) {
+    return ['-t', String(childOf(this.all.get(name).pid)), '--mount', '--net', '--pid', '--ipc', '--uts'];
+  }
+
   /** For what the test itself does on a host. */
   shell(name, line, input = undefined) {
-    return execFileSync('ssh', ['-F', this.sshConfig, `root@${name}`, line], { input, encoding: 'utf8' }).trim();
+    const args = [...this.entrance(name), 'sh', '-c', line];
+    return execFileSync('nsenter', args, { input, env: HOST_ENV, encoding: 'utf8' }).trim();
+  }
+
+  /** As its sshd has logged them. */
+  logins(name) {
+    return readFileSync(this.path(name, 'var/log/ssh.log'), 'utf8').split('Accepted publickey').length - 1;
+  }
+
+  /** The kernel of a hung host still accepts connections, and no process answers. */
+  setHung(name, isHung) {
+    writeFileSync(join(this.cgroup, name, 'cgroup.freeze'), isHung ? '1' : '0');
   }
 
   cutPower(name) {

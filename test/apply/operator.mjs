@@ -8,36 +8,53 @@ import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { program } from '../support/cluster.mjs';
 
+const COMMAND_MS_MAX = 10 * 60_000;
+
+/** Starts a command in a process group of its own, as a shell does. `printed` grows while it runs. */
+export function launch(command, args, options) {
+  const child = spawn(command, args, { ...options, detached: true, timeout: COMMAND_MS_MAX, killSignal: 'SIGKILL' });
+  child.stdin.end();
+  const printed = { stdout: '', all: '' };
+  for (const name of ['stdout', 'stderr'])
+    child[name].on('data', (text) => {
+      printed.all += text;
+      if (name === 'stdout') printed.stdout += text;
+    });
+  return { child, printed, ended: once(child, 'close').then(([code, signal]) => ({ code, signal, ...printed })) };
+}
+
 export class Operator {
   commands = 0;
   edits = 0;
   /** What the newest command has printed so far. */
   screen = { all: '' };
+  program = program;
+  /** Runs each command that the job needs. */
+  around = (command) => command();
 
   constructor(desk) {
     this.desk = desk;
     mkdirSync(desk);
   }
 
+  start(args) {
+    const started = launch(this.program, args, { cwd: this.desk });
+    this.screen = started.printed;
+    return started;
+  }
+
   /** @param killAt - the command is killed when it has printed this */
-  async run(args, killAt = undefined) {
-    const child = spawn(program, args, { cwd: this.desk, stdio: ['ignore', 'pipe', 'pipe'] });
-    const printed = { stdout: '', all: '' };
-    this.screen = printed;
-    for (const name of ['stdout', 'stderr'])
-      child[name].on('data', (text) => {
-        printed.all += text;
-        if (name === 'stdout') printed.stdout += text;
-        if (killAt?.test(printed.all)) child.kill('SIGKILL');
-      });
-    const [code] = await once(child, 'close');
-    return { code, ...printed };
+  run(args, killAt = undefined) {
+    const { child, printed, ended } = this.start(args);
+    for (const stream of [child.stdout, child.stderr])
+      stream.on('data', () => killAt?.test(printed.all) && child.kill('SIGKILL'));
+    return ended;
   }
 
   /** A command that the job needs. */
   async types(...args) {
     this.commands++;
-    return await this.looks(...args);
+    return await this.around(() => this.looks(...args));
   }
 
   /** A command that only the test needs. */

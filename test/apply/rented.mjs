@@ -35,7 +35,7 @@ export async function rented({ hosts, state, archive, extras, 'old-systemd': old
   const lab = {
     hosts,
     operator,
-    on: (name, script) => hosts.shell(name, 'sh -e', script).replace('Welcome', ''),
+    on: (name, script) => hosts.shell(name, 'sh -e', script),
     pid: (name) => lab.on(name, 'systemctl show -p MainPID quorumsign'),
     fails: async (args, words) => {
       const { code, all } = await operator.run(args);
@@ -61,12 +61,11 @@ async function firstApply({ hosts, operator, on, fails }) {
     cd /etc/systemd/system; mkdir quorumsign.service.d
     printf '%s\\n' [Service] 'Environment=A=b \\' '  STORE=/etc/store' >quorumsign.service.d/store.conf`,
   );
-  const count = (words) =>
-    NAMES.map((name) => readFileSync(hosts.path(name, 'var/log/ssh.log'), 'utf8').split(words).length);
-  const before = count('Accepted publickey');
+  const logins = () => NAMES.map((name) => hosts.logins(name));
+  const before = logins();
   match(await operator.apply(), /plain has no systemd-creds/);
   deepEqual(
-    count('Accepted publickey'),
+    logins(),
     before.map((each) => each + 1),
     'one login for each machine',
   );

@@ -12,16 +12,17 @@ import { configure } from '../support/chain/settings.mjs';
 import { root } from '../support/cluster.mjs';
 import { blocksOf } from '../support/pages.mjs';
 import { packTree } from './archives.mjs';
-import { OWN_ADDRESS, until } from './hosts.mjs';
+import { fromHosts, OWN_ADDRESS, until } from './hosts.mjs';
 import { Operator } from './operator.mjs';
 import { rented } from './rented.mjs';
-import { worstDay } from './worst-day.mjs';
+import { WHOLE_LIFE } from './whole-life.mjs';
+import { operations } from './operations.mjs';
+import { previousRelease } from './previous-release.mjs';
 
 const FILE = ['-f', 'cluster.yaml'];
 const NAMES = ['alpha', 'beta', 'gamma'];
 /** A shell that read it as code would leave a file. */
 const ODD_ID = `-a'b" $(touch /tmp/ran); \\ *`;
-const fromHosts = (url) => url.replace('127.0.0.1', OWN_ADDRESS);
 const everyStatus = (status) => [status, ...status.others.map((each) => each.status)];
 
 async function move({ net, hosts, operator, archive }) {
@@ -169,7 +170,8 @@ async function twoAdministrators({ operator }) {
 }
 
 /** Another cluster, made by hand as docs/operation/installing-as-a-service.md has it. It serves no node. */
-async function takeOver({ hosts, state, previous, archive }) {
+async function takeOver({ hosts, state, releases, archive }) {
+  const previous = releases['0.2.0'];
   if (previous.folder === undefined) return console.log(`!! SKIPPED the upgrade from 0.2.0: ${previous.reason}`);
   const entries = [];
   for (const name of ['one', 'two', 'three']) entries.push(await hosts.start(name));
@@ -204,9 +206,10 @@ async function takeOver({ hosts, state, previous, archive }) {
     ok(archive.includes(version) && !chains[0].pause);
 }
 
-export const ROWS = [
-  { what: 'move a validator, and set up backups', play: move, goal: [3, 1], mayMiss: true },
-  { what: 'lose two disks, and recover', play: worstDay, goal: [1, 0], mayMiss: true },
+/** Each story with a chain begins with it. */
+export const MOVE = { what: 'move a validator, and set up backups', play: move, goal: [3, 1], mayMiss: true };
+
+const ROWS = [
   { what: 'add a chain with an existing key', play: addChain, goal: [2, 1] },
   { what: 'rotate a consensus key', play: rotate, goal: [2, 0] },
   { what: 'renew the certificates', play: renew, goal: [1, 0] },
@@ -218,3 +221,23 @@ export const ROWS = [
   { what: 'take over and upgrade a cluster of 0.2.0', play: takeOver, hasNoChain: true },
   { what: 'rented machines: odd logins and secrets', play: rented, hasNoChain: true },
 ];
+
+/** Each has its own hosts and chain. A key that has left, or was rotated, is of no use to the other story. */
+const STORIES = {
+  'whole life': WHOLE_LIFE,
+  everyday: ROWS,
+  operations: [
+    { what: 'each operation, in homes and through ssh', play: operations, hasNoChain: true },
+    { what: 'pause, resume and upgrade 0.3.0', play: previousRelease, hasNoChain: true },
+  ],
+};
+
+/** @returns by story, the rows after the move that have one of these texts, or whose story has that name */
+export function chooseRows(texts = ['']) {
+  const chosen = Object.entries(STORIES)
+    .map(([story, rows]) => [story, rows.filter(({ what }) => texts.some((text) => text === story || what.includes(text)))])
+    .filter(([, rows]) => rows.length > 0);
+  if (chosen.length > 0) return Object.fromEntries(chosen);
+  if (texts.some((text) => MOVE.what.includes(text))) return { 'whole life': [] };
+  throw new Error(`--only: no row has ${texts.join(' or ')}`);
+}

@@ -16,6 +16,8 @@ const UNINSTALL = [
 
 export async function worstDay({ net, hosts, operator, keys }) {
   match(await operator.looks(...RECOVER, '--rehearse'), /is at height \d+.*The rehearsal has passed/s);
+  // The recovery begins one epoch, and the new key shares another.
+  const epoch = (await operator.status()).epoch + 2;
   // beta is as a new machine, and gamma has only lost its volume.
   hosts.shell('beta', `${EMPTY} && ${UNINSTALL}`);
   hosts.shell('gamma', EMPTY);
@@ -23,7 +25,7 @@ export async function worstDay({ net, hosts, operator, keys }) {
   await until('blocks without the validator', async () => (await net.height()) > height + 1);
   const printed = await operator.types(...RECOVER, '--yes');
   equal(printed.match(/The validator can double sign/g).length, 1, 'one question');
-  for (const name of ['alpha', 'beta', 'gamma']) match(printed, new RegExp(`${name}-epoch-3-2.*every key share fits`));
+  for (const name of ['alpha', 'beta', 'gamma']) match(printed, new RegExp(`${name}-epoch-${epoch}-2.*every key share fits`));
   await until('votes in the blocks', () => isVoting(net, keys.at(-1).address));
   match(await operator.looks(...RECOVER), /nothing to recover/);
 }

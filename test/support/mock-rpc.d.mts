@@ -60,7 +60,7 @@ export class MockEndpoint {
   calls: { method: string; params: Record<string, unknown> }[];
   readonly url: string;
   answer(method: string, params?: Record<string, unknown>): unknown;
-  /** On loopback. */
-  listen(options?: { port?: number; tls?: { cert: string; key: string } }): Promise<this>;
+  /** On loopback, unless the test has a network of its own. */
+  listen(options?: { host?: string; port?: number; tls?: { cert: string; key: string } }): Promise<this>;
   close(): Promise<void>;
 }

@@ -100,7 +100,7 @@ export class MockEndpoint {
     return { jsonrpc: '2.0', id: 1, error: { code: -32603, message: 'Internal error', data: 'not available' } };
   }
 
-  async listen({ port = 0, tls } = {}) {
+  async listen({ host = '127.0.0.1', port = 0, tls } = {}) {
     const serve = (request, response) => {
       const chunks = [];
       request.on('data', (chunk) => chunks.push(chunk));
@@ -111,9 +111,9 @@ export class MockEndpoint {
       });
     };
     const server = tls === undefined ? createServer(serve) : createTlsServer(tls, serve);
-    await new Promise((resolve, reject) => server.once('error', reject).listen(port, '127.0.0.1', resolve));
+    await new Promise((resolve, reject) => server.once('error', reject).listen(port, host, resolve));
     this.#server = server;
-    this.url = `${tls === undefined ? 'http' : 'https'}://127.0.0.1:${server.address().port}`;
+    this.url = `${tls === undefined ? 'http' : 'https'}://${host}:${server.address().port}`;
     return this;
   }
 
