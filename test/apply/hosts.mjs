@@ -61,6 +61,11 @@ export class Hosts {
     return join(this.state, name, 'root', file);
   }
 
+  /** A file as a running host sees it, also below its /proc. The path is short enough for a socket. */
+  seenInside(name, file) {
+    return `/proc/${childOf(this.all.get(name).pid)}/root${file}`;
+  }
+
   /** @returns its entry for cluster.yaml */
   async start(name) {
     const address = `10.77.0.${10 + this.all.size}`;

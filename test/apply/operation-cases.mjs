@@ -53,9 +53,9 @@ export const CASES = [
   { run: 'leader show', says: /alpha|beta|gamma/ },
   {
     run: 'leader transfer',
-    before: (twin) => twin.statuses()[0].term,
-    byHand: (twin, line) => [twin.start(twin.statuses()[0].leader, line)],
-    after: (twin, termBefore) => ok(twin.statuses().some(({ term }) => term > termBefore)),
+    before: async (twin) => (await twin.statuses())[0].term,
+    byHand: async (twin, line) => [twin.start((await twin.statuses())[0].leader, line)],
+    after: async (twin, termBefore) => ok((await twin.statuses()).some(({ term }) => term > termBefore)),
   },
   {
     run: 'backup create',

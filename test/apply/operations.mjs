@@ -3,7 +3,8 @@
 
 import { deepEqual, equal, match, notEqual, ok } from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { TABLE } from '../../packages/cluster-file/dist/commands/table.js';
 import { sleep } from '../support/cluster.mjs';
@@ -27,7 +28,7 @@ export async function operations({ hosts, state, archive }) {
   const keyFile = join(state, 'main.key');
   writeFileSync(keyFile, Buffer.from(privateKey.export({ format: 'jwk' }).d, 'base64url').toString('base64'), { mode: 0o600 });
   const chain = new MockChain({ chainId: 'main-1', privateKey });
-  chain.addPast(5, 200);
+  chain.addPast(60, 2000);
   chain.add('missed');
   // The chain stands still, so that commands wait. Its tip stays fresh, or `recover` would not begin.
   const redating = setInterval(() => {
@@ -80,7 +81,7 @@ async function play(given, { twins, chain, stores }) {
     const allowed = mishap === undefined ? [1] : [1, 2];
     for (const [what, counts] of Object.entries(use))
       ok(counts.every((count) => allowed.includes(count)), `${what} for each machine: ${counts}`);
-    await until('no process and no login to be left', () => isIdle(file));
+    for (const machine of file.machines) await until(`nothing to be left on ${machine}`, async () => (await processes(file.hosts, machine, /cluster.serve|^sshd: root/)).length === 0);
     await given.thenByHand?.(hand);
     await Promise.all(twins.map((twin, at) => given.after?.(twin, noted[at])));
     if (given.homes === undefined) for (const twin of twins) await twin.untilWhole();
@@ -97,9 +98,15 @@ async function play(given, { twins, chain, stores }) {
 
 const printedBy = (commands) => commands.map(({ printed }) => printed.all).join('');
 const isRunning = ({ child }) => child.exitCode === null && child.signalCode === null;
-/** The brackets keep grep from finding itself. */
-const serving = (twin, names) => twin.shell("grep -lsa 'cluster.serv[e]' /proc/[0-9]*/cmdline || true", names).join('');
-const isIdle = (twin) => serving(twin) + twin.shell('ss -Htn state established sport 22').join('') === '';
+
+/** The ids of a machine's processes with such a command line. */
+async function processes(hosts, machine, pattern) {
+  const proc = hosts.seenInside(machine, '/proc');
+  const ids = readdirSync(proc).filter(Number);
+  // A process may end meanwhile.
+  const lines = await Promise.all(ids.map((id) => readFile(join(proc, id, 'cmdline'), 'utf8').catch(() => '')));
+  return ids.filter((_id, at) => pattern.test(lines[at]));
+}
 
 const inHomes = {
   start: ({ byHand, on = ['alpha'] }, twin, line) => byHand?.(twin, line) ?? on.map((name) => twin.start(name, line)),
@@ -115,13 +122,14 @@ const withFile = {
   start: (_given, twin, line) => [twin.operator.start([...line.split(' '), ...FILE])],
   async disturb({ mishap, isCancelled }, twin, [{ child }]) {
     const { hosts, machines } = twin;
-    const [first] = serving(twin, ['alpha']).split('\n');
+    const serving = () => processes(hosts, machines[0], /^node.*cluster.serve/);
+    const [first] = await serving();
     ok(first, 'a process serves the run');
     // A terminal sends Ctrl-C to the whole group, and so to ssh too.
     if (mishap === 'Ctrl-C') process.kill(-child.pid, 'SIGINT');
     if (mishap === 'closed') for (const machine of machines) closeLogins(hosts, machine);
     const repairs = mishap === 'silent' ? machines.map((machine) => silenceLogins(hosts, machine)) : [];
-    if (isCancelled) await until('the machine to cancel', () => !serving(twin, ['alpha']).includes(first));
+    if (isCancelled) await until('the machine to cancel', async () => !(await serving()).includes(first));
     return repairs;
   },
 };
@@ -147,7 +155,7 @@ async function begin(given, twin, way) {
 async function addBlocks(chain) {
   // Only blocks that are dated after the request count.
   await sleep(READ_MS);
-  chain.addPast(6, 200, 'missed');
+  chain.addPast(4, 200, 'missed');
   await sleep(READ_MS);
 }
 
@@ -187,7 +195,7 @@ async function timePause(twin) {
   const { hosts, operator } = twin;
   for (const [chainId, role] of [['side-1'], ['main-1', 'follower'], ['new-1', 'leader']]) {
     await twin.untilWhole();
-    const hung = role && twin.machine(twin.statuses().find((status) => status.role === role).cosigner);
+    const hung = role && twin.machine((await twin.statuses()).find((status) => status.role === role).cosigner);
     if (hung) hosts.setHung(hung, true);
     const startMs = performance.now();
     const seconds = () => ((performance.now() - startMs) / 1000).toFixed(1);

@@ -23,21 +23,21 @@ export async function previousRelease({ hosts, state, releases, archive }) {
     deepEqual(logins(), expected, 'one login for each machine');
     return printed;
   };
-  const assertAll = (expected) => {
-    for (const { version, chains } of cluster.statuses()) deepEqual([version, chains[0].pause?.cause], expected);
+  const assertAll = async (expected) => {
+    for (const { version, chains } of await cluster.statuses()) deepEqual([version, chains[0].pause?.cause], expected);
   };
 
   match(await operator.types('resume', 'side-1', '--floor', '10', ...FILE), /Ctrl-C will NOT stop/);
   await cluster.signs(11);
   equal((await operator.types('pause', 'side-1', '-o', 'json', ...FILE)).chainId, 'side-1');
-  assertAll(['0.3.0', 'operator']);
+  await assertAll(['0.3.0', 'operator']);
   cluster.give('state.json', JSON.stringify({ height: '20', round: 0, step: 3 }));
   await operator.types('resume', 'side-1', '--state', 'state.json', ...FILE);
-  assertAll(['0.3.0', undefined]);
+  await assertAll(['0.3.0', undefined]);
 
   operator.edit((file) => Object.assign(file, { release: archive }));
   await operator.apply();
-  assertAll([VERSION, undefined]);
+  await assertAll([VERSION, undefined]);
   equal(await cluster.vote(19), 'refused', 'the floor outlasts the upgrade');
   await cluster.signs(22);
   await cluster.node.stop();

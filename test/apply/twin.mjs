@@ -3,6 +3,9 @@
 
 import { equal } from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { get } from 'node:http';
+import { text } from 'node:stream/consumers';
 import { join } from 'node:path';
 import { foldRecords } from '@quorumsign/cosigner';
 import { listKeys, loadUsableConfig, publicKeyForms } from '@quorumsign/home';
@@ -82,15 +85,19 @@ export class Twin {
     }
   }
 
-  /** Bash asks the status page, because the command would cost a start of Node for each look. */
+  /** From the admin sockets, because the command would cost a start of Node for each look. Empty if none runs. */
   statuses() {
-    const get = String.raw`exec 3<>/dev/tcp/127.0.0.1/7080; printf "GET /status HTTP/1.0\r\nHost: 127.0.0.1:7080\r\n\r\n" >&3; cat <&3`;
-    return this.shell(`bash -ec '${get}' 2>/dev/null || true`).map((text) => JSON.parse(text.split('\r\n\r\n')[1] ?? '{}'));
+    const ask = async (machine) => {
+      const socketPath = this.hosts.seenInside(machine, `${HOME}/admin.sock`);
+      const [answer] = await once(get({ socketPath, path: '/status', agent: false }), 'response');
+      return JSON.parse(await text(answer));
+    };
+    return Promise.all(this.machines.map((machine) => ask(machine).catch(() => ({}))));
   }
 
   untilWhole() {
     const isWhole = ({ ready, peers }) => ready && peers.every(({ connected }) => connected);
-    return until(`all cosigners of ${this.label}`, () => this.statuses().every(isWhole));
+    return until(`all cosigners of ${this.label}`, async () => (await this.statuses()).every(isWhole));
   }
 
   async vote(height) {
@@ -112,6 +119,10 @@ export class Twin {
   async stores(names = NAMES) {
     const all = [];
     for (const name of names) all.push(await this.#meaning(this.home(name)));
+    // Only the two that gave shares store a vote, and chance picks them. Other marks count for each home.
+    const marks = all.map((store) => store['side-1'].mark);
+    const vote = marks.find((mark, at) => mark?.endsWith('prevote') && marks.indexOf(mark) < at);
+    if (vote !== undefined) for (const store of all) store['side-1'].mark = vote;
     return all;
   }
 
