@@ -109,9 +109,16 @@ export async function refresh(session: Session): Promise<Answer> {
     throw refused('The proposed members are not those of the file. See quorumsign cluster plan');
   for (const each of seen) if (each.underWay?.id !== change.id) await approveOn(session, each.name, change);
   const { epoch } = change.change;
+  context.tell(`Waiting for epoch ${epoch}. The cosigners go on if this is interrupted, and then need new backups`);
   for (const endMs = context.now().getTime() + WAIT_MS_MAX; context.now().getTime() < endMs; ) {
     await context.sleep(LOOK_MS);
     await session.look();
+    // It is not asked again, so no wait would show its new epoch.
+    const [gone] = session.observed.away;
+    if (gone !== undefined)
+      throw refused(
+        `${gone.name} is away: ${gone.reason}\nThe refresh is not cancelled. Run quorumsign cluster apply when ${gone.name} is back, which also fetches the backups`,
+      );
     if (seen.map((each) => session.seen(each.name)).some((now) => now?.epoch?.number !== epoch || now.underWay))
       continue;
     const text = `Every cosigner has new key shares, of epoch ${epoch}`;
