@@ -33,9 +33,9 @@ export const childOf = (pid) => Number.parseInt(readFileSync(`/proc/${pid}/task/
 const ip = (words) => execFileSync('ip', words.split(' '));
 const makeKey = (file) => execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', file]);
 
-export async function until(what, isTrue, msMax = WAIT_MS_MAX) {
-  for (const endMs = performance.now() + msMax; !(await isTrue()); await sleep(250))
-    if (performance.now() > endMs) throw new Error(`expected ${what} within ${msMax} ms`);
+export async function until(what, isTrue) {
+  for (const endMs = performance.now() + WAIT_MS_MAX; !(await isTrue()); await sleep(250))
+    if (performance.now() > endMs) throw new Error(`expected ${what} within ${WAIT_MS_MAX} ms`);
 }
 
 export class Hosts {

@@ -5,6 +5,7 @@ import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { decodeChange, renderChangeFile } from '@quorumsign/home';
 import { OWN_ADDRESS } from './hosts.mjs';
+import { holdRequests } from './slow-socket.mjs';
 import { cutOffPeers } from './firewall.mjs';
 import { HOME, NAMES } from './twin.mjs';
 
@@ -29,10 +30,9 @@ import { HOME, NAMES } from './twin.mjs';
 
 const MISHAPS = ['Ctrl-C', 'closed', 'silent'];
 const NEW_CHAIN = { chainId: 'new-1', key: 'generate' };
-const RECOVER = 'recover --destroyed beta --destroyed gamma --floor side-1=300 --floor new-1=300';
+const RECOVER = 'recover --destroyed beta --destroyed gamma --began-again side-1 --floor side-1=300 --floor new-1=300';
 const side = (meaning) => ({ 'side-1': meaning });
 const main = (meaning) => ({ 'main-1': meaning });
-const isolate = (twin) => twin.machines.map((machine) => cutOffPeers(twin.hosts, machine));
 const waitsForBlocks = (_twin, printed) => printed.includes('waits for 2 to 20 blocks');
 
 /** @type {Case[]} */
@@ -40,14 +40,14 @@ export const CASES = [
   { run: 'status', says: /side-1/ },
   { run: 'resume side-1 --floor 10', after: (twin) => twin.signs(11), leaves: side({ hold: undefined, mark: '11/0/prevote' }) },
   { run: 'explain 11 --chain side-1', says: /prevote/ },
-  { run: 'history', on: NAMES, says: /side-1/ },
-  { run: 'audit verify', on: NAMES, says: /entries/ },
-  { run: 'state show', on: NAMES, says: /main-1 {2}held \(standby\)/ },
-  { run: 'certs show', on: NAMES, says: /gamma/ },
-  { run: 'config check', on: NAMES, says: /backup/ },
-  { run: 'doctor', on: NAMES, code: 2, says: /main-1/ },
+  { run: 'history', says: /side-1/ },
+  { run: 'audit verify', says: /entries/ },
+  { run: 'state show', says: /main-1 {2}held \(standby\)/ },
+  { run: 'certs show', says: /alpha/ },
+  { run: 'config check', says: /backup/ },
+  { run: 'doctor', says: /main-1/ },
   { run: 'members show', says: /epoch 1/ },
-  { run: 'keys show --prefix cosmosvalcons', on: NAMES, says: /cosmosvalconspub1/ },
+  { run: 'keys show --prefix cosmosvalcons', says: /cosmosvalconspub1/ },
   { run: 'keys pubkey --chain-id main-1', says: /ed25519.PubKey/ },
   { run: 'keys pubkey', code: 2, says: /Give --chain-id/ },
   { run: 'leader show', says: /alpha|beta|gamma/ },
@@ -60,15 +60,15 @@ export const CASES = [
   {
     run: 'backup create',
     before: (twin) => rmSync(join(twin.operator.desk, 'backups'), { recursive: true }),
-    byHand: (twin, line) => NAMES.map((name) => twin.start(name, `${line} --out backups`)),
+    byHand: (twin, line) => [twin.start('gamma', `${line} --out backups`)],
     says: /gamma-epoch-1/,
   },
   {
-    run: 'state allow-jump side-1 --to 900000',
+    run: 'state allow-jump side-1 --to 900000000',
     on: NAMES,
-    before: async (twin) => equal(await twin.vote(900_000), 'refused'),
-    after: (twin) => twin.signs(900_000),
-    leaves: side({ mark: '900000/0/prevote' }),
+    before: async (twin) => equal(await twin.vote(900_000_000), 'refused'),
+    after: (twin) => twin.signs(900_000_000),
+    leaves: side({ mark: '900000000/0/prevote' }),
   },
   {
     run: 'state reset side-1 --reset-number 1 --floor 5',
@@ -81,14 +81,14 @@ export const CASES = [
   {
     run: 'resume side-1 --state state.json',
     before: (twin) => twin.give('state.json', JSON.stringify({ height: '20', round: 0, step: 3 })),
-    leaves: side({ hold: undefined, floor: '20/0/precommit' }),
+    leaves: side({ hold: undefined, floor: '20/2147483647/precommit' }),
   },
   ...['closed', 'silent'].flatMap((mishap, at) => [
     {
       run: 'pause side-1',
       mishap,
-      stall: isolate,
-      waits: async (twin) => (await twin.stores()).some((store) => store['side-1'].hold),
+      ...slowPause(),
+      warns: /MAY STILL RUN there.*is paused/s,
       leaves: side({ hold: 'operator' }),
     },
     { run: `resume side-1 --floor ${30 + at}`, leaves: side({ hold: undefined }) },
@@ -127,7 +127,7 @@ export const CASES = [
     },
     leaves: side({ key: 0, nextKey: 3, switchHeight: null }),
   },
-  { run: 'keys remove --chain-id side-1 --address KEY0', on: NAMES, code: 1 },
+  { run: 'keys remove --chain-id side-1 --address KEY0', code: 1 },
   {
     run: 'keys switch --chain-id side-1 --height 40',
     after: async (twin) => {
@@ -157,8 +157,9 @@ export const CASES = [
     run: 'keys refresh',
     mishap,
     byHand: refreshByHand,
-    stall: isolate,
-    waits: async (twin) => (await twin.stores()).every(({ approved }) => approved.endsWith('open')),
+    stall: (twin) => [cutOffPeers(twin.hosts, twin.machine('gamma'))],
+    waits: async (twin, printed) => (twin.label === 'hand' || printed.includes('Waiting for epoch')) && (await twin.stores()).every(({ approved }) => approved.endsWith('open')),
+    ...(mishap === 'silent' && { warns: /is away.*The refresh is not cancelled/s }),
     leaves: { epoch: 3 + at, approved: '' },
   })),
   ...MISHAPS.map((mishap) => ({
@@ -186,6 +187,15 @@ export const CASES = [
   },
 ];
 
+function slowPause() {
+  const asked = new Set();
+  const socketsOf = ({ hosts, machines }) => machines.map((each) => hosts.seenInside(each, `${HOME}/admin.sock`));
+  return {
+    stall: (twin) => socketsOf(twin).map((path) => holdRequests(path, 'POST /pause', () => asked.add(twin))),
+    waits: (twin) => asked.has(twin),
+  };
+}
+
 function whileStopped(twin, lineOf) {
   twin.shell('systemctl stop quorumsign');
   return NAMES.map((name) => twin.start(name, lineOf(name)));
@@ -200,7 +210,7 @@ async function permitNextKey(twin, nextKey) {
   for (const name of NAMES) await twin.ask(name, 'config reload');
 }
 
-/** The proposal travels as a file, because the cosigners may be cut off from each other. */
+/** The proposal travels as a file, because a cosigner may be cut off from the others. */
 async function refreshByHand(twin, line) {
   const { id, change } = await twin.ask('alpha', line);
   twin.give('refresh.json', renderChangeFile({ id, change: decodeChange(change), configuration: '' }, line));

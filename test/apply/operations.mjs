@@ -19,7 +19,6 @@ const FILE = ['-f', 'cluster.yaml', '--yes'];
 const BASHRC = 'printf "%s\\n" "$BASH_EXECUTION_STRING" >>/var/log/commands\n';
 /** Long enough for a command that still waits to read the endpoint again. */
 const READ_MS = 3000;
-const STORE_MS_MAX = 45_000;
 
 export async function operations({ hosts, state, archive }) {
   const untried = Object.keys(TABLE).filter((name) => !CASES.some(({ run }) => `${run} `.startsWith(`${name} `)));
@@ -40,14 +39,7 @@ export async function operations({ hosts, state, archive }) {
   await Promise.all(twins.map((twin) => twin.create(archive, [{ chainId: 'main-1', keyFile, rpc: [endpoint.url] }])));
   for (const machine of twins[1].machines) writeFileSync(hosts.path(machine, 'root/.bashrc'), BASHRC);
   let stores = await sameStores(twins, { leaves: { epoch: 1 } });
-  const failed = [];
-  for (const each of CASES) {
-    stores = await play(each, { twins, chain, stores }).catch((error) => {
-      console.log(`!! ${error.stack}`);
-      failed.push(each.run);
-      return twins[0].stores(each.homes);
-    });
-  }
+  for (const each of CASES) stores = await play(each, { twins, chain, stores });
   console.log(`    ${CASES.length} cases of ${Object.keys(TABLE).length} operations`);
   await timePause(twins[1]);
   for (const { node, machines } of twins) {
@@ -56,7 +48,6 @@ export async function operations({ hosts, state, archive }) {
   }
   clearInterval(redating);
   await endpoint.close();
-  deepEqual(failed, [], 'no case fails');
 }
 
 /** @param {import('./operation-cases.mjs').Case} given @returns what the stores mean afterwards */
@@ -182,7 +173,7 @@ async function sameStores(twins, { leaves = undefined, homes = NAMES }, before =
   await until('the same stores', async () => {
     problem = await compare().catch((error) => error);
     return problem === undefined;
-  }, STORE_MS_MAX).catch(() => Promise.reject(problem));
+  }).catch(() => Promise.reject(problem));
   return found;
 }
 
