@@ -1,7 +1,8 @@
 // Runs a cluster from one file, through a real sshd and systemd on test hosts, beside a real chain.
 //
-// `npm run test:apply`. `--only TEXT`: after the move, only the rows with this text or the story of this name,
-// and with an archive of the checkout in place of a real release. `--keep`: leaves the hosts' files and logs.
+// `npm run test:apply` plays the stories `whole life` and `everyday`. The third is `operations`.
+// `--only TEXT`: the story of this name, or the rows with this text after the move, and with an archive
+// of the checkout in place of a real release. `--keep`: leaves the hosts' files and logs.
 // `--old-systemd DIR`: one of the rented machines runs this unpacked systemd package of Debian 11.
 
 import { spawnSync } from 'node:child_process';
@@ -54,7 +55,10 @@ function play() {
       ? packTree(state, root, VERSION)
       : join(state, 'release', `quorumsign-${VERSION}-${PLATFORM}.tar.gz`);
     const stories = chooseRows(flags.only);
-    const isNamed = (text) => Object.values(stories).flat().some(({ what }) => what.includes(text));
+    const isNamed = (text) =>
+      Object.values(stories)
+        .flat()
+        .some(({ what }) => what.includes(text));
     const needed = Object.entries(RELEASES).filter(([version]) => isNamed(version));
     const given = {
       ...flags,

@@ -9,7 +9,7 @@ const LOGIN = 'INPUT -p tcp --dport 22 --syn';
 
 /** @returns a function that takes the rules away again */
 function insert(hosts, name, rules) {
-  const change = (verb) => hosts.shell(name, rules.map((rule) => `${IPTABLES} ${verb} ${rule}`).join(' && '));
+  const change = (verb) => hosts.inside(name, rules.map((rule) => `${IPTABLES} ${verb} ${rule}`).join(' && '));
   change('-I');
   return () => change('-D');
 }
@@ -38,7 +38,7 @@ export class LoginLimit {
   assertLocksOut(name) {
     const { hosts } = this;
     const undo = this.#enforce(name);
-    hosts.shell(name, 'echo / >/proc/net/xt_recent/DEFAULT');
+    hosts.inside(name, 'echo / >/proc/net/xt_recent/DEFAULT');
     const logIn = () => spawnSync('ssh', ['-F', hosts.sshConfig, `root@${name}`, 'true']).status;
     deepEqual(Array.from({ length: 6 }, logIn), [0, 0, 0, 0, 0, 255], 'the limit rejects the sixth login');
     undo();
@@ -54,14 +54,14 @@ export class LoginLimit {
 }
 
 function ofOpenLogins(hosts, name, pattern) {
-  const found = hosts.shell(name, 'ss -Htnp state established sport 22').match(pattern);
+  const found = hosts.inside(name, 'ss -Htnp state established sport 22').match(pattern);
   ok(found, `${name} has a login to cut`);
   return found;
 }
 
 /** Both ends see at once that the connection is gone. */
 export function closeLogins(hosts, name) {
-  hosts.shell(name, `kill -KILL ${ofOpenLogins(hosts, name, /(?<=pid=)\d+/g).join(' ')}`);
+  hosts.inside(name, `kill -KILL ${ofOpenLogins(hosts, name, /(?<=pid=)\d+/g).join(' ')}`);
 }
 
 /** As a router that has forgotten the open connections. New ones work. @returns the repair */

@@ -94,15 +94,20 @@ export class Hosts {
     return { name, address: `${address}:7070`, ssh: `root@${name}` };
   }
 
-  /** The arguments of nsenter that lead into a host. That needs no login, so all logins are the operator's. */
+  /** The arguments of nsenter that lead into a host without a login. */
   entrance(name) {
     return ['-t', String(childOf(this.all.get(name).pid)), '--mount', '--net', '--pid', '--ipc', '--uts'];
   }
 
   /** For what the test itself does on a host. */
   shell(name, line, input = undefined) {
+    return execFileSync('ssh', ['-F', this.sshConfig, `root@${name}`, line], { input, encoding: 'utf8' }).trim();
+  }
+
+  /** As `shell`, while logins are counted, limited or cut. */
+  inside(name, line) {
     const args = [...this.entrance(name), 'sh', '-c', line];
-    return execFileSync('nsenter', args, { input, env: HOST_ENV, encoding: 'utf8' }).trim();
+    return execFileSync('nsenter', args, { env: HOST_ENV, encoding: 'utf8' }).trim();
   }
 
   /** As its sshd has logged them. */

@@ -4,9 +4,9 @@ import { deepEqual, equal, ok } from 'node:assert/strict';
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { decodeChange, renderChangeFile } from '@quorumsign/home';
+import { cutOffPeers } from './firewall.mjs';
 import { OWN_ADDRESS } from './hosts.mjs';
 import { holdRequests } from './slow-socket.mjs';
-import { cutOffPeers } from './firewall.mjs';
 import { HOME, NAMES } from './twin.mjs';
 
 /**
@@ -38,7 +38,11 @@ const waitsForBlocks = (_twin, printed) => printed.includes('waits for 2 to 20 b
 /** @type {Case[]} */
 export const CASES = [
   { run: 'status', says: /side-1/ },
-  { run: 'resume side-1 --floor 10', after: (twin) => twin.signs(11), leaves: side({ hold: undefined, mark: '11/0/prevote' }) },
+  {
+    run: 'resume side-1 --floor 10',
+    after: (twin) => twin.signs(11),
+    leaves: side({ hold: undefined, mark: '11/0/prevote' }),
+  },
   { run: 'explain 11 --chain side-1', says: /prevote/ },
   { run: 'history', says: /side-1/ },
   { run: 'audit verify', says: /entries/ },
@@ -146,7 +150,10 @@ export const CASES = [
     on: NAMES,
     // The newcomer never comes, so the change stays open.
     before: async (twin) => {
-      const { id } = await twin.ask('alpha', 'members change --add delta=127.0.0.1:7071 --threshold 4 --out change.json');
+      const { id } = await twin.ask(
+        'alpha',
+        'members change --add delta=127.0.0.1:7071 --threshold 4 --out change.json',
+      );
       for (const name of NAMES) await twin.ask(name, `members apply ${id} --detach`);
     },
     leaves: { epoch: 1, approved: 'withdrawn' },
@@ -158,7 +165,9 @@ export const CASES = [
     mishap,
     byHand: refreshByHand,
     stall: (twin) => [cutOffPeers(twin.hosts, twin.machine('gamma'))],
-    waits: async (twin, printed) => (twin.label === 'hand' || printed.includes('Waiting for epoch')) && (await twin.stores()).every(({ approved }) => approved.endsWith('open')),
+    waits: async (twin, printed) =>
+      (twin.label === 'hand' || printed.includes('Waiting for epoch')) &&
+      (await twin.stores()).every(({ approved }) => approved.endsWith('open')),
     ...(mishap === 'silent' && { warns: /is away.*The refresh is not cancelled/s }),
     leaves: { epoch: 3 + at, approved: '' },
   })),
@@ -171,7 +180,11 @@ export const CASES = [
     isCancelled: true,
     warns: /is cancelled there.*The recovery is not finished/s,
     homes: ['alpha'],
-    after: (twin) => deepEqual(NAMES.filter((name) => readdirSync(twin.home(name)).includes('store')), ['alpha']),
+    after: (twin) =>
+      deepEqual(
+        NAMES.filter((name) => readdirSync(twin.home(name)).includes('store')),
+        ['alpha'],
+      ),
   })),
   {
     run: RECOVER,
@@ -206,7 +219,12 @@ function startCosigners(twin) {
 }
 
 async function permitNextKey(twin, nextKey) {
-  twin.editHomes(({ chains }) => Object.assign(chains.find(({ chainId }) => chainId === 'side-1'), { nextKey }));
+  twin.editHomes(({ chains }) =>
+    Object.assign(
+      chains.find(({ chainId }) => chainId === 'side-1'),
+      { nextKey },
+    ),
+  );
   for (const name of NAMES) await twin.ask(name, 'config reload');
 }
 

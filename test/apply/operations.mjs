@@ -3,8 +3,8 @@
 
 import { deepEqual, equal, match, notEqual, ok } from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { TABLE } from '../../packages/cluster-file/dist/commands/table.js';
 import { sleep } from '../support/cluster.mjs';
@@ -25,7 +25,9 @@ export async function operations({ hosts, state, archive }) {
   deepEqual(untried, [], 'each operation has a case');
   const { privateKey } = generateKeyPairSync('ed25519');
   const keyFile = join(state, 'main.key');
-  writeFileSync(keyFile, Buffer.from(privateKey.export({ format: 'jwk' }).d, 'base64url').toString('base64'), { mode: 0o600 });
+  writeFileSync(keyFile, Buffer.from(privateKey.export({ format: 'jwk' }).d, 'base64url').toString('base64'), {
+    mode: 0o600,
+  });
   const chain = new MockChain({ chainId: 'main-1', privateKey });
   chain.addPast(60, 2000);
   chain.add('missed');
@@ -71,15 +73,24 @@ async function play(given, { twins, chain, stores }) {
     const use = countUse();
     const allowed = mishap === undefined ? [1] : [1, 2];
     for (const [what, counts] of Object.entries(use))
-      ok(counts.every((count) => allowed.includes(count)), `${what} for each machine: ${counts}`);
-    for (const machine of file.machines) await until(`nothing to be left on ${machine}`, async () => (await processes(file.hosts, machine, /cluster.serve|^sshd: root/)).length === 0);
+      ok(
+        counts.every((count) => allowed.includes(count)),
+        `${what} for each machine: ${counts}`,
+      );
+    for (const machine of file.machines)
+      await until(
+        `nothing to be left on ${machine}`,
+        async () => (await processes(file.hosts, machine, /cluster.serve|^sshd: root/)).length === 0,
+      );
     await given.thenByHand?.(hand);
     await Promise.all(twins.map((twin, at) => given.after?.(twin, noted[at])));
     if (given.homes === undefined) for (const twin of twins) await twin.untilWhole();
     const after = await sameStores(twins, given, stores);
     const what = `${run.slice(0, 46)}${mishap ? `: ${mishap}` : ''}`.padEnd(56);
     const seconds = Math.round((performance.now() - startMs) / 1000);
-    console.log(`    ${what}exit ${codes.join(' and ')}, logins ${use.logins}, processes ${use.processes}, ${seconds} s`);
+    console.log(
+      `    ${what}exit ${codes.join(' and ')}, logins ${use.logins}, processes ${use.processes}, ${seconds} s`,
+    );
     return after;
   } catch (error) {
     for (const { commands } of runs) console.log(`--- ${run}, ${mishap ?? 'undisturbed'}\n${printedBy(commands)}`);
@@ -129,17 +140,17 @@ const withFile = {
 async function begin(given, twin, way) {
   const stalls = given.stall?.(twin) ?? [];
   try {
-  const commands = await way.start(given, twin, given.run.replace('KEY0', twin.addressOf(0)));
-  if (given.waits)
-    await until(`${given.run} to wait`, () => {
-      ok(commands.every(isRunning), `${given.run} has ended before its wait: ${printedBy(commands)}`);
-      return given.waits(twin, printedBy(commands));
-    });
-  const repairs = given.mishap ? await way.disturb(given, twin, commands) : [];
-  return { commands, repairs };
-} finally {
-  for (const repair of stalls) repair();
-}
+    const commands = await way.start(given, twin, given.run.replace('KEY0', twin.addressOf(0)));
+    if (given.waits)
+      await until(`${given.run} to wait`, () => {
+        ok(commands.every(isRunning), `${given.run} has ended before its wait: ${printedBy(commands)}`);
+        return given.waits(twin, printedBy(commands));
+      });
+    const repairs = given.mishap ? await way.disturb(given, twin, commands) : [];
+    return { commands, repairs };
+  } finally {
+    for (const repair of stalls) repair();
+  }
 }
 
 /** More than a command waits for. They come at once, so that both twins take the same floor from them. */

@@ -2,7 +2,7 @@
 
 import { deepEqual, equal, match, notEqual, throws } from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { until } from './hosts.mjs';
 import { Operator } from './operator.mjs';
@@ -35,7 +35,7 @@ export async function rented({ hosts, state, archive, extras, 'old-systemd': old
   const lab = {
     hosts,
     operator,
-    on: (name, script) => hosts.shell(name, 'sh -e', script),
+    on: (name, script) => hosts.shell(name, 'sh -e', script).replace('Welcome', ''),
     pid: (name) => lab.on(name, 'systemctl show -p MainPID quorumsign'),
     fails: async (args, words) => {
       const { code, all } = await operator.run(args);

@@ -13,12 +13,12 @@ import { root } from '../support/cluster.mjs';
 import { blocksOf } from '../support/pages.mjs';
 import { packTree } from './archives.mjs';
 import { fromHosts, OWN_ADDRESS, until } from './hosts.mjs';
+import { operations } from './operations.mjs';
 import { Operator } from './operator.mjs';
+import { previousRelease } from './previous-release.mjs';
 import { RELAY_ROWS } from './relay.mjs';
 import { rented } from './rented.mjs';
 import { WHOLE_LIFE } from './whole-life.mjs';
-import { operations } from './operations.mjs';
-import { previousRelease } from './previous-release.mjs';
 
 const FILE = ['-f', 'cluster.yaml'];
 const NAMES = ['alpha', 'beta', 'gamma'];
@@ -235,9 +235,12 @@ const STORIES = {
 };
 
 /** @returns by story, the rows after the move that have one of these texts, or whose story has that name */
-export function chooseRows(texts = ['']) {
+export function chooseRows(texts = ['whole life', 'everyday']) {
   const chosen = Object.entries(STORIES)
-    .map(([story, rows]) => [story, rows.filter(({ what }) => texts.some((text) => text === story || what.includes(text)))])
+    .map(([story, rows]) => [
+      story,
+      rows.filter(({ what }) => texts.some((text) => text === story || what.includes(text))),
+    ])
     .filter(([, rows]) => rows.length > 0);
   if (chosen.length > 0) return Object.fromEntries(chosen);
   if (texts.some((text) => MOVE.what.includes(text))) return { 'whole life': [] };

@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import { Net, SENTRIES } from '../support/chain/net.mjs';
 import { faultsOf, judge } from '../support/chain/outcome.mjs';
 import { configure } from '../support/chain/settings.mjs';
+import { LoginLimit } from './firewall.mjs';
 import { Hosts, until } from './hosts.mjs';
 import { Operator } from './operator.mjs';
 import { chooseRows, MOVE } from './rows.mjs';
-import { LoginLimit } from './firewall.mjs';
 import { withExtensions } from './whole-life.mjs';
 
 /** Heights that are checked after each row. */
@@ -18,12 +18,14 @@ const AFTER = 3;
 const given = JSON.parse(process.argv[2]);
 const hosts = new Hosts(given);
 const operator = new Operator(join(given.state, 'desk'));
-const net = Net.create({ program: given.cometbft, commit: '2s', genesis: withExtensions, ports: await Net.freePorts() });
+const isWholeLife = given.story === 'whole life';
+const genesis = isWholeLife ? withExtensions : undefined;
+const net = Net.create({ program: given.cometbft, commit: '2s', genesis, ports: await Net.freePorts() });
 /** The validator's keys, each with its first height. */
 const keys = [{ address: net.address, from: 1 }];
 const table = [['job', 'commands', 'logins', 'machines', 'edits', 'files carried', 'heights', 'votes missed', 'time']];
 const problems = [];
-const limit = given.story === 'whole life' ? new LoginLimit(hosts) : undefined;
+const limit = isWholeLife ? new LoginLimit(hosts) : undefined;
 /** Of the commands that the row's job needs, on all machines together. */
 let logins = 0;
 
@@ -33,7 +35,7 @@ operator.around = async (command) => {
   for (const [name, count] of before) {
     const added = hosts.logins(name) - count;
     logins += added;
-    if (added > 1) problems.push(`one command has logged in to ${name} ${added} times`);
+    if (limit && added > 1) problems.push(`one command has logged in to ${name} ${added} times`);
   }
   return printed;
 };

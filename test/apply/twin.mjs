@@ -2,11 +2,11 @@
 // for votes, and read what its stores mean.
 
 import { equal } from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
 import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { get } from 'node:http';
-import { text } from 'node:stream/consumers';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { foldRecords } from '@quorumsign/cosigner';
 import { listKeys, loadUsableConfig, publicKeyForms } from '@quorumsign/home';
 import { readStore } from '@quorumsign/store';
@@ -62,7 +62,7 @@ export class Twin {
   }
 
   shell(line, names = NAMES) {
-    return names.map((name) => this.hosts.shell(this.machine(name), line));
+    return names.map((name) => this.hosts.inside(this.machine(name), line));
   }
 
   /** Starts a command in a home. */
@@ -129,7 +129,10 @@ export class Twin {
   async #meaning(home) {
     const { epoch, marks, pauses, lives, changes } = foldRecords((await readStore(join(home, 'store'))).records);
     const { keys } = await listKeys({ home, ...(await loadUsableConfig(home)), onKeyless: () => {} });
-    const meaning = { epoch: epoch.number, approved: changes.changes.map((each) => (each.authorised ? 'open' : 'withdrawn')).join() };
+    const meaning = {
+      epoch: epoch.number,
+      approved: changes.changes.map((each) => (each.authorised ? 'open' : 'withdrawn')).join(),
+    };
     for (const { chainId, groupKey, next, waysOut, epoch: sharesOf } of keys) {
       const record = pauses?.get(chainId);
       meaning[chainId] = {

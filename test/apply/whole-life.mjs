@@ -59,7 +59,10 @@ async function toHorcrux({ net, operator, horcrux, keep }) {
     });
     operator.edit((file) => Object.assign(file, { remove: { chains: [file.chains.pop().chainId] } }));
     await operator.apply();
-    deepEqual((await operator.status()).chains.map(({ chainId }) => chainId), [net.chainId]);
+    deepEqual(
+      (await operator.status()).chains.map(({ chainId }) => chainId),
+      [net.chainId],
+    );
     const last = (await other.height()) - 1;
     const outcome = await judge(other, first, last, address);
     deepEqual(faultsOf({ ...outcome, failedByOurs: [] }, other), []);
@@ -72,7 +75,9 @@ async function toHorcrux({ net, operator, horcrux, keep }) {
 /** The cosigners make the key together, so it has no seed. @returns its address */
 async function serveWithNewKey(net, nodes, operator) {
   const { chainId } = net;
-  operator.edit(({ chains }) => chains.push({ chainId, key: 'generate', nodes: nodes.map((address) => ({ address })) }));
+  operator.edit(({ chains }) =>
+    chains.push({ chainId, key: 'generate', nodes: nodes.map((address) => ({ address })) }),
+  );
   // This is not the job yet.
   operator.edits = 0;
   await operator.looks('cluster', 'apply', '--yes');

@@ -25,7 +25,8 @@ export async function worstDay({ net, hosts, operator, keys }) {
   await until('blocks without the validator', async () => (await net.height()) > height + 1);
   const printed = await operator.types(...RECOVER, '--yes');
   equal(printed.match(/The validator can double sign/g).length, 1, 'one question');
-  for (const name of ['alpha', 'beta', 'gamma']) match(printed, new RegExp(`${name}-epoch-${epoch}-2.*every key share fits`));
+  for (const name of ['alpha', 'beta', 'gamma'])
+    match(printed, new RegExp(`${name}-epoch-${epoch}-2.*every key share fits`));
   await until('votes in the blocks', () => isVoting(net, keys.at(-1).address));
   match(await operator.looks(...RECOVER), /nothing to recover/);
 }

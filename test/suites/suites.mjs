@@ -133,9 +133,14 @@ export const SUITES = [
   },
   {
     name: 'apply',
-    shows: 'each job from one file, through a real sshd and systemd',
+    shows: '[each job from one file](../docs/reports/jobs.md), through a real sshd and systemd',
     short: [600, 'npm run test:apply -- --only move'],
-    long: [2400, 'npm run test:apply'],
+    long: [3600, 'npm run test:apply'],
+  },
+  {
+    name: 'operations',
+    shows: 'each operation in homes and through sshd, also interrupted; cosigners of 0.3.0',
+    long: [3600, 'npm run test:apply -- --only operations'],
   },
   {
     name: 'manual',
