@@ -9,6 +9,7 @@ import { sleep } from '../support/cluster.mjs';
 
 /** Where the hosts reach the nodes. */
 export const OWN_ADDRESS = '10.77.0.1';
+export const HOST_ENV = { PATH: '/usr/sbin:/usr/bin' };
 const WAIT_MS_MAX = 120_000;
 const PERMIT = ['auth', 'account', 'session'].map((kind) => `${kind} required pam_permit.so\n`).join('');
 const ETC = {
@@ -26,6 +27,9 @@ const ETC = {
   'systemd/system/service.d/log.conf': '[Service]\nStandardOutput=append:/var/log/%N.log\n',
 };
 
+export const fromHosts = (url) => url.replace('127.0.0.1', OWN_ADDRESS);
+/** NaN if the process has none. */
+export const childOf = (pid) => Number.parseInt(readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8'), 10);
 const ip = (words) => execFileSync('ip', words.split(' '));
 const makeKey = (file) => execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', file]);
 
@@ -57,6 +61,11 @@ export class Hosts {
     return join(this.state, name, 'root', file);
   }
 
+  /** A file as a running host sees it, also below its /proc. The path is short enough for a socket. */
+  seenInside(name, file) {
+    return `/proc/${childOf(this.all.get(name).pid)}/root${file}`;
+  }
+
   /** @returns its entry for cluster.yaml */
   async start(name) {
     const address = `10.77.0.${10 + this.all.size}`;
@@ -76,7 +85,7 @@ export class Hosts {
     const first = [join(import.meta.dirname, 'host.sh'), join(this.state, name), this.programs, name];
     const { pid } = spawn('sh', ['-c', enter, join(this.cgroup, name), ...first], { stdio: ['ignore', 2, 2] });
     this.all.set(name, { address, pid });
-    await until(`the namespaces of ${name}`, () => readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8') !== '');
+    await until(`the namespaces of ${name}`, () => childOf(pid) > 0);
     ip(`link add name to-${name} type veth peer name eth0 netns ${pid}`);
     ip(`link set dev to-${name} master fabric up`);
     const input = `link set lo up\naddr add ${address}/24 dev eth0\nlink set eth0 up\n`;
@@ -85,9 +94,30 @@ export class Hosts {
     return { name, address: `${address}:7070`, ssh: `root@${name}` };
   }
 
+  /** The arguments of nsenter that lead into a host without a login. */
+  entrance(name) {
+    return ['-t', String(childOf(this.all.get(name).pid)), '--mount', '--net', '--pid', '--ipc', '--uts'];
+  }
+
   /** For what the test itself does on a host. */
   shell(name, line, input = undefined) {
     return execFileSync('ssh', ['-F', this.sshConfig, `root@${name}`, line], { input, encoding: 'utf8' }).trim();
+  }
+
+  /** As `shell`, while logins are counted, limited or cut. */
+  inside(name, line) {
+    const args = [...this.entrance(name), 'sh', '-c', line];
+    return execFileSync('nsenter', args, { env: HOST_ENV, encoding: 'utf8' }).trim();
+  }
+
+  /** As its sshd has logged them. */
+  logins(name) {
+    return readFileSync(this.path(name, 'var/log/ssh.log'), 'utf8').split('Accepted publickey').length - 1;
+  }
+
+  /** The kernel of a hung host still accepts connections, and no process answers. */
+  setHung(name, isHung) {
+    writeFileSync(join(this.cgroup, name, 'cgroup.freeze'), isHung ? '1' : '0');
   }
 
   cutPower(name) {

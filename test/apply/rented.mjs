@@ -2,7 +2,7 @@
 
 import { deepEqual, equal, match, notEqual, throws } from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { until } from './hosts.mjs';
 import { Operator } from './operator.mjs';
@@ -61,12 +61,11 @@ async function firstApply({ hosts, operator, on, fails }) {
     cd /etc/systemd/system; mkdir quorumsign.service.d
     printf '%s\\n' [Service] 'Environment=A=b \\' '  STORE=/etc/store' >quorumsign.service.d/store.conf`,
   );
-  const count = (words) =>
-    NAMES.map((name) => readFileSync(hosts.path(name, 'var/log/ssh.log'), 'utf8').split(words).length);
-  const before = count('Accepted publickey');
+  const logins = () => NAMES.map((name) => hosts.logins(name));
+  const before = logins();
   match(await operator.apply(), /plain has no systemd-creds/);
   deepEqual(
-    count('Accepted publickey'),
+    logins(),
     before.map((each) => each + 1),
     'one login for each machine',
   );
