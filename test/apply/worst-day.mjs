@@ -28,5 +28,5 @@ export async function worstDay({ net, hosts, operator, keys }) {
   for (const name of ['alpha', 'beta', 'gamma'])
     match(printed, new RegExp(`${name}-epoch-${epoch}-2.*every key share fits`));
   await until('votes in the blocks', () => isVoting(net, keys.at(-1).address));
-  match(await operator.looks(...RECOVER), /nothing to recover/);
+  match((await operator.run(RECOVER)).all, /nothing to recover/);
 }

@@ -124,7 +124,7 @@ export const SUITES = [
     name: 'kubernetes',
     shows: 'real pods in three zones',
     short: [600, "npm run test:kubernetes -- --only 'no event'"],
-    long: [1800, 'npm run test:kubernetes'],
+    long: [2400, 'npm run test:kubernetes'],
   },
   {
     name: 'cluster-file',

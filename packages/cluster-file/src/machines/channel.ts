@@ -13,6 +13,7 @@ import {
   readLines,
 } from '@quorumsign/home/channel';
 import { NO_ANSWER, type Outcome } from './run-here.js';
+import { MARK } from './shell.js';
 
 /** Twice the time that ssh has to connect. A machine that hears nothing cancels after 6 s. */
 export const SILENCE_MS_MAX = 20_000;
@@ -120,6 +121,8 @@ export class ProcessChannel implements Channel {
 
   #hear(line: string): void {
     if (!this.#isGreeted) {
+      // The login has begun with its input open. However slowly the program starts, it can then be cancelled.
+      if (line.endsWith(MARK)) for (const { silence } of this.#calls.values()) clearTimeout(silence);
       // A login may print anything before.
       this.#isGreeted = line === HELLO;
       if (this.#isGreeted) for (const [id, call] of this.#calls) this.#offer(id, call);

@@ -1,6 +1,6 @@
 /** Makes a command independent of the login that carries it: of its shell, its PATH, and what it prints. */
 
-const MARK = '--quorumsign-output--';
+export const MARK = '--quorumsign-output--';
 /** Without secure_path, sudo keeps the PATH of a user, which lacks runuser and useradd. */
 const PRELUDE = `PATH=$PATH:/usr/sbin:/sbin; echo ${MARK}`;
 
