@@ -4,6 +4,7 @@ import { fetchNewBackups } from '../apply/backups.js';
 import { Session } from '../apply/session.js';
 import { type ClusterContext, messageOf, refused } from '../context.js';
 import { loadFile } from '../file/load.js';
+import { LATE } from '../observe.js';
 import { identityProblems } from '../plan/refusals.js';
 import type { ForwardRequest } from './request.js';
 import { type Forwarded, type Row, TABLE } from './table.js';
@@ -22,7 +23,8 @@ export async function forward(context: ClusterContext, request: ForwardRequest<F
   const { seen, away, unreadable } = session.observed;
   const problems = identityProblems(session.wanted, seen);
   if (problems.length > 0) throw refused(problems.join('\n'));
-  for (const { name, reason } of away) context.tell(`!! ${name} is away: ${reason}`);
+  for (const { name, reason } of away)
+    context.tell(`!! ${name} ${reason === LATE ? 'was not waited for' : 'is away'}: ${reason}`);
   for (const { name, reason } of unreadable) context.tell(`!! ${name}: ${reason}`);
   if (!row.asksItself) await request.approve(session.wanted.cluster);
   try {

@@ -14,10 +14,15 @@ import {
   runOn,
 } from './request.js';
 
-export function pause(session: Session, request: Asking<'pause'>): Promise<Answer> {
-  if (hasTooFewRunning(session)) return pauseHomes(session, request);
+export async function pause(session: Session, request: Asking<'pause'>): Promise<Answer> {
+  if (hasTooFewRunning(session)) return await pauseHomes(session, request);
   // A second pause does no harm, so another machine stands in for one that is lost on the way.
-  return inTurn(session, request, (answer) => isUnconfirmed(answer) || isUnclear(answer));
+  const answer = await inTurn(session, request, (each) => isUnconfirmed(each) || isUnclear(each));
+  if (isUnclear(answer))
+    session.context.tell(
+      "!! The pause is NOT CONFIRMED, so start no other signer. Run this again, or in a cosigner's home",
+    );
+  return answer;
 }
 
 export async function resume(session: Session, request: ForwardRequest<'resume'>): Promise<Answer> {

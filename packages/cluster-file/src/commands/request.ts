@@ -56,7 +56,8 @@ export async function readOn(
   if (session.observed.away.some((each) => each.name === name))
     return { name, code: NO_ANSWER, text: '', fate: 'has not begun there' };
   const waitMs = ('wait' in operation && parseDurationMs(operation.wait ?? '')) || 0;
-  const timeoutMs = operation.do === 'pause' ? PAUSE_MS_MAX : COMMAND_MS_MAX + waitMs;
+  const isQuick = operation.do === 'pause' && session.host(name).whyNoChannel === undefined;
+  const timeoutMs = isQuick ? PAUSE_MS_MAX : COMMAND_MS_MAX + waitMs;
   const onSays = (text: string): void => session.context.tell(text.trimEnd().replace(/^/gm, `${name}: `));
   return { name, ...(await session.host(name).call({ operation, output }, { timeoutMs, onSays, ...options })) };
 }

@@ -73,6 +73,9 @@ async function doctor(session: Session, request: ForwardRequest): Promise<Answer
 async function backUp(session: Session, request: ForwardRequest): Promise<Answer | Answer[]> {
   const directory = session.wanted.backups;
   if (directory === undefined) return await each(runOn)(session, request);
+  const keyless = session.observed.seen.find(({ settings }) => settings && !settings.keys?.backup?.length);
+  if (keyless !== undefined)
+    throw refused(`${keyless.name} has no backup key yet. quorumsign cluster apply makes one, and fetches the backups`);
   const lacking = session.observed.seen.find(({ backup }) => backup === undefined);
   await fetchNewBackups(session);
   if (lacking !== undefined) throw refused(`${lacking.name} has no home to back up. See quorumsign cluster plan`);
