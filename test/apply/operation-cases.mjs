@@ -135,7 +135,9 @@ export const CASES = [
   {
     run: 'keys switch --chain-id side-1 --height 40',
     after: async (twin) => {
-      for (const height of [39, 40, 41]) await twin.signs(height);
+      // The first height after a reset is left out.
+      await twin.vote(39);
+      for (const height of [40, 41]) await twin.signs(height);
     },
     leaves: side({ switchHeight: '40', mark: '41/0/prevote' }),
   },

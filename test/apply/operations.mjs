@@ -129,7 +129,8 @@ const withFile = {
     ok(first, 'a process serves the run');
     // A terminal sends Ctrl-C to the whole group, and so to ssh too.
     if (mishap === 'Ctrl-C') process.kill(-child.pid, 'SIGINT');
-    if (mishap === 'closed') for (const machine of machines) closeLogins(hosts, machine);
+    // The first machine is last, or the cuts would follow a pause from one to the next.
+    if (mishap === 'closed') for (const machine of machines.toReversed()) closeLogins(hosts, machine);
     const repairs = mishap === 'silent' ? machines.map((machine) => silenceLogins(hosts, machine)) : [];
     if (isCancelled) await until('the machine to cancel', async () => !(await serving()).includes(first));
     return repairs;

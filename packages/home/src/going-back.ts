@@ -15,7 +15,12 @@ import { homePaths } from './home-paths.js';
  * The settings that the previous release does not know, each with the places where it is set. A
  * test compares the names with the settings of that release.
  */
-export const NEW_SETTINGS: Readonly<Record<string, (config: Config) => readonly string[]>> = {};
+export const NEW_SETTINGS: Readonly<Record<string, (config: Config) => readonly string[]>> = {
+  'chains.nodes.relay': ({ chains }) =>
+    chains.flatMap(({ chainId, nodes }) =>
+      nodes.some((node) => 'relay' in node) ? `nodes[].relay of ${chainId}` : [],
+    ),
+};
 
 /** A fresh install gets these notes too, and has nothing to do about them. */
 const IF_DOWNGRADING: string = 'This matters only if you downgrade';

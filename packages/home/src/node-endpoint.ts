@@ -8,7 +8,7 @@ import type { NodeEndpoint } from '@quorumsign/cosigner';
 import type { NodeConfig } from './config/node-entry.js';
 
 export function nodeEndpoint(home: string, node: NodeConfig): NodeEndpoint {
-  if (node.kind === 'dial') return node;
+  if (node.kind === 'dial') return { kind: 'dial', address: node.address };
   const { listen, tls } = node;
   if (tls.mode === 'none') return { kind: 'listen', listen, tls };
   const certificateFile = resolve(home, tls.certificate);

@@ -30,7 +30,7 @@ export type NodeTlsConfig =
     };
 
 export type NodeConfig =
-  | { readonly kind: 'dial'; readonly address: string }
+  | { readonly kind: 'dial'; readonly address: string; readonly relay?: string }
   | { readonly kind: 'listen'; readonly listen: string; readonly tls: NodeTlsConfig };
 
 const ALLOWED_MAX = 256;
@@ -115,7 +115,7 @@ export const nodeEntry = z
     tls: tls.optional(),
     relay: relayName.optional(),
   })
-  .transform(({ address, listen, tls }, context): NodeConfig => {
+  .transform(({ address, listen, tls, relay }, context): NodeConfig => {
     const fail = (message: string): never => {
       context.addIssue({ code: 'custom', message });
       return z.NEVER;
@@ -123,7 +123,9 @@ export const nodeEntry = z
     if (address !== undefined && listen !== undefined)
       return fail('give address (this cosigner dials) or listen (the node dials), not both');
     if (address !== undefined)
-      return tls === undefined ? { kind: 'dial', address } : fail('tls works only with listen, not with address');
+      return tls === undefined
+        ? { kind: 'dial', address, ...(relay && { relay }) }
+        : fail('tls works only with listen, not with address');
     if (listen === undefined) return fail('a node needs address (this cosigner dials) or listen (the node dials)');
     if (tls === undefined) return fail('listen needs tls: { mode: none | one-way | mutual, … }');
     return { kind: 'listen', listen, tls };
