@@ -16,10 +16,7 @@ const { IMAGE } = process.env;
 const PODS = ['sentry-0', 'sentry-1'];
 
 function example(name) {
-  return readFileSync(join(root, 'deploy/kubernetes', name), 'utf8').replace(
-    'localhost/quorumsign:VERSION',
-    IMAGE,
-  );
+  return readFileSync(join(root, 'deploy/kubernetes', name), 'utf8').replace('localhost/quorumsign:VERSION', IMAGE);
 }
 
 /** A volume with a node's home. It has no key of the validator. */

@@ -177,7 +177,7 @@ const CLUSTER_FILE = [
   [
     'cluster-file/src/commands/holds',
     'mishaps',
-    ['a lost resume is looked into', 'if (isUnclear(answer))', 'if (false)'],
+    ['a lost resume is looked into', 'if (isUnclear(answer)) await', 'if (false) await'],
   ],
   [
     'cluster-file/src/machines/host',
