@@ -46,13 +46,11 @@ if (process.platform === 'win32') {
 // longer ends the process.
 for (const signal of ['SIGUSR1', 'SIGUSR2']) process.on(signal, () => {});
 
-// A relay restarts between two blocks, and loads no code for key shares. So it has an entry of its own.
-const mayBeRelay = process.argv.includes('relay', 2);
-const built = new URL(mayBeRelay ? '../dist/relay-bin.js' : '../dist/bin.js', import.meta.url);
+const built = new URL('../dist/bin.js', import.meta.url);
 if (existsSync(fileURLToPath(built))) {
   // `require` reads the program's many modules without a trip through the thread pool for each. That
   // saves a fifth of a command's time. Node 22 can do it from 22.12 on.
-  if (process.features.require_module) createRequire(built)(mayBeRelay ? '@quorumsign/relay' : './main.js');
+  if (process.features.require_module) createRequire(built)('./main.js');
   import(built.href);
 } else {
   process.stderr.write(

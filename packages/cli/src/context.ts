@@ -46,6 +46,8 @@ export interface CommandContext {
    * @throws CliError if others could read the memory of this process
    */
   assertUnexposed?(): void;
+  /** For a process that makes little garbage. */
+  keepHeapSmall?(): void;
   /** Requires TLS 1.3 in the whole process, even if the options of a library would accept less. */
   requireTls13(): void;
   /**

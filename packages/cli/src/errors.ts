@@ -4,17 +4,17 @@
  * do. No message contains a passphrase or key material.
  */
 
-import { ConsoleError } from '@quorumsign/console';
-import { StoreContentError } from '@quorumsign/cosigner';
-import { DaemonError } from '@quorumsign/daemon';
-import { FrostError } from '@quorumsign/frost';
-import { BackupError, describeHomeError, HomeError, type HomeErrorDetail } from '@quorumsign/home';
-import { KeystoreError } from '@quorumsign/keystore';
-import { PkiError } from '@quorumsign/pki';
-import { PrivvalError } from '@quorumsign/privval/signer';
-import { type Format, NewerFormatError } from '@quorumsign/runtime';
-import { MarkRecordError, SignBytesError } from '@quorumsign/sign-state';
-import { StoreError } from '@quorumsign/store';
+import type { ConsoleError } from '@quorumsign/console';
+import type { StoreContentError } from '@quorumsign/cosigner';
+import type { DaemonError } from '@quorumsign/daemon';
+import type { FrostError } from '@quorumsign/frost';
+import { type BackupError, describeHomeError, type HomeError, type HomeErrorDetail } from '@quorumsign/home';
+import type { KeystoreError } from '@quorumsign/keystore';
+import type { PkiError } from '@quorumsign/pki';
+import type { PrivvalError } from '@quorumsign/privval/signer';
+import type { Format, NewerFormatError } from '@quorumsign/runtime';
+import type { MarkRecordError, SignBytesError } from '@quorumsign/sign-state';
+import type { StoreError } from '@quorumsign/store';
 import { EXIT_FAILED, EXIT_LOCKED, EXIT_SAFETY, EXIT_UNREACHABLE, EXIT_USAGE, type ExitCode } from './exit-code.js';
 
 export type CliErrorDetail =
@@ -61,39 +61,69 @@ export function refusalOf(error: unknown): { readonly code: string; readonly mes
   return { code: (detail?.code === 'REFUSED' && detail.reason) || (detail?.code ?? 'FAILED'), message: error.message };
 }
 
-/** The exit code for any error that ends a command. */
-export function exitCodeOf(error: unknown): ExitCode {
-  if (error instanceof CliError || error instanceof HomeError || error instanceof DaemonError)
-    return cliExitCode(error.detail.code);
-  if (error instanceof NewerFormatError) return newerExitCode(error.format);
-  if (error instanceof StoreError) {
-    if (error.detail.code === 'STORE_LOCKED') return EXIT_LOCKED;
-    if (error.detail.code === 'STORE_PLATFORM') return EXIT_USAGE;
-    return ['STORE_EXISTS', 'STORE_PLACE'].includes(error.detail.code) ? EXIT_USAGE : EXIT_SAFETY;
+type KnownError =
+  | CliError
+  | HomeError
+  | DaemonError
+  | NewerFormatError
+  | StoreError
+  | ConsoleError
+  | PrivvalError
+  | BackupError
+  | KeystoreError
+  | PkiError
+  | FrostError
+  | StoreContentError
+  | MarkRecordError
+  | SignBytesError;
+
+/** The exit code for any error that ends a command. It knows each class by its name, so that no package is loaded for it. */
+export function exitCodeOf(thrown: unknown): ExitCode {
+  if (!(thrown instanceof Error)) return EXIT_FAILED;
+  const error = thrown as KnownError;
+  switch (error.name) {
+    case 'CliError':
+    case 'HomeError':
+    case 'DaemonError':
+      return cliExitCode(error.detail.code);
+    case 'NewerFormatError':
+      return newerExitCode(error.format);
+    case 'StoreError':
+      if (error.detail.code === 'STORE_LOCKED') return EXIT_LOCKED;
+      return ['STORE_PLATFORM', 'STORE_EXISTS', 'STORE_PLACE'].includes(error.detail.code) ? EXIT_USAGE : EXIT_SAFETY;
+    case 'ConsoleError':
+      return consoleExitCode(error.detail.code);
+    case 'PrivvalError':
+      // The process that uses the port may be gone at the next start.
+      return error.code === 'LISTEN_FAILED' ? EXIT_FAILED : EXIT_USAGE;
+    // Key files, certificates and addresses are part of the configuration. Another start would fail
+    // in the same way.
+    case 'BackupError':
+    case 'KeystoreError':
+    case 'PkiError':
+    case 'FrostError':
+      return EXIT_USAGE;
+    // The cosigner must not sign with the content of this store.
+    case 'StoreContentError':
+    case 'MarkRecordError':
+    case 'SignBytesError':
+      return EXIT_SAFETY;
+    default:
+      return EXIT_FAILED;
   }
-  if (error instanceof ConsoleError) {
-    switch (error.detail.code) {
-      case 'ADDRESS_INVALID':
-        return EXIT_USAGE;
-      case 'ADMIN_UNREACHABLE':
-      case 'ADMIN_SILENT':
-        return EXIT_UNREACHABLE;
-      case 'LISTEN_FAILED':
-      case 'ADMIN_ANSWER':
-        return EXIT_FAILED;
-    }
+}
+
+function consoleExitCode(code: ConsoleError['detail']['code']): ExitCode {
+  switch (code) {
+    case 'ADDRESS_INVALID':
+      return EXIT_USAGE;
+    case 'ADMIN_UNREACHABLE':
+    case 'ADMIN_SILENT':
+      return EXIT_UNREACHABLE;
+    case 'LISTEN_FAILED':
+    case 'ADMIN_ANSWER':
+      return EXIT_FAILED;
   }
-  // The process that uses the port may be gone at the next start.
-  if (error instanceof PrivvalError && error.code === 'LISTEN_FAILED') return EXIT_FAILED;
-  // Key files, certificates and addresses are part of the configuration. Another start would fail
-  // in the same way.
-  const configuration = [BackupError, KeystoreError, PkiError, FrostError, PrivvalError].some(
-    (each) => error instanceof each,
-  );
-  if (configuration) return EXIT_USAGE;
-  // The cosigner must not sign with the content of this store.
-  const content = [StoreContentError, MarkRecordError, SignBytesError].some((each) => error instanceof each);
-  return content ? EXIT_SAFETY : EXIT_FAILED;
 }
 
 /** The code is the same as for other data in that place that cannot be used. */

@@ -1,4 +1,4 @@
-/** The one option of V8 that depends on the version of Node. The launcher has the others. */
+/** The options of V8 that depend on the version of Node, or on the command. The launcher has the others. */
 
 import { setFlagsFromString } from 'node:v8';
 
@@ -9,4 +9,10 @@ import { setFlagsFromString } from 'node:v8';
  */
 export function collectLessOften(): void {
   if (Number.parseInt(process.versions.node, 10) >= 24) setFlagsFromString('--heap-growing-percent=100');
+}
+
+/** A relay makes little garbage. Its young heap would still grow to a cosigner's 16 MiB. */
+export function keepHeapSmall(): void {
+  setFlagsFromString('--semi-space-growth-factor=1');
+  setFlagsFromString('--heap-growing-percent=0');
 }

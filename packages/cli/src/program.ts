@@ -6,39 +6,47 @@
 import { join } from 'node:path';
 import { LOG_FORMATS, LOG_LEVELS } from '@quorumsign/home';
 import { Argument, Command, CommanderError, type CommandOptions, Option } from 'commander';
-import { configReload, leaderShow, leaderTransfer, status } from './commands/admin.js';
 import { addBackup } from './commands/backup/define.js';
 import { addCerts } from './commands/certs/define.js';
 import { addChainIdFlags } from './commands/chain-id-flag.js';
 import { addClusterFile } from './commands/cluster/define.js';
-import { clusterCreate } from './commands/cluster-create.js';
 import { listOption } from './commands/command-maker.js';
 import { completionScript, SHELLS } from './commands/completion.js';
-import { configCheck } from './commands/config-check.js';
-import { doctor } from './commands/doctor.js';
-import { auditVerify, explain, history } from './commands/history.js';
 import { addKeys } from './commands/keys/define.js';
-import { askMayStop, type MayStopFlags } from './commands/may-stop.js';
+import type { MayStopFlags } from './commands/may-stop.js';
 import { addMembers } from './commands/members/define.js';
-import { pause } from './commands/pause.js';
 import { addRecover } from './commands/recover/define.js';
 import { addRelay } from './commands/relay.js';
 import { assertNotRemoved } from './commands/removed.js';
 import { watchRepeatedFlags } from './commands/repeated-flags.js';
-import { type ResumeFlags, resume } from './commands/resume.js';
-import { type RolloutFlags, rollout } from './commands/rollout.js';
-import { type StartFlags, start } from './commands/start.js';
-import { stateExport } from './commands/state-export.js';
-import { stateAllowJump } from './commands/state-overrides.js';
-import { type ResetFlags, stateReset } from './commands/state-reset.js';
-import { stateShow } from './commands/state-show.js';
-import { storeInit } from './commands/store-init.js';
-import { version } from './commands/version.js';
+import type { ResumeFlags } from './commands/resume.js';
+import type { RolloutFlags } from './commands/rollout.js';
+import type { StartFlags } from './commands/start.js';
+import type { ResetFlags } from './commands/state-reset.js';
 import { type CommandContext, type GlobalOptions, warnOn, withoutControls } from './context.js';
 import type { CreateFlags } from './create/create-options.js';
 import { exitCodeOf, usageError } from './errors.js';
 import { EXIT_OK, EXIT_USAGE, type ExitCode } from './exit-code.js';
+import { onDemand } from './on-demand.js';
 import { VERSION } from './version.js';
+
+const { configReload, leaderShow, leaderTransfer, status } = onDemand(() => import('./commands/admin.js'));
+const { clusterCreate } = onDemand(() => import('./commands/cluster-create.js'));
+const { configCheck } = onDemand(() => import('./commands/config-check.js'));
+const { demo } = onDemand(() => import('./commands/demo.js'));
+const { doctor } = onDemand(() => import('./commands/doctor.js'));
+const { auditVerify, explain, history } = onDemand(() => import('./commands/history.js'));
+const { askMayStop } = onDemand(() => import('./commands/may-stop.js'));
+const { pause } = onDemand(() => import('./commands/pause.js'));
+const { resume } = onDemand(() => import('./commands/resume.js'));
+const { rollout } = onDemand(() => import('./commands/rollout.js'));
+const { start } = onDemand(() => import('./commands/start.js'));
+const { stateExport } = onDemand(() => import('./commands/state-export.js'));
+const { stateAllowJump } = onDemand(() => import('./commands/state-overrides.js'));
+const { stateReset } = onDemand(() => import('./commands/state-reset.js'));
+const { stateShow } = onDemand(() => import('./commands/state-show.js'));
+const { storeInit } = onDemand(() => import('./commands/store-init.js'));
+const { version } = onDemand(() => import('./commands/version.js'));
 
 /**
  * Runs one command line, given without the program's own name. Never rejects: it prints errors and
@@ -243,8 +251,6 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
     .option('--plain', 'print lines instead of a live view')
     .option('--block-time <duration>', 'time from one height to the next', '1s')
     .action(async ({ plain = false, blockTime }: { plain?: boolean; blockTime: string }, command: Command) => {
-      // Loaded only here, so that no cosigner has it in its memory.
-      const { demo } = await import('./commands/demo.js');
       end(await demo({ plain, blockTime }, globals(command), context));
     });
   verb(program, 'version', 'version of this program')

@@ -3,20 +3,21 @@
  * the environment.
  */
 
-import { randomBytes } from 'node:crypto';
 import { homedir } from 'node:os';
-import { createInterface } from 'node:readline/promises';
-import tls from 'node:tls';
-import { createCosigner } from '@quorumsign/cosigner';
 import { logOutput, withoutBlocking } from '@quorumsign/daemon';
 import type { CommandContext } from './context.js';
 import { usageError } from './errors.js';
 import { EXIT_FAILED, EXIT_UNREACHABLE, type ExitCode } from './exit-code.js';
 import { assertUnexposed } from './exposure.js';
+import { keepHeapSmall } from './heap.js';
+import { onDemand } from './on-demand.js';
 import { outputOf } from './output.js';
 import { promptSecret } from './prompt-secret.js';
 
-/** A cosigner that has stopped for safety must not hold its nodes while nobody reads its log. */
+const { createCosigner } = onDemand(() => import('@quorumsign/cosigner'));
+const { createInterface } = onDemand(() => import('node:readline/promises'));
+
+/** A cosigner or a relay that has stopped must not hold its nodes while nobody reads its log. */
 const LAST_LOG_MS_MAX = 200;
 
 export interface SystemContext extends CommandContext {
@@ -27,11 +28,14 @@ export interface SystemContext extends CommandContext {
 /** Called once, by `bin.ts`. */
 export function systemContext(): SystemContext {
   const [stdout, stderr] = [outputOf(process.stdout), outputOf(process.stderr)];
-  const log = logOutput(() => withoutBlocking(process.stderr));
-  let isCosigner = false;
+  let isService = false;
+  const log = logOutput(() => {
+    isService = true;
+    return withoutBlocking(process.stderr);
+  });
   return {
     exit: async (code) => {
-      if (isCosigner) setTimeout(() => process.exit(code), LAST_LOG_MS_MAX);
+      if (isService) setTimeout(() => process.exit(code), LAST_LOG_MS_MAX);
       const failure = await stdout.drained();
       if (failure !== undefined && code === 0)
         stderr.write(`quorumsign: cannot write the output: ${failure.message}\n`);
@@ -44,7 +48,7 @@ export function systemContext(): SystemContext {
     stderr,
     log,
     now: () => new Date(),
-    randomBytes: (length) => randomBytes(length),
+    randomBytes: (length) => process.getBuiltinModule('node:crypto').randomBytes(length),
     promptSecret: process.stdin.isTTY ? (question) => promptSecret(question, process.stdin, process.stderr) : undefined,
     prompt: process.stdin.isTTY ? promptLine : undefined,
     every: (intervalMs, callback) => {
@@ -61,17 +65,15 @@ export function systemContext(): SystemContext {
       return () => process.off('SIGHUP', callback);
     },
     caller: () => ({ input: process.stdin, cancel: () => process.exit(EXIT_UNREACHABLE) }),
-    createCosigner: (config, deps) => {
-      isCosigner = true;
-      return createCosigner(config, deps);
-    },
+    createCosigner,
+    keepHeapSmall,
     assertUnexposed: () => {
       // This module is missing if Node was built without its debugger.
       const debuggerUrl = process.getBuiltinModule('node:inspector')?.url();
       assertUnexposed({ execArgv: process.execArgv, environment: process.env, debuggerUrl });
     },
     requireTls13: () => {
-      tls.DEFAULT_MIN_VERSION = 'TLSv1.3';
+      process.getBuiltinModule('node:tls').DEFAULT_MIN_VERSION = 'TLSv1.3';
     },
     shareWorkFactor: undefined,
   };
@@ -90,7 +92,7 @@ function userDirectory(): string | undefined {
 }
 
 async function promptLine(question: string): Promise<string> {
-  const lines = createInterface({ input: process.stdin, output: process.stderr });
+  const lines = await createInterface({ input: process.stdin, output: process.stderr });
   try {
     return (await lines.question(question)).trim();
   } catch {

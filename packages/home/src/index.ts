@@ -1,3 +1,4 @@
+export { assertHome } from './assert-home.js';
 export { backupDirectoryWarnings, certificateProblem, NO_BACKUP_KEY, ONLY_PASSPHRASE } from './backup/advice.js';
 export { backUpHome } from './backup/back-up-home.js';
 export { isOfEpoch } from './backup/contents.js';
@@ -38,7 +39,7 @@ export { messagesOf } from './checks/merge-permissions.js';
 export { safetyMarginWarning, thresholdProblem } from './config/check-config.js';
 export { formatDuration, parseDurationMs } from './config/duration.js';
 export { HEIGHT_MAX } from './config/height.js';
-export { assertHome, loadConfig, loadUsableConfig } from './config/load-config.js';
+export { loadConfig, loadUsableConfig } from './config/load-config.js';
 export {
   grpcListenProblem,
   type NodeConfig,
@@ -50,18 +51,16 @@ export {
 } from './config/node-entry.js';
 export { offsetOf, parseConfig, parseUsableConfig, type UsableConfig } from './config/parse-config.js';
 export { peerListenOf } from './config/peer-listen.js';
+export { CHAINS_MAX, LOG_FORMATS, LOG_LEVELS } from './config/ranges.js';
 export type { RedisConfig } from './config/redis-entry.js';
 export { asHttp, ENDPOINTS_MAX, isPlainEndpoint, type RpcConfig, rpcUrlProblem } from './config/rpc-entry.js';
 export { isSameSocket } from './config/same-socket.js';
 export {
-  CHAINS_MAX,
   type Config,
   chainIdText,
   configSchema,
   cosignerName,
   hostPort,
-  LOG_FORMATS,
-  LOG_LEVELS,
   NODES_MAX,
   peerAddress,
   typedNameProblem,
@@ -146,8 +145,9 @@ export {
   writeSwitchRecords,
 } from './shares/next-keys.js';
 export { staleFileWarnings } from './shares/stale-files.js';
-export { exportState, handOverStates } from './state/export-state.js';
+export { exportState } from './state/export-state.js';
 export { chooseFloor, type FloorRequest, type GivenFloor, STANDBY } from './state/first-floor.js';
+export { handOverStates } from './state/hand-over.js';
 export { type PausedHome, pauseHome } from './state/pause-home.js';
 export { readState } from './state/read-state.js';
 export { findResetTarget, type ResetRequest, resetState } from './state/reset-state.js';

@@ -33,10 +33,9 @@ export { finishKeyRemovals, removeKeyOfChain } from './remove-key.js';
 export {
   renderCometbftKey,
   renderHorcruxShard,
-  renderSignerState,
   renderTmkmsKey,
-  type StateForm,
 } from './render-signer-files.js';
+export { renderSignerState, type StateForm } from './render-signer-state.js';
 export { restoreKeys } from './restore-keys.js';
 export { replaceHomeKey, rotatePassphrase } from './rotate-passphrase.js';
 export { armorSealed, type Seal, sealFile, type Unsealed, type UnsealKeys, unsealFile } from './sealed-file.js';

@@ -2,11 +2,14 @@
 
 import { ConsoleError } from '@quorumsign/console';
 import { pausedSchema } from '@quorumsign/daemon';
-import { handOverStates, pauseHome } from '@quorumsign/home';
+import { handOverStates } from '@quorumsign/home';
 import { decodeMarkRecord, encodeMarkRecord, formatHrs, type MarkRecord } from '@quorumsign/sign-state';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
 import { CliError } from '../errors.js';
+import { onDemand } from '../on-demand.js';
 import { ask } from './admin.js';
+
+const { pauseHome } = onDemand(() => import('@quorumsign/home'));
 
 /** The cosigner answers within 5 s, unless its disk is slow. */
 const ANSWER_MS_MAX = 30_000;

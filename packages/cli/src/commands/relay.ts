@@ -1,6 +1,5 @@
-/** `relay`, `relay id` and `relay check`. The launcher starts a relay through `relay-bin.ts`, which loads much less. */
+/** `relay`, `relay id` and `relay check`. */
 
-import { createLogger } from '@quorumsign/daemon/log';
 import type * as Relay from '@quorumsign/relay';
 import type { Command } from 'commander';
 import { type CommandContext, printAnswer } from '../context.js';
@@ -25,6 +24,8 @@ export function addRelay(program: Command, { verb, globals }: CommandMaker, cont
     .option('--identity <file>', 'in place of identity in the home')
     .action(async (_flags: object, command: Command) => {
       const { logLevel: level = 'info', logFormat: format = 'json' } = globals(command);
+      context.keepHeapSmall?.();
+      const { createLogger } = await import('@quorumsign/daemon/log');
       const logger = createLogger({ level, format, base: {} }, context.log ?? context.stderr);
       await withRelay(command, ({ runRelay }, files) => runRelay(files, { ...context, logger, version: VERSION }));
     });

@@ -12,7 +12,7 @@
 
 import type { Readable } from 'node:stream';
 import { z } from 'zod';
-import { requestSchema as partSchema } from '../apply/messages.js';
+import type { requestSchema as partSchema } from '../apply/messages.js';
 import { operationSchema } from './operations.js';
 
 export const HELLO = '{"hello":1}';
@@ -20,7 +20,8 @@ export const HELLO = '{"hello":1}';
 export const LINE_CHARACTERS_MAX = 32 * 1024 * 1024;
 
 export const requestSchema = z.union([
-  z.object({ part: partSchema }),
+  // `doPart` checks it. Its schema loads the whole cosigner, which a pause must not wait for.
+  z.object({ part: z.custom<z.input<typeof partSchema>>((part) => part !== undefined) }),
   z.object({ operation: operationSchema, output: z.enum(['text', 'json']) }),
 ]);
 

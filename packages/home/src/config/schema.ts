@@ -15,16 +15,15 @@ import { formatDuration, parseDurationMs } from './duration.js';
 import { HEIGHT_MAX } from './height.js';
 import { nodeEntry } from './node-entry.js';
 import { passphraseCommandEntry } from './passphrase-command-entry.js';
+import { CHAINS_MAX, LOG_FORMATS, LOG_LEVELS } from './ranges.js';
 import { rawBytesEntry } from './raw-bytes-entry.js';
 import { redisEntry } from './redis-entry.js';
 import { rpcEntry } from './rpc-entry.js';
 import { dialProblem } from './wildcard-host.js';
 
-export const LOG_LEVELS = ['debug', 'info', 'warn', 'error'] as const;
-export const LOG_FORMATS = ['json', 'text'] as const;
+export { CHAINS_MAX };
 export const SIGN_EXTENSIONS = ['when-wanted', 'never'] as const;
 export const COSIGNERS_MAX = MEMBERS_MAX;
-export const CHAINS_MAX = 256;
 export const NODES_MAX = 16;
 export const BACKUP_KEYS_MAX = 16;
 

@@ -1,7 +1,6 @@
 /** What a cluster has signed of a chain, as another signer reads it. */
 
 import { renderSignerState, type StateForm } from '@quorumsign/keystore';
-import type { MarkRecord } from '@quorumsign/sign-state';
 import type { HomeContext } from '../context.js';
 import { usageError } from '../errors.js';
 import { readRetirement } from '../retired.js';
@@ -29,10 +28,4 @@ export async function exportState(
     if (!known.has(chainId)) throw usageError(`there is no chain ${chainId}; this home has ${[...known].join(', ')}`);
     return renderSignerState(markOf(chainId), to);
   });
-}
-
-/** The state of a paused chain for each kind of signer, as one line of JSON. */
-export function handOverStates(mark: MarkRecord | undefined): { readonly cometbft: string; readonly tmkms: string } {
-  const stateOf = (form: StateForm): string => JSON.stringify(JSON.parse(renderSignerState(mark, form)));
-  return { cometbft: stateOf('cometbft'), tmkms: stateOf('tmkms') };
 }

@@ -3,7 +3,7 @@
 import { foldRecords, publicStoreName } from '@quorumsign/cosigner';
 import type { Step } from '@quorumsign/sign-state';
 import { readStore } from '@quorumsign/store';
-import { assertHome } from '../config/load-config.js';
+import { assertHome } from '../assert-home.js';
 import { homePaths } from '../home-paths.js';
 
 /** Heights and counts are decimal strings. */

@@ -2,11 +2,16 @@
 
 import type { Command } from 'commander';
 import type { CommandContext } from '../../context.js';
+import { onDemand } from '../../on-demand.js';
 import type { CommandMaker } from '../command-maker.js';
-import { type BackupFlags, backupCreate } from './create.js';
-import { backupList } from './list.js';
-import { backupRestore, type RestoreFlags } from './restore.js';
-import { backupVerify, type OpenFlags } from './verify.js';
+import type { BackupFlags } from './create.js';
+import type { RestoreFlags } from './restore.js';
+import type { OpenFlags } from './verify.js';
+
+const { backupCreate } = onDemand(() => import('./create.js'));
+const { backupList } = onDemand(() => import('./list.js'));
+const { backupRestore } = onDemand(() => import('./restore.js'));
+const { backupVerify } = onDemand(() => import('./verify.js'));
 
 export function addBackup(backup: Command, { verb, option, globals }: CommandMaker, context: CommandContext): void {
   const opening = (name: string, description: string): Command =>

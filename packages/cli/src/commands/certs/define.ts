@@ -2,12 +2,14 @@
 
 import type { Command } from 'commander';
 import type { CommandContext } from '../../context.js';
+import { onDemand } from '../../on-demand.js';
 import { type CommandMaker, listOption } from '../command-maker.js';
-import { certsCheck } from './check.js';
-import { certsIssue } from './issue.js';
-import { certsNodeCa } from './node-ca.js';
-import { certsRenew } from './renew.js';
-import { certsShow } from './show.js';
+
+const { certsCheck } = onDemand(() => import('./check.js'));
+const { certsIssue } = onDemand(() => import('./issue.js'));
+const { certsNodeCa } = onDemand(() => import('./node-ca.js'));
+const { certsRenew } = onDemand(() => import('./renew.js'));
+const { certsShow } = onDemand(() => import('./show.js'));
 
 export function addCerts(certs: Command, { verb, option, globals }: CommandMaker, context: CommandContext): void {
   verb(certs, 'node-ca', 'a new CA for nodes, and for what this signer shows them')

@@ -1,20 +1,25 @@
-/**
- * The flags of the commands that take cluster.yaml. Their code is loaded only when one of them runs,
- * so that no cosigner has it in its memory.
- */
+/** The flags of the commands that take cluster.yaml. */
 
 import { resolve } from 'node:path';
 import type { Forwarded } from '@quorumsign/cluster-file';
-import { shellWord } from '@quorumsign/home';
+import { shellWord } from '@quorumsign/runtime/internal';
 import { type Command, CommanderError, type Option } from 'commander';
 import { type CommandContext, withoutControls } from '../../context.js';
 import { usageError } from '../../errors.js';
 import type { ExitCode } from '../../exit-code.js';
 import { nextStepLines } from '../../next-steps.js';
+import { onDemand } from '../../on-demand.js';
 import { type CommandMaker, listOption } from '../command-maker.js';
 import type { InitFlags, PlanFlags } from './file-commands.js';
 import { DEFAULT_FILE, fileHere } from './file-here.js';
 import type { LeaveFlags } from './leave.js';
+
+const fileCommands = onDemand(() => import('./file-commands.js'));
+const { leaveCluster } = onDemand(() => import('./leave.js'));
+const { onMachines } = onDemand(() => import('./on-machines.js'));
+const { inputForAHome } = onDemand(() => import('./operation-of.js'));
+const { part } = onDemand(() => import('./part.js'));
+const { serveCaller } = onDemand(() => import('./serve.js'));
 
 const FILE = '-f, --file <file>';
 /** With `--file`, these run on the machines of the cluster in place of this one. */
@@ -41,7 +46,6 @@ export function addClusterFile(
   end: (code: ExitCode) => void,
 ): void {
   const cluster = find(program, 'cluster');
-  const load = () => import('./file-commands.js');
   const only = (): Option => listOption('--only <name>', 'log in only to this cosigner of the file; repeatable');
   const withFile = (name: string, description: string): Command =>
     verb(cluster, name, description).option(FILE, 'the file of the cluster', DEFAULT_FILE);
@@ -55,7 +59,7 @@ export function addClusterFile(
     .option('--ssh-config <file>', 'in place of your own configuration of ssh')
     .addOption(listOption('--pod <namespace/name>', 'instead: a cosigner in Kubernetes; once for each'))
     .addOption(listOption('--local <dir>', 'instead: a home on this computer; once for each'))
-    .action(async (flags: InitFlags, command: Command) => (await load()).init(flags, globals(command), context));
+    .action(async (flags: InitFlags, command: Command) => fileCommands.init(flags, globals(command), context));
   for (const [name, description] of [
     ['plan', 'show how the machines differ from cluster.yaml'],
     ['apply', 'show the plan, ask, and make the machines as cluster.yaml says'],
@@ -64,15 +68,13 @@ export function addClusterFile(
       .addOption(only())
       .option('--renew-certificates', 'also those that last for more than 60 days')
       .action(async (flags: PlanFlags, command: Command) =>
-        end(await (await load())[name](flags, globals(command), context)),
+        end(await fileCommands[name](flags, globals(command), context)),
       );
   verb(cluster, 'part', 'one step of cluster apply on a machine; not for use by hand')
     .argument('<request>', 'a file')
-    .action(async (file: string, _flags: object, command: Command) =>
-      (await import('./part.js')).part(file, globals(command), context),
-    );
+    .action(async (file: string, _flags: object, command: Command) => part(file, globals(command), context));
   verb(cluster, 'serve', 'answers the requests of a command with --file; not for use by hand').action(
-    async (_flags: object, command: Command) => (await import('./serve.js')).serveCaller(globals(command), context),
+    async (_flags: object, command: Command) => serveCaller(globals(command), context),
   );
   find(program, 'may-stop')
     .option(FILE, 'ask the machines of this cluster.yaml')
@@ -96,7 +98,7 @@ export function addClusterFile(
       if (file === undefined && flags.only.length > 0) throw usageError('--only needs --file');
       if (file === undefined) return;
       remind(command, file);
-      await (await import('./leave.js')).leaveCluster({ ...flags, file }, globals(command), context);
+      await leaveCluster({ ...flags, file }, globals(command), context);
       skipAction();
     });
   find(program, 'keys next')
@@ -111,13 +113,12 @@ export function addClusterFile(
       .addOption(only())
       .hook('preAction', async (command) => {
         const here = command.opts().file === undefined ? fileHere(command) : undefined;
-        if (here !== undefined && !(await import('./operation-of.js')).inputForAHome(name, command))
-          command.setOptionValue('file', here);
+        if (here !== undefined && !(await inputForAHome(name, command))) command.setOptionValue('file', here);
         const flags = command.opts<{ file?: string; only: string[] }>();
         if (flags.file === undefined && flags.only.length > 0) throw usageError('--only needs --file');
         if (flags.file === undefined) return;
         remind(command, flags.file);
-        end(await (await import('./on-machines.js')).onMachines(name, command, globals(command), context));
+        end(await onMachines(name, command, globals(command), context));
         skipAction();
       });
 }

@@ -1,27 +1,31 @@
 /** The machine's side of a request. It calls what the command line calls, and gives the answer back as data. */
 
-import { doPart } from '@quorumsign/home/apply';
 import { asFile, type CheckedOperation, type CheckedRequest, type Reply } from '@quorumsign/home/channel';
 import type { CommandAnswer, CommandContext, GlobalOptions } from '../../context.js';
 import { exitCodeOf, refusalOf } from '../../errors.js';
 import { EXIT_OK } from '../../exit-code.js';
-import { configReload, leaderShow, leaderTransfer, status } from '../admin.js';
-import { backupCreate } from '../backup/create.js';
-import { certsShow } from '../certs/show.js';
-import { configCheck } from '../config-check.js';
-import { doctor } from '../doctor.js';
-import { auditVerify, explain, history } from '../history.js';
-import { keysAddSeed } from '../keys/add-seed.js';
-import { keysGenerate } from '../keys/generate.js';
-import { keysNext, keysRemove, keysSwitch } from '../keys/rotation.js';
-import { keysPubkey, keysShow } from '../keys/show.js';
-import { keysRefresh, membersApply, membersChange, membersShow, membersWithdraw } from '../members/ask.js';
-import { pause } from '../pause.js';
-import { recover } from '../recover/recover.js';
-import { resume } from '../resume.js';
-import { stateAllowJump } from '../state-overrides.js';
-import { stateReset } from '../state-reset.js';
-import { stateShow } from '../state-show.js';
+import { onDemand } from '../../on-demand.js';
+
+const { doPart } = onDemand(() => import('@quorumsign/home/apply'));
+const { configReload, leaderShow, leaderTransfer, status } = onDemand(() => import('../admin.js'));
+const { backupCreate } = onDemand(() => import('../backup/create.js'));
+const { certsShow } = onDemand(() => import('../certs/show.js'));
+const { configCheck } = onDemand(() => import('../config-check.js'));
+const { doctor } = onDemand(() => import('../doctor.js'));
+const { auditVerify, explain, history } = onDemand(() => import('../history.js'));
+const { keysAddSeed } = onDemand(() => import('../keys/add-seed.js'));
+const { keysGenerate } = onDemand(() => import('../keys/generate.js'));
+const { keysNext, keysRemove, keysSwitch } = onDemand(() => import('../keys/rotation.js'));
+const { keysPubkey, keysShow } = onDemand(() => import('../keys/show.js'));
+const { keysRefresh, membersApply, membersChange, membersShow, membersWithdraw } = onDemand(
+  () => import('../members/ask.js'),
+);
+const { pause } = onDemand(() => import('../pause.js'));
+const { recover } = onDemand(() => import('../recover/recover.js'));
+const { resume } = onDemand(() => import('../resume.js'));
+const { stateAllowJump } = onDemand(() => import('../state-overrides.js'));
+const { stateReset } = onDemand(() => import('../state-reset.js'));
+const { stateShow } = onDemand(() => import('../state-show.js'));
 
 type Name = CheckedOperation['do'];
 type Handler<Of extends Name = Name> = (

@@ -2,23 +2,32 @@
 
 import { type Command, Option } from 'commander';
 import type { CommandContext } from '../../context.js';
-import { planRpc } from '../../create/plan-rpc.js';
 import { usageError } from '../../errors.js';
+import { onDemand } from '../../on-demand.js';
 import { type CommandMaker, listOption } from '../command-maker.js';
-import { keysRefresh } from '../members/ask.js';
-import { type AddSeedFlags, keysAddSeed } from './add-seed.js';
-import { type ExportFlags, keysExport } from './export.js';
-import { isMadeTogether, keysGenerate } from './generate.js';
-import { type InitFlags, keysInit, showHomeKey } from './home-key.js';
-import { importPublic } from './import-public.js';
-import { importShare } from './import-share.js';
-import { keysNextFromFile } from './next-from-file.js';
-import { keysNodeId } from './node-id.js';
-import { keysRescue, type RescueFlags } from './rescue.js';
-import { keysRotatePassphrase, type RotateFlags } from './rotate-passphrase.js';
-import { keysNext, keysRemove, keysSwitch, type RemoveFlags } from './rotation.js';
-import { keysPubkey, keysShow } from './show.js';
-import { keysSplit, type SplitFlags } from './split.js';
+import type { AddSeedFlags } from './add-seed.js';
+import type { ExportFlags } from './export.js';
+import type { InitFlags } from './home-key.js';
+import type { RescueFlags } from './rescue.js';
+import type { RotateFlags } from './rotate-passphrase.js';
+import type { RemoveFlags } from './rotation.js';
+import type { SplitFlags } from './split.js';
+
+const { planRpc } = onDemand(() => import('../../create/plan-rpc.js'));
+const { keysRefresh } = onDemand(() => import('../members/ask.js'));
+const { keysAddSeed } = onDemand(() => import('./add-seed.js'));
+const { keysExport } = onDemand(() => import('./export.js'));
+const { isMadeTogether, keysGenerate } = onDemand(() => import('./generate.js'));
+const { keysInit, showHomeKey } = onDemand(() => import('./home-key.js'));
+const { importPublic } = onDemand(() => import('./import-public.js'));
+const { importShare } = onDemand(() => import('./import-share.js'));
+const { keysNextFromFile } = onDemand(() => import('./next-from-file.js'));
+const { keysNodeId } = onDemand(() => import('./node-id.js'));
+const { keysRescue } = onDemand(() => import('./rescue.js'));
+const { keysRotatePassphrase } = onDemand(() => import('./rotate-passphrase.js'));
+const { keysNext, keysRemove, keysSwitch } = onDemand(() => import('./rotation.js'));
+const { keysPubkey, keysShow } = onDemand(() => import('./show.js'));
+const { keysSplit } = onDemand(() => import('./split.js'));
 
 export function addKeys(keys: Command, { verb, option, globals }: CommandMaker, context: CommandContext): void {
   verb(keys, 'init', "the key of a future home, under this machine's own passphrase")
@@ -80,7 +89,7 @@ export function addKeys(keys: Command, { verb, option, globals }: CommandMaker, 
       const { chainId, helm, floor, plaintextShares } = flags;
       const isHere = command.getOptionValueSource('out') !== 'default' || helm !== undefined;
       if (isHere || !(await isMadeTogether(chainId, globals(command), context))) {
-        await keysSplit(splitFlags(flags), globals(command), context);
+        await keysSplit(await splitFlags(flags), globals(command), context);
         return;
       }
       if (flags.homeKey?.length)
@@ -102,7 +111,7 @@ export function addKeys(keys: Command, { verb, option, globals }: CommandMaker, 
     .action(async (flags: Partial<SplitFlags>, command: Command) => {
       if (!flags.chains?.length && (flags.chainId === undefined || flags.key === undefined))
         throw usageError('Give --chain-id ID and --key FILE, or --chains FILE');
-      await keysSplit(splitFlags(flags), globals(command), context);
+      await keysSplit(await splitFlags(flags), globals(command), context);
     });
   addRotation(keys, { verb, option, globals }, context);
   addSplit(verb(keys, 'rescue', 'use a key again that a refresh or a change of the members left behind'), option)
@@ -117,7 +126,11 @@ export function addKeys(keys: Command, { verb, option, globals }: CommandMaker, 
     .option('--never-signed', 'for --from: the key has never signed anything')
     .action(async (flags: GivenSplitFlags & Pick<RescueFlags, 'from' | 'fromPassphraseFile'>, command: Command) => {
       const { chainId, from, fromPassphraseFile, out } = flags;
-      await keysRescue({ ...splitFlags(flags), chainId, from, fromPassphraseFile, out }, globals(command), context);
+      await keysRescue(
+        { ...(await splitFlags(flags)), chainId, from, fromPassphraseFile, out },
+        globals(command),
+        context,
+      );
     });
 }
 
@@ -162,7 +175,7 @@ function addRotation(keys: Command, { verb, option, globals }: CommandMaker, con
     .option('--helm <dir>', 'for --key: writes Secrets for the Helm chart there')
     .action(async (flags: GivenSplitFlags, command: Command) => {
       if (flags.key !== undefined)
-        await keysNextFromFile({ ...splitFlags(flags), chainId: flags.chainId }, globals(command), context);
+        await keysNextFromFile({ ...(await splitFlags(flags)), chainId: flags.chainId }, globals(command), context);
       else if ((flags.out ?? flags.helm ?? flags.homeKey?.[0] ?? flags.plaintextShares) === undefined)
         await keysNext(flags.chainId, globals(command), context);
       else
@@ -237,7 +250,7 @@ function addSplit(command: Command, option: CommandMaker['option'], needsId = tr
     .addOption(option('--helm <dir>', 'writes Secrets for the Helm chart there, instead of homes'));
 }
 
-function splitFlags(flags: Partial<SplitFlags>): SplitFlags {
+async function splitFlags(flags: Partial<SplitFlags>): Promise<SplitFlags> {
   const { chainId, key, state, floor, neverSigned = false, passphraseFile, plaintextShares = false, helm } = flags;
   const { out = 'shares', rpc = [], homeKey = [], tmkmsDir } = flags;
   const chains = flags.chains?.length ? flags.chains : undefined;
@@ -254,6 +267,6 @@ function splitFlags(flags: Partial<SplitFlags>): SplitFlags {
     plaintextShares,
     out,
     helm,
-    rpc: chains === undefined ? planRpc(rpc) : rpc,
+    rpc: chains === undefined ? await planRpc(rpc) : rpc,
   };
 }

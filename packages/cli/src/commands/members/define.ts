@@ -2,9 +2,11 @@
 
 import type { Command } from 'commander';
 import type { CommandContext } from '../../context.js';
+import { onDemand } from '../../on-demand.js';
 import { type CommandMaker, listOption } from '../command-maker.js';
-import { membersAdmit } from './admit.js';
-import { membersApply, membersChange, membersShow, membersWithdraw } from './ask.js';
+
+const { membersAdmit } = onDemand(() => import('./admit.js'));
+const { membersApply, membersChange, membersShow, membersWithdraw } = onDemand(() => import('./ask.js'));
 
 export function addMembers(members: Command, { verb, option, globals }: CommandMaker, context: CommandContext): void {
   verb(members, 'show', 'who is in, and how far a change is').action(async (_flags: object, command: Command) =>

@@ -2,10 +2,13 @@
 
 import type { Command } from 'commander';
 import type { CommandContext } from '../../context.js';
+import { onDemand } from '../../on-demand.js';
 import { type CommandMaker, listOption } from '../command-maker.js';
-import { type AloneFlags, membersRecover } from './alone.js';
-import { recover } from './recover.js';
+import type { AloneFlags } from './alone.js';
 import type { RecoverFlags } from './session.js';
+
+const { membersRecover } = onDemand(() => import('./alone.js'));
+const { recover } = onDemand(() => import('./recover.js'));
 
 export function addRecover(
   { program, members }: { readonly program: Command; readonly members: Command },
