@@ -76,6 +76,8 @@ export const CASES = [
   },
   {
     run: 'state reset side-1 --reset-number 1 --floor 5',
+    before: (twin) => twin.stopNode(),
+    after: (twin) => twin.node.start(),
     byHand: (twin, line) => whileStopped(twin, () => line),
     thenByHand: startCosigners,
     leaves: side({ resetNumber: 1 }),

@@ -100,6 +100,13 @@ export class Twin {
     return until(`all cosigners of ${this.label}`, async () => (await this.statuses()).every(isWhole));
   }
 
+  /** Leaves a new one for the same address. */
+  async stopNode() {
+    const listen = this.node.address;
+    await this.node.stop();
+    this.node = testNode('side-1', { listen });
+  }
+
   async vote(height) {
     const vote = { height: BigInt(height), round: 0, blockId: blockOf('one'), timestamp: { seconds: 1n, nanos: 0 } };
     await this.node.getPublicKey();

@@ -1,5 +1,6 @@
 // One cluster goes through these tests in their order.
 
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
@@ -65,6 +66,33 @@ describe('recover --file', () => {
     await day.expectFloor({ old: 200, next: 201 });
   }, 300_000);
 
+  it('snapshots of all homes that have started by themselves are stopped and recovered', async () => {
+    const whileStopped = async (act) => {
+      for (const name of ALL) await lab.cluster.stopOne(name);
+      for (const name of ALL) act(lab.cluster.home(name), `${lab.cluster.home(name)}.snapshot`);
+      await lab.apply();
+    };
+    await whileStopped((home, copy) => execFileSync('cp', ['-a', home, copy]));
+    expect((await day.votes(202, 203))[1]).toBe('signed');
+    await whileStopped((home, copy) => {
+      rmSync(home, { recursive: true });
+      renameSync(copy, home);
+    });
+    const flags = [...ALL.flatMap((name) => [`--restored=${name}`, `--destroyed=${name}`]), '--floor=220'];
+    await day.recover(...flags);
+    expect(day.asked).toEqual([expect.stringMatching(/CAN DOUBLE SIGN.*stop the service/s)]);
+    await expect(day.recover(...flags)).rejects.toThrow('nothing to recover');
+    await day.expectFloor({ old: 203, next: 221 });
+  }, 300_000);
+
+  it('a chain whose node is connected is not reset', async () => {
+    lab.calls.length = 0;
+    await day.withNode(() =>
+      expect(lab.forward('state reset', 'main-1', '--reset-number=1')).rejects.toThrow('still connected'),
+    );
+    expect(day.changed()).toEqual([]);
+  });
+
   it('another plan of the machines, or one that release 0.3.0 cannot foretell, needs a second question', async () => {
     await lab.forward('pause', '--chain-id=main-1');
     const backups = day.files('backups', '');
@@ -105,7 +133,7 @@ describe('recover --file', () => {
     expect(lab.told).toMatch(/can sign again.*LATER: young-1 is not signed.*main-1 is held/s);
     expect(await lab.forward('resume', '--chain-id=main-1', '--floor=220')).toMatchObject([{ code: 0 }]);
     await day.expectFloor({ old: 220, next: 221 });
-  });
+  }, 300_000);
 
   it("the manual's steps bring that chain back from its key file", async () => {
     const [shares, safe] = [lab.cluster.shares('alpha'), join(lab.desk, 'safe')];

@@ -38,7 +38,19 @@ export async function worstDay({ hasRpc }: { readonly hasRpc: boolean }) {
       name.startsWith(start) ? join(lab.desk, directory, name) : [],
     );
 
+  async function withNode<T>(use: (node: TestNode) => Promise<T>): Promise<T> {
+    const node = new TestNode({ listen: address, chainId: 'main-1' }, { clock: systemClock, randomBytes });
+    await node.start();
+    try {
+      await node.getPublicKey();
+      return await use(node);
+    } finally {
+      await node.stop();
+    }
+  }
+
   return {
+    withNode,
     lab,
     chain,
     asked,
@@ -72,11 +84,8 @@ export async function worstDay({ hasRpc }: { readonly hasRpc: boolean }) {
     },
 
     /** Asks for prevotes, each for a new block. @returns `signed`, or why not */
-    async votes(...heights: number[]): Promise<string[]> {
-      const node = new TestNode({ listen: address, chainId: 'main-1' }, { clock: systemClock, randomBytes });
-      await node.start();
-      try {
-        await node.getPublicKey();
+    votes(...heights: number[]): Promise<string[]> {
+      return withNode(async (node) => {
         const answers: string[] = [];
         for (const height of heights.map(BigInt)) {
           const blockId = { hash: randomBytes(32), partSetTotal: 1, partSetHash: randomBytes(32) };
@@ -91,9 +100,7 @@ export async function worstDay({ hasRpc }: { readonly hasRpc: boolean }) {
           answers.push(answer.kind === 'refused' ? answer.description : answer.kind);
         }
         return answers;
-      } finally {
-        await node.stop();
-      }
+      });
     },
 
     /** A new store may leave out the first height that it is asked for. */

@@ -13,11 +13,13 @@ import { type Answer, type ForwardRequest, runOn } from './request.js';
 /** The first refusal ends it. With its number, a second run forgets no vote. @throws HomeError `REFUSED`; MachineError */
 export async function reset(session: Session, request: ForwardRequest<'state reset'>): Promise<Answer[]> {
   const { operation, output } = request;
+  assertNodesStopped(session, operation);
   const shown = factsOf(session, operation);
   for (const fact of shown) session.context.tell(`!! ${fact}`);
   await request.approve(session.wanted.cluster);
   await session.lock();
   await session.look();
+  assertNodesStopped(session, operation);
   const news = factsOf(session, operation).find((fact) => !shown.includes(fact));
   if (news !== undefined)
     throw refused(`${operation.chainId} may STILL BE SIGNED, so nothing was changed. Since the question: ${news}`);
@@ -45,6 +47,20 @@ export async function reset(session: Session, request: ForwardRequest<'state res
     if (runs) await waitWhile(session, () => (session.seen(name)?.status ? undefined : `${name} does not start`));
   }
   return answers;
+}
+
+/**
+ * Without an RPC endpoint, a connected node is the only sign that the old chain goes on. Once t cosigners have
+ * the number, the nodes are those of the new chain.
+ */
+function assertNodesStopped({ wanted, observed }: Session, { chainId, resetNumber }: OperationOf<'state reset'>): void {
+  const chains = observed.seen.flatMap(({ status }) => status?.chains.find((each) => each.chainId === chainId) ?? []);
+  const behind = chains.filter((each) => (each.resetNumber ?? 0) < Number(resetNumber));
+  if (behind.length === 0 || chains.length - behind.length >= wanted.threshold) return;
+  if (chains.some(({ nodes }) => nodes?.some(({ connected, relay }) => connected || relay === 'spare')))
+    throw refused(
+      `A node of ${chainId} is still connected, so nothing was changed. A reset of a chain that goes on lets the validator DOUBLE SIGN. If the chain has ended, stop its nodes, and run this again`,
+    );
 }
 
 /** What each cosigner would say before its own question. */

@@ -15,7 +15,7 @@ import { ignoreSecrets } from '../file/git-ignore.js';
 import { finish } from './finish.js';
 import { makeStores, meet } from './meeting.js';
 import { leftToOperator } from './plan/afterwards.js';
-import { canSign, isPretended, namedIn } from './plan/machines.js';
+import { canSign, isPretended, namedIn, signsSafely } from './plan/machines.js';
 import { planRecover } from './plan/plan.js';
 import { recoverJson, recoverText } from './plan/text.js';
 import type { Flags, RecoverPlan } from './plan/types.js';
@@ -35,7 +35,7 @@ export async function recover(session: Session, request: ForwardRequest<'recover
   if (flags.planId !== undefined)
     throw refused('With --file, the command shows its plan and asks. Leave out --plan-id');
   if (flags.rehearse) await rehearse(session, request, flags);
-  else if (await signsSoon(session)) await finishEarlierRun(session, request, flags);
+  else if (await signsSoon(session, flags)) await finishEarlierRun(session, request, flags);
   else await recoverCluster(session, request, flags);
 }
 
@@ -54,13 +54,17 @@ async function rehearse(session: Session, request: ForwardRequest, flags: Flags)
 }
 
 /** A cluster that is about to sign is not stopped. */
-async function signsSoon(session: Session): Promise<boolean> {
+async function signsSoon(session: Session, flags: Flags): Promise<boolean> {
   for (let looks = 0; looks < SETTLING_LOOKS_MAX && !canSign(session.observed); looks++) {
     if (session.observed.seen.filter(({ status }) => status).length < session.wanted.threshold) break;
     await session.context.sleep(LOOK_MS);
     await session.look();
   }
-  return canSign(session.observed);
+  const { wanted, observed } = session;
+  const isSafe = signsSafely({ wanted, observed, flags });
+  if (!isSafe && canSign(observed))
+    session.context.tell('!! The restored cosigners run below the floor, and CAN DOUBLE SIGN until they are stopped');
+  return isSafe;
 }
 
 async function recoverCluster(session: Session, request: ForwardRequest, flags: Flags): Promise<void> {

@@ -13,7 +13,7 @@ import { askHomes, tryCa } from './survey.js';
 const SIGNS = 'The cluster can sign, so nothing was stopped';
 /** Snapshots that were started together look like a healthy cluster. */
 const IF_COPIES =
-  'This run has set NO floor. If these cosigners run from snapshots or clones and were not recovered since, they CAN DOUBLE SIGN: stop them now (systemctl stop quorumsign), and run this again';
+  'This run has set NO floor. If these cosigners run from snapshots or clones and were not recovered since, they CAN DOUBLE SIGN: run this again now, with --restored for each, and --floor';
 
 /** @throws HomeError `REFUSED` if the cluster needs something else than a recovery; and as `finish` */
 export async function finishEarlierRun(session: Session, request: ForwardRequest, flags: Flags): Promise<void> {

@@ -10,7 +10,7 @@ import { SERVICE } from '../machines/service.js';
 import { identityProblems } from '../plan/refusals.js';
 import type { Seen } from '../plan/types.js';
 import type { Opened } from './backups.js';
-import { canSign, machineProblems } from './plan/machines.js';
+import { machineProblems, signsSafely } from './plan/machines.js';
 import { needsInstall } from './plan/plan.js';
 import type { RecoverPlan } from './plan/types.js';
 
@@ -29,7 +29,8 @@ export async function lookAndLock(session: Session): Promise<void> {
 export async function stopCosigners(session: Session, { stops, attendees, flags }: RecoverPlan): Promise<void> {
   await lookAndLock(session);
   const { wanted, observed } = session;
-  if (canSign(observed)) throw refused('The cluster can sign now, so nothing was stopped. See quorumsign status');
+  if (signsSafely({ wanted, observed, flags }))
+    throw refused('The cluster can sign now, so nothing was stopped. See quorumsign status');
   const problems = [
     ...attendees.flatMap((name) => (session.seen(name) ? [] : `${name} no longer answers`)),
     ...machineProblems({ wanted, observed, flags }, flags.destroyed),

@@ -1,12 +1,6 @@
 /** The flags of a recovery, as answers for the planner. */
 
-import {
-  createVerifier,
-  hashes,
-  type RecoveryAnswers,
-  type RecoveryDeps,
-  type RecoveryDraft,
-} from '@quorumsign/cosigner';
+import { createVerifier, hashes, type RecoveryAnswers, type RecoveryDeps } from '@quorumsign/cosigner';
 import type { HomeContext } from '../context.js';
 import { usageError } from '../errors.js';
 import { parseHeight } from '../state/parse-height.js';
@@ -43,7 +37,10 @@ function resetNumberOf(text: string): [string, number] {
 }
 
 /** @throws HomeError `USAGE` */
-export function heightsOf(floors: readonly string[], { chains }: Pick<RecoveryDraft, 'chains'>): Map<string, bigint> {
+export function heightsOf(
+  floors: readonly string[],
+  { chains }: { readonly chains: readonly { readonly chainId: string }[] },
+): Map<string, bigint> {
   const entries = floors.map((text): [string, bigint] => {
     const at = text.lastIndexOf('=');
     if (at < 0 && chains.length > 1) {

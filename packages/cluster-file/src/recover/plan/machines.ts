@@ -1,5 +1,6 @@
 /** Which machines have their homes, and which are empty. Whether an old disk still exists is the operator's word. */
 
+import { heightsOf } from '@quorumsign/home/internal';
 import { releaseOf, serviceOf } from '../../file/schema.js';
 import { fitnessProblems, lockedOut } from '../../plan/fitness.js';
 import type { Observed, Seen } from '../../plan/types.js';
@@ -10,6 +11,21 @@ type Situation = Pick<Survey, 'wanted' | 'observed' | 'flags'>;
 
 export function canSign({ seen }: Observed): boolean {
   return seen.some(({ status }) => status?.ready);
+}
+
+/**
+ * Snapshots that were started together look like a healthy cluster. The operator's word tells them apart: a
+ * cosigner that runs from a copy, and would sign at or below the floor, has not been recovered.
+ */
+export function signsSafely({ wanted, observed, flags }: Situation): boolean {
+  const floors = heightsOf(flags.floor, wanted);
+  const chains = observed.seen.flatMap(({ name, status }) =>
+    status?.ready && flags.restored.includes(name) ? status.chains : [],
+  );
+  return (
+    canSign(observed) &&
+    chains.every(({ chainId, height, pause }) => pause || BigInt(height ?? 0) >= (floors.get(chainId) ?? 0n))
+  );
 }
 
 export function namedIn({ lost, destroyed, restored }: Flags): string[] {
