@@ -17,6 +17,7 @@ const BUNDLE = join(root, CLI, 'node_modules');
 /** Tells a bundle from a directory that npm has made. */
 const MARKER = join(BUNDLE, '.bundle');
 const COMPILER = 'node_modules/typescript';
+const LINKER = 'node_modules/rolldown';
 const TYPES = /\.d\.[cm]?ts$/;
 const PLATFORMS = /^(linux|darwin)-/;
 /** npm reads standard output of `npm pack` as the name of the package, so tools write elsewhere. */
@@ -32,8 +33,9 @@ export function makeBundle() {
   const own = needed.find((path) => path.startsWith(`${CLI}/`));
   if (own !== undefined) throw new Error(`${own} is where the bundle goes. Use one version of it in all packages.`);
   rmSync(BUNDLE, { recursive: true, force: true });
-  if (![COMPILER, ...needed].every((path) => isInstalled(path, locked))) install();
+  if (![COMPILER, LINKER, ...needed].every((path) => isInstalled(path, locked))) install();
   execFileSync(process.execPath, [join(COMPILER, 'bin', 'tsc'), '-b', CLI], { cwd: root, stdio: TO_STDERR });
+  execFileSync(process.execPath, [join(CLI, 'link.mjs')], { cwd: root, stdio: TO_STDERR });
 
   mkdirSync(BUNDLE);
   writeFileSync(MARKER, '');

@@ -26,8 +26,8 @@ export function headCommit() {
 }
 
 /**
- * Installs and builds the command in `folder`. It uses the package registry, and the compiler of
- * the checkout.
+ * Installs and builds the command in `folder`. It uses the package registry, and the compiler and
+ * the linker of the checkout.
  *
  * @returns the entries of `package-lock.json` for everything that was installed, by path
  */
@@ -41,6 +41,7 @@ export function buildProgram(folder, commit) {
   const flags = ['--omit=dev', '--ignore-scripts', '--no-audit', '--no-fund', '--prefer-offline', '--loglevel=error'];
   execFileSync('npm', ['ci', '--workspace', CLI, ...flags], { cwd: folder, stdio: ['ignore', 'ignore', 'inherit'] });
   execFileSync(process.execPath, [compiler, '-b', CLI], { cwd: folder, stdio: 'inherit' });
+  execFileSync(process.execPath, [join(root, CLI, 'link.mjs'), folder], { stdio: 'inherit' });
 
   // `quorumsign version` reads the commit here. npm writes the same field when it publishes.
   const manifest = join(folder, CLI, 'package.json');
@@ -61,7 +62,7 @@ export function buildProgram(folder, commit) {
  */
 export function isNeeded(path, { installed, platform }) {
   const [, ours, part] = /^(packages\/[^/]+)\/(.*)$/.exec(path) ?? [];
-  if (ours !== undefined) return ours in installed && /^(bin\/|dist\/.*\.js$|package\.json$)/.test(part);
+  if (ours !== undefined) return ours in installed && /^(bin\/|dist\/.*\.c?js$|package\.json$)/.test(part);
   if (!path.startsWith('node_modules/') || UNUSED.test(path)) return false;
   // npm's own notes and links begin with a dot.
   if (path.includes('node_modules/.')) return false;

@@ -1,7 +1,7 @@
 // Archives with the layout of a release, from a tree that is built already. That takes seconds, and
 // can give the program another version.
 
-import { copyFileSync, cpSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { isNeeded } from '../../deploy/release/program.mjs';
 import { PLATFORM } from '../../deploy/release/system.mjs';
@@ -24,6 +24,13 @@ export function packTree(state, tree, version) {
   run(work, 'tar', '-C', tree, '--no-recursion', '-T', join(work, 'list'), '-cf', 'program.tar');
   run(work, 'tar', '-xf', 'program.tar', '-C', dirname(place('program/packages')));
   writeFileSync(place('program/packages/cli/dist/version.js'), `export const VERSION = '${version}';\n`);
+  // Release 0.3.0 is not linked.
+  const linked = join(work, name, 'program/packages/cli/dist/linked/bin.cjs');
+  if (existsSync(linked))
+    writeFileSync(
+      linked,
+      readFileSync(linked, 'utf8').replace(/^const VERSION = .*/m, `const VERSION = '${version}';`),
+    );
   copyFileSync(join(tree, 'deploy/release/quorumsign.sh'), place('bin/quorumsign'));
   cpSync(join(tree, 'deploy/systemd'), join(work, name), { recursive: true });
   copyFileSync(process.execPath, place('node/node'));

@@ -48,4 +48,5 @@ function build(commit, folder) {
   run(folder, 'npm', 'ci', '--no-audit', '--no-fund', '--include=dev');
   // Not `npm run build`: in the first commits it runs turbo with its telemetry on.
   run(folder, join(folder, 'node_modules', '.bin', 'tsc'), '-b', 'packages/cli');
+  if (existsSync(join(folder, 'packages/cli/link.mjs'))) run(folder, process.execPath, 'packages/cli/link.mjs');
 }

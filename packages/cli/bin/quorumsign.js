@@ -27,8 +27,7 @@ import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 
-// An older Node would end somewhere with a message that names another reason. The file ends with a
-// promise that nobody awaits, because Node 12 does not know `await` there.
+// An older Node would end somewhere with a message that names another reason.
 const [major, minor] = process.versions.node.split('.').map(Number);
 if (major < 20 || (major === 20 && minor < 19)) {
   process.stderr.write(`quorumsign: expected Node.js 20.19 or newer, found ${process.versions.node}\n`);
@@ -46,12 +45,9 @@ if (process.platform === 'win32') {
 // longer ends the process.
 for (const signal of ['SIGUSR1', 'SIGUSR2']) process.on(signal, () => {});
 
-const built = new URL('../dist/bin.js', import.meta.url);
+const built = new URL('../dist/linked/bin.cjs', import.meta.url);
 if (existsSync(fileURLToPath(built))) {
-  // `require` reads the program's many modules without a trip through the thread pool for each. That
-  // saves a fifth of a command's time. Node 22 can do it from 22.12 on.
-  if (process.features.require_module) createRequire(built)('./main.js');
-  import(built.href);
+  createRequire(built)('./bin.cjs');
 } else {
   process.stderr.write(
     'quorumsign: not built yet. In a clone, run npm ci && npm run build. Otherwise pack or install it again, with --ignore-scripts=false.\n',

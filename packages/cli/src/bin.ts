@@ -15,4 +15,4 @@ collectLessOften();
 // later time.
 for (const signal of ['SIGUSR1', 'SIGUSR2']) process.on(signal, () => {});
 const context = systemContext();
-await main(process.argv.slice(2), context, (code) => void context.exit(code));
+void main(process.argv.slice(2), context, (code) => void context.exit(code));

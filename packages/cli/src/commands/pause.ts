@@ -3,13 +3,13 @@
 import { ConsoleError } from '@quorumsign/console';
 import { pausedSchema } from '@quorumsign/daemon';
 import { handOverStates } from '@quorumsign/home';
-import { decodeMarkRecord, encodeMarkRecord, formatHrs, type MarkRecord } from '@quorumsign/sign-state';
+import { decodeMarkRecord, type MarkRecord } from '@quorumsign/sign-state';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
-import { CliError } from '../errors.js';
 import { onDemand } from '../on-demand.js';
 import { ask } from './admin.js';
+import { handOverLines } from './pause-words.js';
 
-const { pauseHome } = onDemand(() => import('@quorumsign/home'));
+const { pauseStoppedHome } = onDemand(() => import('./pause-stopped.js'));
 
 /** The cosigner answers within 5 s, unless its disk is slow. */
 const ANSWER_MS_MAX = 30_000;
@@ -59,44 +59,4 @@ export function printPaused(
     ].join('\n'),
     next: [{ text: 'To sign again, when no other signer has the key', command: ['resume', chainId] }],
   });
-}
-
-/** Fails unless this home alone is a quorum, so that no script goes on to start another signer. */
-async function pauseStoppedHome(chainId: string, options: GlobalOptions, context: CommandContext): Promise<void> {
-  const { cosigner, epoch, threshold, resetNumber, mark } = await pauseHome(context, { home: options.home, chainId });
-  const record = mark === undefined ? null : Buffer.from(encodeMarkRecord(mark)).toString('base64');
-  const more = threshold - 1;
-  const ofHome =
-    mark === undefined ? [`${cosigner} has signed nothing.`] : [`The state of ${cosigner} alone:`, ...stateLines(mark)];
-  printAnswer(context, options, {
-    json: { chainId, stopped: true, cosigner, epoch, threshold, mark: record },
-    text: (more > 0 ? ofHome : [`${chainId} is paused until quorumsign resume.`, ...handOverLines(mark)]).join('\n'),
-  });
-  if (more === 0) return;
-  const alike = resetNumber === 0 ? `epoch ${epoch}` : `epoch ${epoch} and reset number ${resetNumber}`;
-  const problem = [
-    `UNCONFIRMED: ${chainId} is paused on ${cosigner}, which is stopped and cannot ask the others`,
-    mark === undefined ? 'It has no high-water mark' : `Its high-water mark is ${formatHrs(mark)}`,
-    `Count the homes yourself: start no other signer until ${threshold} homes of ${alike} have said this, this one included`,
-    'The highest of their marks counts: give that state to the other signer, unless its own is higher',
-  ].join('. ');
-  throw new CliError({ code: 'REFUSED', problem, reason: 'UNCONFIRMED' });
-}
-
-function handOverLines(mark: MarkRecord | undefined): string[] {
-  return mark === undefined
-    ? [
-        'The cluster has signed nothing, so another signer keeps its own state.',
-        'A node that has started without its key file has emptied that state: put your copy back.',
-      ]
-    : [
-        `The cluster has signed nothing above ${formatHrs(mark)}.`,
-        'Before another signer starts, give it this state, unless its own is higher:',
-        ...stateLines(mark),
-      ];
-}
-
-function stateLines(mark: MarkRecord): string[] {
-  const { cometbft, tmkms } = handOverStates(mark);
-  return [`  priv_validator_state.json  ${cometbft}`, `  tmkms                      ${tmkms}`];
 }
