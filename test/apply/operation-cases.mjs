@@ -44,7 +44,7 @@ export const CASES = [
     leaves: side({ hold: undefined, mark: '11/0/prevote' }),
   },
   { run: 'explain 11 --chain side-1', says: /prevote/ },
-  { run: 'history', says: /side-1/ },
+  { run: 'history', on: NAMES, says: /side-1/ },
   { run: 'audit verify', says: /entries/ },
   { run: 'state show', says: /main-1 {2}held \(standby\)/ },
   { run: 'certs show', says: /alpha/ },
