@@ -70,19 +70,20 @@ describe('recover --file', () => {
     const whileStopped = async (act) => {
       for (const name of ALL) await lab.cluster.stopOne(name);
       for (const name of ALL) act(lab.cluster.home(name), `${lab.cluster.home(name)}.snapshot`);
-      await lab.apply();
+      for (const name of ALL) lab.cluster.launch(name, ['--passphrase-file', lab.passphraseFile(name)]);
+      for (const name of ALL) await lab.cluster.logs(name, '"msg":"ready"');
     };
     await whileStopped((home, copy) => execFileSync('cp', ['-a', home, copy]));
-    expect((await day.votes(202, 203))[1]).toBe('signed');
+    expect((await day.votes(201, 202, 203))[2]).toBe('signed');
     await whileStopped((home, copy) => {
       rmSync(home, { recursive: true });
       renameSync(copy, home);
     });
-    const flags = [...ALL.flatMap((name) => [`--restored=${name}`, `--destroyed=${name}`]), '--floor=220'];
+    const flags = [...ALL.flatMap((name) => [`--restored=${name}`, `--destroyed=${name}`]), '--floor=205'];
     await day.recover(...flags);
     expect(day.asked).toEqual([expect.stringMatching(/CAN DOUBLE SIGN.*stop the service/s)]);
     await expect(day.recover(...flags)).rejects.toThrow('nothing to recover');
-    await day.expectFloor({ old: 203, next: 221 });
+    await day.expectFloor({ old: 203, next: 206 });
   }, 300_000);
 
   it('a chain whose node is connected is not reset', async () => {
@@ -131,8 +132,8 @@ describe('recover --file', () => {
       expect.stringMatching(/young-1 IS NOT RECOVERED.*main-1 IS NOT SIGNED after the start/s),
     ]);
     expect(lab.told).toMatch(/can sign again.*LATER: young-1 is not signed.*main-1 is held/s);
-    expect(await lab.forward('resume', '--chain-id=main-1', '--floor=220')).toMatchObject([{ code: 0 }]);
-    await day.expectFloor({ old: 220, next: 221 });
+    expect(await lab.forward('resume', '--chain-id=main-1', '--floor=205')).toMatchObject([{ code: 0 }]);
+    await day.expectFloor({ old: 220, next: 206 });
   }, 300_000);
 
   it("the manual's steps bring that chain back from its key file", async () => {
