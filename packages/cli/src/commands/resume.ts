@@ -98,7 +98,12 @@ async function givenClaim(
     return { floor: floorMark(parseHeight(floor, { hint }), chainId, timeMs) };
   }
   if (state === undefined) return { floor: undefined };
-  const { mark, warning, proof } = await readStateFloor(context, { file: state, chainId, stoppedCleanly });
+  const { mark, warning, proof } = await readStateFloor(context, {
+    file: state,
+    name: 'The state file',
+    chainId,
+    stoppedCleanly,
+  });
   if (mark === undefined) throw usageError(warning ?? `${state} has no height`);
   if (warning !== undefined) context.stderr.write(`warning: ${warning}\n`);
   return { floor: mark, proof };

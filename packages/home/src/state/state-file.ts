@@ -17,6 +17,8 @@ export interface Floor {
 
 export interface StateFileRequest {
   readonly file: string;
+  /** What a warning calls the file, if its path means nothing to the operator. */
+  readonly name?: string;
   readonly chainId: string;
   /** The operator says that the file has the last message, so the rest of its height may be signed. */
   readonly stoppedCleanly?: boolean | undefined;
@@ -25,14 +27,14 @@ export interface StateFileRequest {
 /** @throws HomeError `USAGE` for the state of another chain; KeystoreError */
 export async function readStateFloor(
   context: Pick<HomeContext, 'now'>,
-  { file, chainId, stoppedCleanly }: StateFileRequest,
+  { file, name = file, chainId, stoppedCleanly }: StateFileRequest,
 ): Promise<Floor> {
   const now = context.now();
   const state = await importValidatorState(file);
   const { proof, exact } = state;
   if (stoppedCleanly && exact !== undefined)
     return { mark: { ...exact, chainId, timeMs: now.getTime(), signBytes: proof?.message }, warning: undefined, proof };
-  return { ...floorOfState(file, state, chainId, now), proof };
+  return { ...floorOfState(name, state, chainId, now), proof };
 }
 
 /** @throws HomeError `USAGE` for the state of another chain */
