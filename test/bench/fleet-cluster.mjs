@@ -71,11 +71,11 @@ export function launched(...moduleAndArguments) {
   return ['sh', '-c', shell, ...moduleAndArguments];
 }
 
-/** @returns the command of a cosigner that writes DIRECTORY/NAME.cpuprofile when it stops */
-export function profiledInto(directory) {
+/** @returns the command of a cosigner that writes DIRECTORY/NAME.KIND when it stops */
+export function profiledInto(directory, kind) {
   mkdirSync(directory, { recursive: true });
   const build = fileURLToPath(new URL('profiled-build.mjs', import.meta.url));
-  return (name) => launched(build, resolve(directory, `${name}.cpuprofile`));
+  return (name) => launched(build, resolve(directory, `${name}.${kind}`));
 }
 
 /** Gives this cosigner the leadership. */

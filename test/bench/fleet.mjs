@@ -6,7 +6,8 @@
 //   --warm-seconds S         the same load before the measurement, default 0
 //   --apart-ms MS            a round trip between two cosigners
 //   --nodes spread|leader    which cosigners the nodes are at
-//   --profile DIR            each cosigner writes a V8 CPU profile of its whole life there
+//   --profile DIR            each cosigner writes a V8 CPU profile of the measurement there
+//   --allocations            a profile of its allocations instead
 //   --keep DIR               the homes and logs are copied there
 
 import { once } from 'node:events';
@@ -29,6 +30,7 @@ const { values } = parseArgs({
     'apart-ms': { type: 'string', default: '0' },
     nodes: { type: 'string', default: 'spread' },
     profile: { type: 'string' },
+    allocations: { type: 'boolean' },
     keep: { type: 'string' },
   },
 });
@@ -46,7 +48,7 @@ async function run(rig) {
   const { cluster, readyMs } = await rig.startCluster(chains, {
     dialledBy,
     apartMs,
-    commandOf: values.profile && profiledInto(values.profile),
+    commandOf: values.profile && profiledInto(values.profile, values.allocations ? 'heapprofile' : 'cpuprofile'),
   });
   if (values.nodes === 'leader') await lead(cluster, NAMES[0]);
   console.log(
@@ -54,8 +56,9 @@ async function run(rig) {
   );
   const loads = votesOf(chains, blockMs);
   if (warmSeconds > 0) await rig.run(loads, warmSeconds);
-  await measure(rig, cluster, loads);
   const children = [...cluster.processes.values()];
+  if (values.profile) for (const child of children) child.kill('SIGUSR2');
+  await measure(rig, cluster, loads);
   const ended = children.map((child) => once(child, 'exit', { signal: AbortSignal.timeout(STOP_MS_MAX) }));
   for (const child of children) child.kill('SIGTERM');
   await Promise.all(ended);

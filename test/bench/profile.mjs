@@ -1,5 +1,5 @@
-// Says where the signing threads spent their time: `node test/bench/profile.mjs DIR`, with the profiles
-// of `fleet.mjs --profile DIR`. It leaves out the first half of each, which has the start.
+// Says where the signing threads spent their time or their memory: `node test/bench/profile.mjs DIR`, with the
+// profiles of `fleet.mjs --profile DIR`.
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -17,32 +17,33 @@ const PARTS = [
   ['history, metrics and health', /packages\/(daemon|history|console|home|keystore)/],
 ];
 const OTHER = "Node's event loop and streams";
-const [FROM, UNTIL] = [0.5, 0.95];
+const FUNCTIONS_SHOWN = 20;
 
 const [directory] = process.argv.slice(2);
 if (directory === undefined) throw new Error('usage: node test/bench/profile.mjs DIR');
-const samplesOf = new Map();
-for (const file of readdirSync(directory).filter((name) => name.endsWith('.cpuprofile'))) {
-  const { nodes, samples, timeDeltas, startTime, endTime } = JSON.parse(readFileSync(join(directory, file), 'utf8'));
-  const byId = new Map(nodes.map((node) => [node.id, node]));
-  for (const node of nodes) for (const child of node.children ?? []) byId.get(child).parent = node;
-  let passed = 0;
-  for (const [at, id] of samples.entries()) {
-    passed += timeDeltas[at] / (endTime - startTime);
-    if (passed < FROM || passed > UNTIL || byId.get(id).callFrame.functionName === '(idle)') continue;
-    const part = partOf(byId.get(id));
-    samplesOf.set(part, (samplesOf.get(part) ?? 0) + 1);
-  }
+const [parts, functions] = [new Map(), new Map()];
+for (const file of readdirSync(directory).filter((name) => name.endsWith('profile'))) {
+  const { nodes, head = nodes[0] } = JSON.parse(readFileSync(join(directory, file), 'utf8'));
+  count(head, new Map(nodes?.map((node) => [node.id, node])), OTHER, OTHER);
 }
-const total = [...samplesOf.values()].reduce((sum, count) => sum + count, 0);
-for (const [part, count] of [...samplesOf].sort((a, b) => b[1] - a[1]))
-  console.log(`${((100 * count) / total).toFixed(0).padStart(3)} %  ${part}`);
+const total = [...parts.values()].reduce((sum, amount) => sum + amount, 0);
+for (const sums of [parts, functions]) {
+  for (const [name, amount] of [...sums].sort((a, b) => b[1] - a[1]).slice(0, FUNCTIONS_SHOWN))
+    console.log(`${((100 * amount) / total).toFixed(1).padStart(5)} %  ${name}`);
+  console.log();
+}
 
-function partOf(leaf) {
-  for (let node = leaf; node !== undefined; node = node.parent) {
-    const { functionName, url } = node.callFrame;
-    const found = PARTS.find(([, pattern]) => pattern.test(`${functionName} ${url}`));
-    if (found !== undefined) return found[0];
-  }
-  return OTHER;
+/** A CPU profile names its children by id. What Node and libraries do counts for the function of ours above it. */
+function count(
+  { callFrame: { functionName, url }, hitCount = 0, selfSize = hitCount, children = [] },
+  byId,
+  above,
+  caller,
+) {
+  if (functionName === '(idle)') return;
+  const part = PARTS.find(([, pattern]) => pattern.test(`${functionName} ${url}`))?.[0] ?? above;
+  const ours = url.includes('/packages/') ? `${functionName} ${url.replace(/.*\/packages\//, '')}` : caller;
+  parts.set(part, (parts.get(part) ?? 0) + selfSize);
+  functions.set(ours, (functions.get(ours) ?? 0) + selfSize);
+  for (const child of children) count(byId.get(child) ?? child, byId, part, ours);
 }
