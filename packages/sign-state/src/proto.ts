@@ -20,111 +20,98 @@ const WIRE_BYTES = 2;
 const FIELDS_MAX = 16;
 /** Up to this value plain numbers are used, which are much faster. */
 const SAFE_MAX = BigInt(Number.MAX_SAFE_INTEGER);
+/** A varint of so many bytes is below that. */
+const SAFE_BYTES = 7;
 
+/** It copies each value only once, at the end. So a value must not change before that. */
 export class ProtoWriter {
-  readonly #out: number[] = [];
-  #tail: Uint8Array[] = [];
+  /** A number is one byte, and a bigint is eight. */
+  readonly #parts: (number | bigint | Uint8Array | ProtoWriter)[] = [];
+  #length = 0;
 
   /** @param value - 0 to 2^64-1 */
   varint(field: number, value: bigint): void {
     if (value === 0n) return;
-    this.#out.push(field << 3);
-    this.#push(value);
+    this.#add((field << 3) | WIRE_VARINT, 1);
+    let rest = value;
+    for (; rest > SAFE_MAX; rest >>= 7n) this.#add(Number(rest & 0x7fn) | 0x80, 1);
+    this.#addVarint(Number(rest));
   }
 
   sfixed64(field: number, value: bigint): void {
     if (value === 0n) return;
-    this.#out.push((field << 3) | WIRE_FIXED64);
-    this.#fixed32(Number(BigInt.asUintN(32, value)));
-    this.#fixed32(Number(BigInt.asUintN(32, value >> 32n)));
+    this.#add((field << 3) | WIRE_FIXED64, 1);
+    this.#add(value, 8);
   }
 
   bytes(field: number, value: Uint8Array): void {
-    if (value.length > 0) this.message(field, value);
+    if (value.length === 0) return;
+    this.#add((field << 3) | WIRE_BYTES, 1);
+    this.#addDelimited(value, value.length);
   }
 
   string(field: number, value: string): void {
     this.bytes(field, encodeUtf8(value));
   }
 
-  message(field: number, value: Uint8Array): void {
-    this.#out.push((field << 3) | WIRE_BYTES);
-    this.#pushNumber(value.length);
-    if (value.length < 256) {
-      for (let at = 0; at < value.length; at++) this.#out.push(value[at] ?? 0);
-      return;
-    }
-    // Large values (vote extensions) are kept whole and not copied byte by byte.
-    this.#tail.push(new Uint8Array(this.#out), value);
-    this.#out.length = 0;
-  }
-
   /** Adds a message that another writer has written. */
   nested(field: number, message: ProtoWriter): void {
-    if (message.#tail.length > 0) {
-      this.message(field, message.finish());
-      return;
-    }
-    this.#out.push((field << 3) | WIRE_BYTES);
-    this.#pushNumber(message.#out.length);
-    for (const byte of message.#out) this.#out.push(byte);
-  }
-
-  finish(): Uint8Array {
-    if (this.#tail.length === 0) return new Uint8Array(this.#out);
-    const parts = [...this.#tail, new Uint8Array(this.#out)];
-    const whole = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
-    let at = 0;
-    for (const part of parts) {
-      whole.set(part, at);
-      at += part.length;
-    }
-    return whole;
+    this.#add((field << 3) | WIRE_BYTES, 1);
+    this.#addDelimited(message, message.#length);
   }
 
   /** The message with its length before it. */
   delimited(): Uint8Array {
-    const prefix = new ProtoWriter();
-    if (this.#tail.length === 0) {
-      prefix.#pushNumber(this.#out.length);
-      return new Uint8Array(prefix.#out.concat(this.#out));
-    }
-    const message = this.finish();
-    prefix.#pushNumber(message.length);
-    const whole = new Uint8Array(prefix.#out.length + message.length);
-    whole.set(prefix.#out);
-    whole.set(message, prefix.#out.length);
-    return whole;
+    const whole = new ProtoWriter();
+    whole.#addDelimited(this, this.#length);
+    const bytes = new Uint8Array(whole.#length);
+    whole.#copyTo(bytes, 0);
+    return bytes;
   }
 
-  #push(value: bigint): void {
+  /** @returns where the message ends */
+  #copyTo(bytes: Uint8Array, start: number): number {
+    return this.#parts.reduce<number>((at, part) => {
+      if (typeof part === 'number') {
+        bytes[at] = part;
+        return at + 1;
+      }
+      if (typeof part === 'bigint') {
+        new DataView(bytes.buffer).setBigInt64(at, part, true);
+        return at + 8;
+      }
+      if (part instanceof ProtoWriter) return part.#copyTo(bytes, at);
+      bytes.set(part, at);
+      return at + part.length;
+    }, start);
+  }
+
+  #addDelimited(value: Uint8Array | ProtoWriter, length: number): void {
+    this.#addVarint(length);
+    this.#add(value, length);
+  }
+
+  #addVarint(value: number): void {
     let rest = value;
-    while (rest > SAFE_MAX) {
-      this.#out.push(Number(rest & 0x7fn) | 0x80);
-      rest >>= 7n;
-    }
-    this.#pushNumber(Number(rest));
+    for (; rest > 0x7f; rest = Math.floor(rest / 0x80)) this.#add((rest % 0x80) | 0x80, 1);
+    this.#add(rest, 1);
   }
 
-  #pushNumber(value: number): void {
-    let rest = value;
-    while (rest > 0x7f) {
-      this.#out.push((rest % 0x80) | 0x80);
-      rest = Math.floor(rest / 0x80);
-    }
-    this.#out.push(rest);
+  #add(part: number | bigint | Uint8Array | ProtoWriter, length: number): void {
+    this.#parts.push(part);
+    this.#length += length;
   }
+}
 
-  /** Little-endian. */
-  #fixed32(value: number): void {
-    this.#out.push(value & 0xff, (value >>> 8) & 0xff, (value >>> 16) & 0xff, value >>> 24);
-  }
+interface Field {
+  readonly wire: number;
+  readonly value: bigint | Uint8Array;
 }
 
 /** The fields of one message by number. An absent field reads as its proto3 default. */
 export class ProtoFields {
-  readonly #values: ReadonlyMap<number, { wire: number; value: bigint | Uint8Array }>;
-  constructor(values: ReadonlyMap<number, { wire: number; value: bigint | Uint8Array }>) {
+  readonly #values: readonly Field[];
+  constructor(values: readonly Field[]) {
     this.#values = values;
   }
 
@@ -153,7 +140,7 @@ export class ProtoFields {
   }
 
   #integer(field: number, wire: number): bigint {
-    const found = this.#values.get(field);
+    const found = this.#values[field];
     if (found === undefined) return 0n;
     if (found.wire !== wire || typeof found.value !== 'bigint')
       throw malformed(`field ${field} of wire type ${found.wire}`, 0);
@@ -161,7 +148,7 @@ export class ProtoFields {
   }
 
   #delimited(field: number): Uint8Array | undefined {
-    const found = this.#values.get(field);
+    const found = this.#values[field];
     if (found === undefined) return undefined;
     if (!(found.value instanceof Uint8Array)) throw malformed(`field ${field} of wire type ${found.wire}`, 0);
     return found.value;
@@ -180,7 +167,7 @@ export class ProtoReader {
   static delimited(bytes: Uint8Array): ProtoReader {
     const reader = new ProtoReader(bytes);
     const length = reader.#varint();
-    if (length !== BigInt(bytes.length - reader.#at)) {
+    if (Number(length) !== bytes.length - reader.#at) {
       throw malformed(`a length of ${length} before ${bytes.length - reader.#at} bytes`, 0);
     }
     return new ProtoReader(bytes.subarray(reader.#at));
@@ -188,7 +175,7 @@ export class ProtoReader {
 
   /** Reads to the end. Field numbers must ascend, and be at most 16. */
   fields(): ProtoFields {
-    const values = new Map<number, { wire: number; value: bigint | Uint8Array }>();
+    const values: Field[] = [];
     let last = 0;
     while (this.#at < this.#bytes.length) {
       const start = this.#at;
@@ -197,7 +184,7 @@ export class ProtoReader {
       const wire = key % 8;
       if (field <= last || field > FIELDS_MAX) throw malformed(`field ${field} behind field ${last}`, start);
       last = field;
-      values.set(field, { wire, value: this.#value(wire, start) });
+      values[field] = { wire, value: this.#value(wire, start) };
     }
     return new ProtoFields(values);
   }
@@ -205,9 +192,9 @@ export class ProtoReader {
   #value(wire: number, start: number): bigint | Uint8Array {
     switch (wire) {
       case WIRE_VARINT:
-        return this.#varint();
+        return BigInt(this.#varint());
       case WIRE_FIXED64: {
-        const eight = this.#take(8n, start);
+        const eight = this.#take(8, start);
         return new DataView(eight.buffer, eight.byteOffset, 8).getBigUint64(0, true);
       }
       case WIRE_BYTES:
@@ -217,26 +204,24 @@ export class ProtoReader {
     }
   }
 
-  #take(length: bigint, start: number): Uint8Array {
-    if (length > BigInt(this.#bytes.length - this.#at)) throw malformed(`${length} bytes announced, fewer left`, start);
+  #take(length: number | bigint, start: number): Uint8Array {
+    if (length > this.#bytes.length - this.#at) throw malformed(`${length} bytes announced, fewer left`, start);
     this.#at += Number(length);
     return this.#bytes.subarray(this.#at - Number(length), this.#at);
   }
 
-  #varint(): bigint {
-    const first = this.#bytes[this.#at];
-    if (first !== undefined && first < 0x80) {
-      this.#at++;
-      return BigInt(first);
-    }
-    let value = 0n;
+  #varint(): number | bigint {
+    let value: number | bigint = 0;
     for (let i = 0; i < 10; i++) {
       const byte = this.#bytes[this.#at];
       if (byte === undefined) throw malformed('the end inside a number', this.#at);
       this.#at++;
-      value |= BigInt(byte & 0x7f) << BigInt(7 * i);
+      value =
+        i < SAFE_BYTES
+          ? Number(value) + (byte & 0x7f) * 2 ** (7 * i)
+          : BigInt(value) | (BigInt(byte & 0x7f) << BigInt(7 * i));
       if (byte < 0x80) {
-        if (value >= 1n << 64n) throw malformed('a number above 64 bits', this.#at - 1);
+        if (value >= 2 ** 64) throw malformed('a number above 64 bits', this.#at - 1);
         return value;
       }
     }

@@ -33,11 +33,8 @@ export function hexToBytes(hex: string): Uint8Array {
  * Makes a string key. Different bytes give different keys. Use it for some hundred bytes at most.
  */
 export function bytesKey(bytes: Uint8Array): string {
-  // Copy the bytes into an array first. Spreading a `Uint8Array` is six times slower, because it
-  // uses the iterator.
-  const codes: number[] = new Array(bytes.length);
-  for (let at = 0; at < bytes.length; at++) codes[at] = bytes[at] ?? 0;
-  return String.fromCharCode(...codes);
+  // Spreading a `Uint8Array` is six times slower, because it uses the iterator.
+  return Reflect.apply(String.fromCharCode, undefined, bytes);
 }
 
 export function isAmong(bytes: Uint8Array, list: readonly Uint8Array[]): boolean {

@@ -9,6 +9,8 @@
 
 import type { Effect, Sent } from './types.js';
 
+const NOTHING_SENT: Sent = { any: false, away: [] };
+
 export interface DriverDeps<Core> {
   /** Creates the core, which hands its effects to `emit`. */
   create(emit: (effect: Effect) => void): Core;
@@ -79,6 +81,7 @@ export class Driver<Core extends { advance(sent: Sent): void }> {
   }
 
   #perform(): Sent {
+    if (this.#effects.length === 0) return NOTHING_SENT;
     let any = false;
     const away: string[] = [];
     const effects = this.#effects;

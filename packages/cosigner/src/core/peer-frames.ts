@@ -174,10 +174,17 @@ export class PeerFrames {
  * @throws PeerInputError `FRAME_TOO_LONG`, `NAME_REFUSED`
  */
 function assertBounded(frame: Frame): void {
-  const { raft, shareRequests, shareReplies, rawShareRequests, nonceRequests, nonceBatches } = frame;
-  const { forwardRequests, forwardReplies, forwardWithdrawn, askedHeights } = frame;
-  const lists = [raft, shareRequests, shareReplies, rawShareRequests, nonceRequests, nonceBatches];
-  for (const list of [...lists, forwardRequests, forwardReplies, forwardWithdrawn, askedHeights]) assertShort(list);
+  const { forwardRequests, askedHeights } = frame;
+  assertShort(frame.raft);
+  assertShort(frame.shareRequests);
+  assertShort(frame.shareReplies);
+  assertShort(frame.rawShareRequests);
+  assertShort(frame.nonceRequests);
+  assertShort(frame.nonceBatches);
+  assertShort(forwardRequests);
+  assertShort(frame.forwardReplies);
+  assertShort(frame.forwardWithdrawn);
+  assertShort(askedHeights);
   assertShort(frame.shareCopies?.copies ?? []);
   assertShort(frame.lives?.chains ?? []);
   assertShort(frame.served?.chainIds ?? []);
@@ -186,10 +193,14 @@ function assertBounded(frame: Frame): void {
   assertShort(frame.pauses?.notes ?? []);
   assertShort(frame.stores?.positions ?? []);
   for (const { reached } of forwardRequests) assertShort(reached);
-  const named = [...forwardRequests, ...askedHeights].find(({ node }) => node.length > NAME_MAX);
+  const named = forwardRequests.find(hasLongName) ?? askedHeights.find(hasLongName);
   if (named === undefined) return;
   const problem = `expected a node's name of at most ${NAME_MAX} characters, found ${named.node.length}`;
   throw new PeerInputError({ code: 'NAME_REFUSED', problem });
+}
+
+function hasLongName({ node }: { readonly node: string }): boolean {
+  return node.length > NAME_MAX;
 }
 
 function assertShort({ length }: readonly unknown[]): void {

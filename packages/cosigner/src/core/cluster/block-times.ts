@@ -36,10 +36,10 @@ export class BlockTimes {
   /** The delay that is too long for the fastest chain. */
   slowMs(nowMs: number): number {
     let slowMs = SLOW_MS_MAX;
-    for (const [chainId, { atMs, blockMs }] of this.#chains) {
+    this.#chains.forEach(({ atMs, blockMs }, chainId) => {
       if (nowMs - atMs >= HALTED_MS) this.#chains.delete(chainId);
       else slowMs = Math.min(slowMs, blockMs / DELAYS_PER_BLOCK);
-    }
+    });
     return Math.max(SLOW_MS_MIN, slowMs);
   }
 }

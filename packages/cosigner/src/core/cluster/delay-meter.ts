@@ -32,7 +32,7 @@ export class DelayMeter {
 
   /** The longest recent wait, even if it was the only one. */
   peakMs(nowMs: number): number {
-    return Math.max(0, ...this.#recent(nowMs).map(({ tookMs }) => tookMs));
+    return this.#isCalm(nowMs) ? 0 : Math.max(0, ...this.#recent(nowMs).map(({ tookMs }) => tookMs));
   }
 
   add(tookMs: number, endMs: number): void {
@@ -48,6 +48,7 @@ export class DelayMeter {
   /** @param openMs - the age of a wait that is not over */
   delayMs(nowMs: number, openMs: number = 0): number {
     const steadyMs = Math.min(...this.#lastMs);
+    if (openMs < FILLED_MS && this.#isCalm(nowMs)) return steadyMs;
     const open = { tookMs: openMs, filledMs: this.#uncountedMs(openMs, nowMs) };
     let leftMs = FILLED_MS;
     for (const { tookMs, filledMs } of [...this.#recent(nowMs), open].sort((a, b) => b.tookMs - a.tookMs)) {
@@ -59,6 +60,12 @@ export class DelayMeter {
 
   #uncountedMs(tookMs: number, endMs: number): number {
     return Math.min(tookMs, endMs - (this.#waits.at(-1)?.endMs ?? Number.NEGATIVE_INFINITY));
+  }
+
+  /** No wait is recent. */
+  #isCalm(nowMs: number): boolean {
+    const last = this.#waits.at(-1);
+    return last === undefined || nowMs - last.endMs >= WINDOW_MS;
   }
 
   #recent(nowMs: number): Wait[] {

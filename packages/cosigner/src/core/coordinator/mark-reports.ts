@@ -155,9 +155,9 @@ export class MarkReports {
   /** The messages that are some member's mark at exactly this height, round and step. */
   messagesAt(chainId: string, hrs: Hrs): ParsedSignBytes[] {
     const found: ParsedSignBytes[] = [];
-    for (const [, mark] of this.#marksOf(chainId)) {
+    this.#eachMark(chainId, (mark) => {
       if (mark?.signBytes !== undefined && compareHrs(mark, hrs) === 0) found.push(mark.signBytes);
-    }
+    });
     return found;
   }
 
@@ -167,7 +167,9 @@ export class MarkReports {
 
   #members(accepts: (mark: KnownMark | undefined) => boolean, { chainId }: ParsedSignBytes): string[] {
     const members: string[] = [];
-    for (const [member, mark] of this.#marksOf(chainId)) if (accepts(mark)) members.push(member);
+    this.#eachMark(chainId, (mark, member) => {
+      if (accepts(mark)) members.push(member);
+    });
     return members;
   }
 
@@ -175,14 +177,12 @@ export class MarkReports {
    * The known marks of a chain: this cosigner's own mark, and those of everyone who reported in
    * this term.
    */
-  #marksOf(chainId: string): [string, KnownMark | undefined][] {
+  #eachMark(chainId: string, visit: (mark: KnownMark | undefined, member: string) => void): void {
     const own = this.#own.latest(chainId);
-    const found: [string, KnownMark | undefined][] = [
-      [this.#self, own && { durable: this.#own.durable(chainId) === own, ...own }],
-    ];
-    for (const [member, marks] of this.#byMember)
-      if (this.#isShared(member, chainId)) found.push([member, this.#expected(member, chainId) ?? marks.get(chainId)]);
-    return found;
+    visit(own && { durable: this.#own.durable(chainId) === own, ...own }, this.#self);
+    this.#byMember.forEach((marks, member) => {
+      if (this.#isShared(member, chainId)) visit(this.#expected(member, chainId) ?? marks.get(chainId), member);
+    });
   }
 
   /**

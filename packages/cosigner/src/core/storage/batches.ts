@@ -70,7 +70,9 @@ export class Batches {
 
   /** Ends the step. */
   close(): Closed {
-    const [records, waiting] = [this.#records, this.#waiting];
+    const records = this.#records;
+    const waiting = this.#waiting;
+    if (records.length === 0 && isEmpty(waiting)) return { kind: 'nothing' };
     this.#records = [];
     this.#waiting = nothingWaiting();
     if (records.length > 0) {
@@ -80,7 +82,6 @@ export class Batches {
       this.#underWay.push({ ticket, waiting });
       return { kind: 'batch', ticket, records };
     }
-    if (isEmpty(waiting)) return { kind: 'nothing' };
     const newest = this.#underWay.at(-1)?.waiting;
     if (newest === undefined) return { kind: 'free', waiting };
     newest.marks.push(...waiting.marks);

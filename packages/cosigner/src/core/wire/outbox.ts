@@ -94,6 +94,7 @@ export class Outbox {
    */
   flush(all: boolean, send: (peer: string, bytes: Uint8Array) => void): string[] {
     const cut: string[] = [];
+    if (!all && !this.isUrgent) return cut;
     for (const [peer, frame] of this.#frames) {
       if (!all && !this.#urgent.has(peer)) continue;
       this.#frames.delete(peer);

@@ -74,7 +74,7 @@ export class Follower {
     }
     if (change === undefined || holders === undefined || this.#deps.closedFor() !== '') return;
     const named = nameChange(change, this.#deps.sha256);
-    // A cosigner that has left this epoch for none needs to know no more about its end.
+    // The end of an epoch that this cosigner has already left is no news.
     if (named.id !== bytesToHex(id) || change.epoch <= this.#followed.record().left + 1) return;
     const shareSet = this.#deps.shareSet();
     const record = this.#followed.record();
