@@ -59,6 +59,15 @@ const INCIDENTS = [
   ['blocks that many others missed do not page', [{ blocks: `${'M'.repeat(80)}s`, seconds: 600 }], [], 'WillHurt'],
   ['after unjailing the miss rate starts afresh', [{ blocks: 'sm' }, outside('jailed')], ['Jailed']],
   ['new misses after unjailing count', [outside('jailed'), { blocks: 'ssm', seconds: 480 }], ['Jailed', 'MissRate']],
+  ...['standby', 'operator'].map((cause) => [
+    `blocks missed during a move or a pause do not count towards the miss rate: ${cause}`,
+    [
+      { blocks: 'mmms', pause: { cause, text: '' }, seconds: 480 },
+      // Enough for the finding, and too few for the alert.
+      { blocks: 'ssssssssm', seconds: 480 },
+    ],
+    [],
+  ]),
   ['too little stake only warns', [outside('inactive')], [], 'NotInActiveSet'],
   ['leaving the set for a reason that is not known pages', [outside('unknown')], ['NoVotes not-asked']],
 ];

@@ -71,6 +71,27 @@ describe('hiding', () => {
   });
 });
 
+describe('the miss rate', () => {
+  const gap = 'm'.repeat(11);
+
+  it.each(['standby', 'operator'] as const)(
+    'blocks missed during a move or a pause do not count towards the miss rate: %s',
+    (cause) => {
+      for (const atResume of ['s', 'sssmm', `sss${gap}`]) {
+        const judge = createJudge();
+        const codes = (letters: string, more = {}) => codesOf(judge(withChains(watching(letters).chain(more))));
+        expect(codes(atResume, { pause: { cause, text: '' } })).not.toContain('miss-rate');
+        expect(codes(`sss${gap}s`)).toEqual([]);
+        expect(codes(`sss${gap}s${'ms'.repeat(10)}`)).toEqual(['miss-rate']);
+      }
+    },
+  );
+
+  it('a restart after a move does not bring its misses back', () => {
+    expect(shown(withChains(watching(`S${gap.toUpperCase()}s`).chain())).codes).toEqual([]);
+  });
+});
+
 describe('a sick member', () => {
   const sick = (name: string, lasting = true) => [{ name, cause: 'disk', delayMs: 700, lasting, needed: false }];
 

@@ -98,10 +98,14 @@ groups:
           runbook: docs/operation/runbook.md#missingblocks
       # At least ten misses, so that a cosigner that has just started does not judge by three blocks. The counter
       # also has the misses of an outage or a jailing that is over, so the cosigner must find new ones.
+      # The minutes of a move or a pause are left out.
       - alert: QuorumsignMissRate
         expr: |
           max by (chain, validator) (
-            (sum without (verdict) (increase(quorumsign_blocks_total{verdict="missed"}[30m])) >= 10)
+            (sum without (verdict) (sum_over_time((
+              increase(quorumsign_blocks_total{verdict="missed"}[1m])
+              unless on (job, instance, chain) max_over_time(quorumsign_paused{}[2m]) == 1
+            )[30m:1m])) >= 10)
             / sum without (verdict) (increase(quorumsign_blocks_total{verdict!="outside"}[30m]))
             unless on (job, instance, chain) (
               quorumsign_blocks_total{} and on (job, instance) quorumsign_checked{} == 1

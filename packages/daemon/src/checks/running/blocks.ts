@@ -87,13 +87,15 @@ export const BLOCK_CHECKS: readonly RunningCheck[] = [
   },
 ];
 
-/** The misses since the validator came back into the set, and since its first vote after an outage. */
+/** The misses since the validator came back into the set, and since its first vote after a hold or an outage. */
 function freshMisses({ live, memory: { outageHeight } }: ChainFacts): number {
   if (live === undefined) return 0;
   const { blocks, height } = live;
   const outageAt = outageHeight === undefined ? -1 : blocks.length - 1 - Number(BigInt(height ?? 0) - outageHeight);
-  const since = outageAt < 0 ? blocks : blocks.slice(outageAt).replace(/^[m?]+/, '');
-  return since.slice(since.lastIndexOf('o') + 1).split('m').length - 1;
+  // Verdicts lag behind the chain, so the old signer's last votes may show only after a quick resume.
+  const since = outageAt < 0 ? blocks : blocks.slice(outageAt).replace(/^[sn]{0,5}[m?]+/, '');
+  // Of the blocks before this process, it is not known whether the chain was held.
+  return Math.min(live.counts.missed, since.slice(since.lastIndexOf('o') + 1).split('m').length - 1);
 }
 
 /** One finding for each chain, of this cosigner's own endpoints. */

@@ -10,7 +10,7 @@ const PAGED_MS = 75_000;
 export interface ChainMemory {
   /** The endpoint that told of an upgrade goes down for it, and has forgotten it afterwards. */
   upgrade?: { readonly name: string; readonly height: string } | undefined;
-  /** Missed blocks up to this height belong to an outage that had its own alert. */
+  /** Missed blocks up to this height belong to a move, a pause, or an outage that had its own alert. */
   outageHeight?: bigint;
   /** The last known reason for which jail is near. */
   jailReason?: string | undefined;
@@ -50,7 +50,8 @@ export class Memory {
     validator,
     onChain,
     silence,
-  }: Pick<StatusJson['chains'][number], 'chainId' | 'validator' | 'onChain' | 'silence'>): ChainMemory {
+    pause,
+  }: Pick<StatusJson['chains'][number], 'chainId' | 'validator' | 'onChain' | 'silence' | 'pause'>): ChainMemory {
     const memory = this.#of(chainId);
     const isCancelled = validator !== undefined && BigInt(validator.height) < BigInt(memory.upgrade?.height ?? 0);
     memory.upgrade = validator?.upgrade ?? (isCancelled ? undefined : memory.upgrade);
@@ -58,7 +59,7 @@ export class Memory {
     const height = BigInt(onChain.height);
     const hasPaged = onChain.missedInARow >= PAGED_IN_A_ROW && this.note(`missing ${chainId}`) >= PAGED_MS;
     // A chain that has gone back must not stay below the outage for ever.
-    if (silence || hasPaged || height < (memory.outageHeight ?? 0n)) memory.outageHeight = height;
+    if (silence || pause || hasPaged || height < (memory.outageHeight ?? 0n)) memory.outageHeight = height;
     return memory;
   }
 
