@@ -29,14 +29,13 @@ const SECONDS_MAX = 253_402_300_799n;
 /** The SDK's limit for a moniker. */
 const NAME_CHARACTERS_MAX = 70;
 
-export interface Modules {
-  readonly rule: DowntimeRule;
-  /** Whether the chain's own staking module chooses its validators. */
-  readonly hasStaking: boolean;
+/** What the state of one height has. A `value` of undefined: it has no such record. */
+export interface Fact<T> {
+  readonly height: bigint;
+  readonly value: T | undefined;
 }
 
 export interface Staking {
-  readonly height: bigint;
   readonly operator: Uint8Array;
   readonly valcons: string | undefined;
   readonly moniker: string;
@@ -62,7 +61,7 @@ export interface Source {
 }
 
 /** @returns undefined for a chain without the slashing module */
-export async function readModules(request: Request): Promise<Modules | undefined> {
+export async function readRule(request: Request): Promise<DowntimeRule | undefined> {
   const answer = await query(request, '/cosmos.slashing.v1beta1.Query/Params');
   if (answer === undefined || answer.value.length === 0) return undefined;
   const what = 'the slashing parameters';
@@ -70,24 +69,15 @@ export async function readModules(request: Request): Promise<Modules | undefined
   if (params === undefined || !/^[0-9]{1,19}$/.test(params.minSignedPerWindow)) throw malformed(what);
   const [window, fraction] = [params.signedBlocksWindow, BigInt(params.minSignedPerWindow)];
   if (window < 1n || window > BLOCKS_MAX || fraction > ONE) throw malformed(what);
-  const has = async (store: string): Promise<boolean> =>
-    (await query(request, `/store/${store}/key`, Uint8Array.of(0))) !== undefined;
-  // A consumer chain may keep a staking module for its governance, or from its time alone.
-  const hasStaking = !(await has('ccvconsumer')) && (await has('staking'));
-  return { rule: downtimeRule(window, fraction), hasStaking };
+  return downtimeRule(window, fraction);
 }
 
-/**
- * @param lastOperator - saves a request, if that operator still has the key
- * @returns undefined if no validator has the key
- */
-export async function readStaking(
-  source: Source,
-  key: Uint8Array,
-  lastOperator?: Uint8Array,
-): Promise<Staking | undefined> {
-  const operator = lastOperator ?? (await readStore(source, OPERATOR_BY_ADDRESS, addressOf(key))).value;
-  if (operator.length === 0) return undefined;
+/** @param lastOperator - saves a request, if that operator still has the key */
+export async function readStaking(source: Source, key: Uint8Array, lastOperator?: Uint8Array): Promise<Fact<Staking>> {
+  const { value: operator, height } = lastOperator
+    ? { value: lastOperator, height: 0n }
+    : await readStore(source, OPERATOR_BY_ADDRESS, addressOf(key));
+  if (operator.length === 0) return { height, value: undefined };
   if (operator.length > ADDRESS_BYTES_MAX) throw malformed('the operator');
   const answer = await readStore(source, VALIDATOR, operator);
   const { consensusPubkey, operatorAddress, description, jailed, status } = decode(Validator, answer, 'the validator');
@@ -96,31 +86,28 @@ export async function readStaking(
     return await readStaking(source, key);
   }
   if (status < 1 || status > BONDED) throw malformed('the validator');
-  const chainPrefix = /^([a-z0-9]{1,30})valoper1/.exec(operatorAddress)?.[1];
-  return {
-    height: answer.height,
+  const chainPrefix = /^(.+)valoper$/.exec(prefixOf(operatorAddress) ?? '')?.[1];
+  const value = {
     operator: Uint8Array.from(operator),
     valcons: chainPrefix && valconsOf(`${chainPrefix}valcons`, key),
     moniker: oneLine(description?.moniker ?? ''),
     isJailed: jailed,
     isBonded: status === BONDED,
   };
+  return { height: answer.height, value };
 }
 
-/** A key that has never been in the active set has no `info`. */
-export async function readSigningInfo(
-  source: Source,
-  key: Uint8Array,
-): Promise<{ readonly height: bigint; readonly info: SigningInfo | undefined }> {
+/** A key that has never been in the active set has none. */
+export async function readSigningInfo(source: Source, key: Uint8Array): Promise<Fact<SigningInfo>> {
   const answer = await readStore(source, SIGNING_INFO, addressOf(key));
   const { height } = answer;
-  if (answer.value.length === 0) return { height, info: undefined };
+  if (answer.value.length === 0) return { height, value: undefined };
   const what = 'the signing info';
   const found = decode(ValidatorSigningInfo, answer, what);
   // The SDK always writes the time, so a record without it is something else.
   if (found.jailedUntil === undefined) throw malformed(what);
   if (found.missedBlocksCounter < 0n || found.missedBlocksCounter > BLOCKS_MAX) throw malformed(what);
-  const prefix = /^([a-z0-9]{1,40})1/.exec(found.address)?.[1];
+  const prefix = prefixOf(found.address);
   const info = {
     height,
     missed: Number(found.missedBlocksCounter),
@@ -130,15 +117,16 @@ export async function readSigningInfo(
     isTombstoned: found.tombstoned,
     jailedUntil: timeOf(found.jailedUntil),
   };
-  return { height, info };
+  return { height, value: info };
 }
 
-/** @returns undefined if no upgrade is planned, or the chain lacks the module */
-export async function readPlan({ request, heightMin }: Source): Promise<Plan | undefined> {
+/** @returns undefined if the chain lacks the module */
+export async function readPlan({ request, heightMin }: Source): Promise<Fact<Plan> | undefined> {
   const answer = await query(request, '/cosmos.upgrade.v1beta1.Query/CurrentPlan');
   if (answer === undefined) return undefined;
   const { plan } = decode(QueryCurrentPlanResponse, recent(answer, heightMin), 'the upgrade plan');
-  return plan === undefined || plan.height < 1n ? undefined : { name: oneLine(plan.name), height: plan.height };
+  const value = plan === undefined || plan.height < 1n ? undefined : { name: oneLine(plan.name), height: plan.height };
+  return { height: answer.height, value };
 }
 
 async function readStore(source: Source, { store, prefix }: typeof VALIDATOR, address: Uint8Array): Promise<Answer> {
@@ -154,6 +142,11 @@ function recent(answer: Answer, heightMin: bigint): Answer {
 
 function addressOf(key: Uint8Array): Uint8Array {
   return createHash('sha256').update(key).digest().subarray(0, 20);
+}
+
+/** BIP 173 allows any printable ASCII before the last `1`, such as Lava's `@`. Addresses are in lower case. */
+function prefixOf(address: string): string | undefined {
+  return /^([!-@[-~]{1,40})1[^1]*$/.exec(address)?.[1];
 }
 
 /** Only the prefix is the endpoint's word, so the address is always that of our key. */

@@ -1,7 +1,7 @@
 /** Puts the last reading of the modules together with the blocks that were seen since. */
 
-import { blocksUntilJail, type SeenBlock } from './downtime.js';
-import type { Modules, Plan, SigningInfo, Staking } from './modules.js';
+import { blocksUntilJail, type DowntimeRule, type SeenBlock } from './downtime.js';
+import type { Fact, Plan, SigningInfo, Staking } from './modules.js';
 
 /** What the chain's blocks show. A `ChainView` of the chain watch fits. */
 export interface ChainSight {
@@ -12,12 +12,13 @@ export interface ChainSight {
   readonly isActive: boolean | undefined;
 }
 
+/** Each part is undefined if it cannot be read. */
 export interface Reading {
   readonly height: bigint;
-  readonly modules: Modules;
-  readonly staking: Staking | undefined;
-  readonly info: SigningInfo | undefined;
-  readonly plan: Plan | undefined;
+  readonly rule: DowntimeRule | undefined;
+  readonly staking: Fact<Staking> | undefined;
+  readonly info: Fact<SigningInfo> | undefined;
+  readonly plan: Fact<Plan> | undefined;
 }
 
 /** The `validator` of a chain in the status, whose schema explains the fields. */
@@ -37,10 +38,10 @@ export interface ValidatorReport {
 }
 
 export function reportOf(reading: Reading, sight: ChainSight): ValidatorReport {
-  const { height, staking, info, plan } = reading;
-  const state = stateOf(reading, sight.isActive);
+  const [staking, info, plan] = [reading.staking?.value, reading.info?.value, reading.plan?.value];
+  const state = stateOf(reading, sight);
   return {
-    height: height.toString(),
+    height: reading.height.toString(),
     valcons: info?.valcons ?? staking?.valcons ?? null,
     moniker: staking?.moniker ?? null,
     state,
@@ -50,22 +51,28 @@ export function reportOf(reading: Reading, sight: ChainSight): ValidatorReport {
   };
 }
 
-function stateOf({ modules, staking, info }: Reading, isActive: boolean | undefined): ValidatorReport['state'] {
+function stateOf(reading: Reading, { isActive, blocks }: ChainSight): ValidatorReport['state'] {
+  const [staking, info] = [reading.staking?.value, reading.info?.value];
   if (info?.isTombstoned) return 'tombstoned';
-  if (staking === undefined) {
-    if (isActive === true) return 'active';
-    // Only its provider knows why a validator is not in the set of a consumer chain.
-    return modules.hasStaking ? 'unregistered' : 'unknown';
+  // A jailing for downtime sets the time and clears the count, which rises only in the active set.
+  const isOutSinceJail = info?.jailedUntil !== undefined && info.counted === 0n;
+  // The blocks outrank a staking module that does not choose the set, as on a consumer chain.
+  if (isActive === true) return staking?.isJailed && isOutSinceJail ? 'jailed' : 'active';
+  if (staking !== undefined) {
+    if (staking.isJailed) return 'jailed';
+    if (!staking.isBonded) return 'inactive';
+    if (isActive === undefined) return 'active';
+    // A chain may bond more validators than it has seats. An older record would not show a jailing.
+    const lastSeat = blocks.findLast(({ inclusion }) => inclusion !== 'outside')?.height ?? 0n;
+    if ((reading.staking?.height ?? 0n) >= lastSeat) return 'inactive';
   }
-  if (staking.isJailed) return 'jailed';
-  if (!staking.isBonded) return 'inactive';
-  // It has left the set since the reading, or the chain bonds more validators than it lets vote.
-  return isActive === false ? 'unknown' : 'active';
+  if (isOutSinceJail && isActive === false) return 'jailed';
+  return reading.staking !== undefined && !staking && !info ? 'unregistered' : 'unknown';
 }
 
-function slashingOf({ modules, info }: Reading, sight: ChainSight, isActive: boolean): ValidatorReport['slashing'] {
-  if (info === undefined) return null;
-  const { rule } = modules;
+function slashingOf(reading: Reading, sight: ChainSight, isActive: boolean): ValidatorReport['slashing'] {
+  const [rule, info] = [reading.rule, reading.info?.value];
+  if (rule === undefined || info === undefined) return null;
   const isCounted = isActive && sight.endpoints.some(({ state }) => state === 'live');
   const blocks = isCounted ? blocksUntilJail(rule, info, sight.blocks) : undefined;
   return {

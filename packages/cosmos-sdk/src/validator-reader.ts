@@ -1,18 +1,21 @@
 /**
  * Decides when the modules of one chain are read, and for how long a reading is believed.
+ * Chains replace or leave out modules, so each fact is read, and grows old, by itself.
  *
  * It has no timer. Its caller asks `isDue`, and then calls `read`. A usual reading has three requests.
  */
 
 import type { Clock } from '@quorumsign/runtime';
+import type { DowntimeRule } from './downtime.js';
 import {
-  type Modules,
+  type Fact,
   type Plan,
-  readModules,
   readPlan,
+  readRule,
   readSigningInfo,
   readStaking,
-  type Source,
+  type SigningInfo,
+  type Staking,
 } from './modules.js';
 import { QueryError, type Request } from './query.js';
 import { type ChainSight, type Reading, reportOf, type ValidatorReport } from './report.js';
@@ -28,7 +31,12 @@ const LAG_BLOCKS_MAX = 20n;
 /** After so many lower answers in a row, with no higher block in sight, the chain was rolled back. */
 const ROLLBACK_ANSWERS = 2;
 
-interface Kept extends Reading {
+type Dated<T> = (Fact<T> & { readonly atMs: number }) | undefined;
+
+interface Kept {
+  readonly staking: Dated<Staking>;
+  readonly info: Dated<SigningInfo>;
+  readonly plan: Dated<Plan>;
   readonly atMs: number;
   readonly key: Uint8Array;
   readonly wasActive: boolean | undefined;
@@ -37,7 +45,7 @@ interface Kept extends Reading {
 export class ValidatorReader {
   readonly #request: Request;
   readonly #clock: Pick<Clock, 'nowMs'>;
-  #modules: (Modules & { readonly atMs: number }) | undefined;
+  #rule: { readonly value: DowntimeRule | undefined; readonly atMs: number } | undefined;
   #kept: Kept | undefined;
   #notBeforeMs = Number.NEGATIVE_INFINITY;
   #failures = 0;
@@ -62,77 +70,96 @@ export class ValidatorReader {
     if (nowMs < this.#notBeforeMs || keys.length === 0) return false;
     if (!endpoints.some(({ state, height }) => height && (state === 'live' || state === 'stale'))) return false;
     const kept = this.#recent(keys.slice(0, 1));
-    if (kept === undefined || nowMs - kept.atMs >= USUAL_MS || kept.wasActive !== isActive) return true;
+    if (kept === undefined || this.#failures + this.#lowerAnswers > 0) return true;
+    if (nowMs - kept.atMs >= USUAL_MS || kept.wasActive !== isActive) return true;
     return blocks.some(
-      ({ height, inclusion }) => height >= kept.height && (inclusion === 'missed' || height === kept.plan?.height),
+      ({ height, inclusion }) =>
+        height >= kept.height && (inclusion === 'missed' || height === kept.plan?.value?.height),
     );
   }
 
-  /** @returns the reason, if the reading failed */
+  /** @returns the reason, if no record of the validator could be read */
   async read(keys: readonly Uint8Array[], sight: ChainSight): Promise<string | undefined> {
     this.#notBeforeMs = Number.POSITIVE_INFINITY;
     let waitMs = URGENT_MS;
     try {
-      const modules = await this.#readModules();
-      if (modules === undefined) waitMs = WITHOUT_MODULES_MS;
-      else this.#kept = await this.#readValidator(modules, keys, sight);
-      this.#failures = 0;
-      this.#lowerAnswers = 0;
-      return undefined;
-    } catch (error) {
-      if (!(error instanceof QueryError)) throw error;
-      if (error.code === 'LAGGING') this.#lowerAnswers++;
-      else waitMs = Math.min(URGENT_MS * 2 ** this.#failures++, this.#kept === undefined ? MODULES_MS : USUAL_MS);
-      return error.message;
+      const errors: QueryError[] = [];
+      const atMs = this.#clock.nowMs();
+      await attempt(this.#readRule(atMs), errors);
+      const found = await this.#readFacts(keys, sight, atMs, errors);
+      // An application without the SDK may answer every query with nothing.
+      if (this.#kept || [this.#rule, found?.staking, found?.info, found?.plan].some((fact) => fact?.value))
+        this.#kept = found;
+      else if (this.#rule !== undefined) {
+        waitMs = WITHOUT_MODULES_MS;
+        return undefined;
+      }
+      const isLagging = errors.some(({ code }) => code === 'LAGGING');
+      this.#lowerAnswers = isLagging ? this.#lowerAnswers + 1 : 0;
+      if ([this.#kept?.staking, this.#kept?.info].some((fact) => fact?.atMs === atMs)) {
+        this.#failures = 0;
+        return undefined;
+      }
+      if (!isLagging)
+        waitMs = Math.min(URGENT_MS * 2 ** this.#failures++, this.#kept === undefined ? MODULES_MS : USUAL_MS);
+      return errors[0]?.message;
     } finally {
       this.#notBeforeMs = this.#clock.nowMs() + waitMs;
     }
   }
 
-  #recent(keys: readonly Uint8Array[]): Kept | undefined {
+  #recent(keys: readonly Uint8Array[]): (Kept & Reading) | undefined {
     const kept = this.#kept;
-    if (kept === undefined || this.#clock.nowMs() - kept.atMs > READING_AGE_MS_MAX) return undefined;
-    return keys.some((key) => Buffer.compare(key, kept.key) === 0) ? kept : undefined;
+    if (kept === undefined || !keys.some((key) => Buffer.compare(key, kept.key) === 0)) return undefined;
+    const young = <T>(fact: Dated<T>): Dated<T> =>
+      fact && this.#clock.nowMs() - fact.atMs <= READING_AGE_MS_MAX ? fact : undefined;
+    const [staking, info] = [young(kept.staking), young(kept.info)];
+    const newest = [info, staking, kept.plan?.value && young(kept.plan)]
+      .flatMap((fact) => fact ?? [])
+      .sort((a, b) => b.atMs - a.atMs)[0];
+    if (newest === undefined) return undefined;
+    // A plan that cannot be read again holds until its height.
+    const holds = kept.plan?.atMs === newest.atMs || (kept.plan?.value?.height ?? 0n) > newest.height;
+    return {
+      ...kept,
+      staking,
+      info,
+      plan: holds ? kept.plan : undefined,
+      height: newest.height,
+      rule: this.#rule?.value,
+    };
   }
 
-  async #readModules(): Promise<Modules | undefined> {
-    const atMs = this.#clock.nowMs();
-    if (this.#modules !== undefined && atMs - this.#modules.atMs < MODULES_MS) return this.#modules;
-    const found = await readModules(this.#request);
-    // One bad answer must not end the readings for an hour.
-    if (found === undefined && this.#modules !== undefined)
-      throw new QueryError('UNUSABLE', 'the node no longer shows the slashing module');
-    this.#modules = found && { ...found, atMs };
-    return found;
+  async #readRule(atMs: number): Promise<void> {
+    if (this.#rule !== undefined && atMs - this.#rule.atMs < MODULES_MS) return;
+    // One bad answer must not take a known rule away.
+    this.#rule = { value: (await readRule(this.#request)) ?? this.#rule?.value, atMs };
   }
 
-  async #readValidator(modules: Modules, keys: readonly Uint8Array[], sight: ChainSight): Promise<Kept | undefined> {
-    const atMs = this.#clock.nowMs();
+  /** What cannot be read stays as it was, and its error is added to `errors`. */
+  async #readFacts(
+    keys: readonly Uint8Array[],
+    sight: ChainSight,
+    atMs: number,
+    errors: QueryError[],
+  ): Promise<Kept | undefined> {
     const source = { request: this.#request, heightMin: this.#heightMin(keys, sight) };
-    let best: Pick<Kept, 'key' | 'height' | 'staking' | 'info'> | undefined;
+    const dated = async <T>(reading: Promise<Fact<T> | undefined>): Promise<Dated<T>> => {
+      const fact = await attempt(reading, errors);
+      return fact && { ...fact, atMs };
+    };
+    const all: Pick<Kept, 'key' | 'staking' | 'info'>[] = [];
     for (const key of keys) {
-      const operator = this.#recent([key])?.staking?.operator;
-      const staking = modules.hasStaking ? await readStaking(source, key, operator) : undefined;
+      const last = this.#recent([key]);
+      const staking = await dated(readStaking(source, key, last?.staking?.value?.operator));
       // With an older signing info, a tombstoned validator would look as if it were only jailed.
-      const signing = await readSigningInfo({ ...source, heightMin: staking?.height ?? source.heightMin }, key);
-      const isFound = (modules.hasStaking ? staking : signing.info) !== undefined;
-      if (isFound || best === undefined) best = { key, staking, ...signing };
-      if (isFound) break;
+      const info = await dated(readSigningInfo({ ...source, heightMin: staking?.height ?? source.heightMin }, key));
+      all.push({ key, staking: staking ?? last?.staking, info: info ?? last?.info });
+      if (staking?.value !== undefined) break;
     }
-    return (
-      best && { ...best, modules, atMs, wasActive: sight.isActive, plan: await this.#readPlan(source, best.height) }
-    );
-  }
-
-  /** A plan may be too large to read. That must not hide a jailing. */
-  async #readPlan(source: Source, height: bigint): Promise<Plan | undefined> {
-    try {
-      return await readPlan(source);
-    } catch (error) {
-      if (!(error instanceof QueryError)) throw error;
-      const last = this.#kept?.plan;
-      return last !== undefined && last.height > height ? last : undefined;
-    }
+    const best = all.findLast(({ staking }) => staking?.value) ?? all.find(({ info }) => info?.value) ?? all[0];
+    const plan = (await dated(readPlan(source))) ?? this.#kept?.plan;
+    return best && { ...best, plan, atMs, wasActive: sight.isActive };
   }
 
   #heightMin(keys: readonly Uint8Array[], { endpoints }: ChainSight): bigint {
@@ -142,6 +169,16 @@ export class ValidatorReader {
     const known = this.#recent(keys)?.height ?? 0n;
     const isRolledBack = this.#lowerAnswers >= ROLLBACK_ANSWERS && tip < known;
     return highest([tip - LAG_BLOCKS_MAX, isRolledBack ? 0n : known]);
+  }
+}
+
+async function attempt<T>(reading: Promise<T>, errors: QueryError[]): Promise<T | undefined> {
+  try {
+    return await reading;
+  } catch (error) {
+    if (!(error instanceof QueryError)) throw error;
+    errors.push(error);
+    return undefined;
   }
 }
 

@@ -12,7 +12,7 @@ import { type ChainSight, type Request, ValidatorReader, type ValidatorReport } 
 
 export const keyOf = (index: number): Buffer => createHash('sha256').update(`${index}`).digest();
 const addressOf = (key: Uint8Array): Buffer => createHash('sha256').update(key).digest().subarray(0, 20);
-const INCLUSIONS = { s: 'signed', n: 'nil', m: 'missed' } as const;
+const INCLUSIONS = { s: 'signed', n: 'nil', m: 'missed', o: 'outside' } as const;
 
 export class SdkChain {
   height = 1000n;

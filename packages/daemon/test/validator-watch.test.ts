@@ -13,8 +13,8 @@ it('reads the modules of many chains in turns, and tries a new endpoint at once'
     blocks: [],
     isActive: true,
   });
-  const request = async (chainId: string) => {
-    asked.push(chainId);
+  const request = async (chainId: string, _method: string, { path = '' }) => {
+    if (path.endsWith('/Params')) asked.push(chainId);
     return { problem: 'it denies access' };
   };
   const watch = new ValidatorWatch({ view, request }, { nowMs: () => 0 }, silentLogger);
