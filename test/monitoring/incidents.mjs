@@ -68,6 +68,18 @@ const INCIDENTS = [
     ],
     [],
   ]),
+  [
+    'refused raw bytes warn',
+    [{ refusals: { open: [{ kind: 'raw-bytes', firstAgeMs: 60_000, lastAgeMs: 0 }], signed: [] } }],
+    [],
+    'RequestsRefused',
+  ],
+  [
+    'lost proposals warn',
+    [{ proposals: { asked: 3, signed: 3, committed: 0, lost: ['1', '2', '3'] } }],
+    [],
+    'ProposalsLost',
+  ],
   ['too little stake only warns', [outside('inactive')], [], 'NotInActiveSet'],
   ['leaving the set for a reason that is not known pages', [outside('unknown')], ['NoVotes not-asked']],
 ];
@@ -114,6 +126,8 @@ function play(phases) {
         mark: { ...base.mark, height: BigInt(signed) },
         nodes: [{ ...base.nodes[0], connected: cause !== 'no-node' }],
         pause: phase.pause,
+        refusals: phase.refusals,
+        proposals: phase.proposals,
         silence: isSilent ? { chainId: base.chainId, cause, sinceMs: 1000 * signedAt, text: '' } : undefined,
         validator: phase.validator === null ? undefined : { ...ACTIVE, height, ...phase.validator },
         onChain: {

@@ -228,6 +228,20 @@ describe('status', () => {
     expect([codes(50), codes(5000)]).toEqual([['near-jail'], ['no-votes']]);
   });
 
+  it.each([
+    ['inactive', 'warning'],
+    ['unknown', 'critical'],
+  ])('a validator without a seat does not blame its node: %s', (state, severity) => {
+    const { view } = shown(
+      withChains(watching('ssoo').chain({ ...silent('not-asked'), validator: { ...ACTIVE, state } })),
+    );
+    expect(view.judged?.worst).toMatchObject({
+      severity,
+      cause: expect.stringContaining('active set'),
+      next: expect.not.stringContaining('node'),
+    });
+  });
+
   it('status --chain headlines that chain', () => {
     const { view, headline, text } = shown(fleetStatus(60, { isBadDay: true }));
     expect(headline).toMatch(/^NO VOTES for chain-8: no node is connected\. Likewise chain-9, .* and 46 more$/);
@@ -283,6 +297,18 @@ describe('the page', () => {
     expect(page.replace(/<details id="\w+">.*?<\/details>/gs, '')).not.toMatch(/AWAY|NO VOTES/);
   });
 
+  it('the page never folds away a near jail', () => {
+    const chains = [500_000, 41_000].map((untilJailMs, at) => ({
+      ...MISSING,
+      chainId: `c${at}`,
+      validator: { ...ACTIVE, slashing: { window: 100, missed: 40, left: 10, untilJailMs } },
+    }));
+    for (const cluster of [{}, ALONE]) {
+      const open = shown({ ...withChains(...chains), ...cluster }).page.replace(/<details.*?<\/details>/gs, '');
+      expect(open).toMatch(/NEAR JAIL on c0.*>c1<.*jail in 41 s/s);
+    }
+  });
+
   it('it names recover when too few stores are left', () => {
     const refused = ALONE.peers.map((peer) => ({ ...peer, connected: true, fenced: true }));
     for (const peers of [ALONE.peers, refused])
@@ -322,6 +348,14 @@ describe('a relay', () => {
     expect(shown(saying('away')).text).toContain('Start the relay');
     expect(shown(saying('node-away')).text).toContain('Start the node');
     expect(shown(saying('node-away')).text).toContain('its relay runs, but cannot reach the node');
+  });
+
+  it('that is away is named, in the one finding that shows', () => {
+    const later = withChains({ ...PLAIN, ...saying('away').chains[0], ...silent('no-node') });
+    const headline = `NO VOTES for one: the relay ${address} is away`;
+    expect(shown(saying('away'))).toMatchObject({ headline, codes: ['relay-away'] });
+    expect(shown(later)).toMatchObject({ headline, codes: ['no-votes'] });
+    expect(shown(saying('away', { ...sentry, connected: false })).codes).toEqual(['no-node', 'relay-away']);
   });
 
   it('that one cosigner does not reach is a warning', () => {

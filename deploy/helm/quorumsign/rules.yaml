@@ -103,8 +103,8 @@ groups:
         expr: |
           max by (chain, validator) (
             (sum without (verdict) (sum_over_time((
-              increase(quorumsign_blocks_total{verdict="missed"}[1m])
-              unless on (job, instance, chain) max_over_time(quorumsign_paused{}[2m]) == 1
+              60 * rate(quorumsign_blocks_total{verdict="missed"}[2m])
+              unless on (job, instance, chain) max_over_time(quorumsign_paused{}[3m]) == 1
             )[30m:1m])) >= 10)
             / sum without (verdict) (increase(quorumsign_blocks_total{verdict!="outside"}[30m]))
             unless on (job, instance, chain) (
@@ -228,6 +228,20 @@ groups:
         annotations:
           summary: "The validator is not in the active set of {{ $labels.chain }}: quorumsign status says why, if the chain tells"
           runbook: docs/operation/runbook.md#notinactiveset
+      - alert: QuorumsignRequestsRefused
+        expr: group by (chain, validator, cause) (quorumsign_finding{code="requests-refused"})
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "Requests of {{ $labels.chain }} keep being refused ({{ $labels.cause }}): quorumsign status says why, and what to do"
+          runbook: docs/operation/runbook.md#requestsrefused
+      - alert: QuorumsignProposalsLost
+        expr: group by (chain, validator) (quorumsign_finding{code="proposals-lost"})
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "The signed proposals of {{ $labels.chain }} do not become blocks: quorumsign status names the heights"
+          runbook: docs/operation/runbook.md#proposalslost
       - alert: QuorumsignNoLiveEndpoint
         expr: max by (chain, validator) (quorumsign_rpc_live{} unless on (job, instance, chain) quorumsign:hidden{code="rpc"}) == 0
         for: 5m

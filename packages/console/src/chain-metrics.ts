@@ -20,6 +20,9 @@ export function createChainMetrics(registry: Registry): (status: ConsoleStatus) 
   const blocks = new Counter(
     options('quorumsign_blocks_total', 'Blocks since the start, by what their commit says of the validator', 'verdict'),
   );
+  const proposed = new Counter(
+    options('quorumsign_proposals_total', 'Proposals of the cluster since the start, by how far they got', 'stage'),
+  );
   const missed = new Gauge(options('quorumsign_blocks_missed_in_a_row', 'Newest blocks that all lack the vote'));
   const active = new Gauge(options('quorumsign_in_active_set', '1 while the validator is in the active set'));
   const live = new Gauge(options('quorumsign_rpc_live', '1 while the RPC endpoint shows new blocks', 'endpoint'));
@@ -32,11 +35,15 @@ export function createChainMetrics(registry: Registry): (status: ConsoleStatus) 
   const setValidators = createValidatorMetrics(registry);
   return (status) => {
     setValidators(status);
-    for (const each of [blocks, missed, active, live, height, paused, halted, withOthers]) each.reset();
-    for (const { chainId, publicKey, pause, onChain } of status.chains) {
+    for (const each of [blocks, proposed, missed, active, live, height, paused, halted, withOthers]) each.reset();
+    for (const { chainId, publicKey, pause, onChain, proposals } of status.chains) {
       if (publicKey === undefined) continue;
       const labels = { chain: chainId, validator: validatorAddress(publicKey) };
       for (const cause of PAUSE_CAUSES) paused.set({ ...labels, cause }, Number(cause === pause?.cause));
+      for (const stage of ['asked', 'signed', 'committed'] as const) {
+        const count = proposals?.[stage];
+        if (typeof count === 'number') proposed.inc({ ...labels, stage }, count);
+      }
       if (onChain === undefined) continue;
       for (const verdict of INCLUSIONS) blocks.inc({ ...labels, verdict }, onChain.counts[verdict]);
       missed.set(labels, onChain.missedInARow);

@@ -40,7 +40,9 @@ export interface ChainView extends SightView {
   /** Without an address: what there is to do. */
   readonly keyWords: string;
   readonly moniker?: string | undefined;
-  /** What the chain says of the validator, and the reset number. */
+  /** The earliest time until jail, at the recent rate of misses. */
+  readonly untilJailMs?: number | undefined;
+  /** What the chain says of the validator, its proposals, and the reset number. */
   readonly facts?: readonly Line[];
   /** While the chain has two keys. */
   readonly rotation?: Line | undefined;
@@ -241,6 +243,7 @@ function chainView(
     chainId,
     address,
     moniker: bestValidator(seen)?.moniker ?? undefined,
+    untilJailMs: bestValidator(seen)?.slashing?.untilJailMs ?? undefined,
     facts: factLines(seen),
     signed: highest,
     nodes: [...nodes].map(([name, each]) => nodeLine(name, each, isUsed, sight.held === 'standby')),

@@ -10,5 +10,5 @@ export { MISSED_IN_A_ROW_MIN, partStandby } from './sight-view.js';
 export { CAUSE_WORDS, headlineOf } from './silence.js';
 export { LIST_MAX, statusSchema, text as statusText } from './status-schema.js';
 export { timeInWords } from './time-words.js';
-export { bestValidator } from './validator-view.js';
+export { bestProposals, bestValidator } from './validator-view.js';
 export type { AskedStatus } from './witness.js';

@@ -14,6 +14,7 @@ export type Reported = Pick<StatusJson, 'cosigner' | 'ready' | 'unready' | 'role
     readonly pause?: StatusJson['chains'][number]['pause'];
     readonly onChain?: StatusJson['chains'][number]['onChain'];
     readonly validator?: StatusJson['chains'][number]['validator'];
+    readonly proposals?: StatusJson['chains'][number]['proposals'];
     readonly priority?: string | undefined;
     readonly resetNumber?: number | undefined;
     readonly rotation?: RotationJson | undefined;

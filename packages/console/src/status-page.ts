@@ -1,6 +1,6 @@
 /**
- * The page at `/` says in one sentence what is wrong, and what to do next. The chains follow, and all
- * else opens on demand.
+ * The page at `/` says in one sentence what is wrong, and what to do next. Other critical findings
+ * and the chains follow, and all else opens on demand.
  *
  * It is one document that needs nothing
  * from elsewhere. Its script fetches it anew every two seconds, and puts the new content in place.
@@ -13,6 +13,7 @@ import { causeWords, type Problem } from './findings.js';
 import type { Line } from './line.js';
 import type { Inclusion, StripBlock } from './on-chain.js';
 import { type ConsoleStatus, renderStatus } from './status.js';
+import { ageInWords } from './time-words.js';
 
 const STYLE = `
 :root{color-scheme:light dark;--ok:light-dark(#0a6b2d,#5fd38a);--bad:light-dark(#b00020,#ff7a85);--warn:light-dark(#8a5300,#f0b955);--note:light-dark(#0b57a4,#8ab8ff);--soft:light-dark(#666,#aaa);--line:light-dark(#ddd,#3a3a3a)}
@@ -84,6 +85,9 @@ export function renderStatusPage(status: ConsoleStatus, others: readonly Answere
     `<title>${isPaused ? 'PAUSED: ' : ''}${escapeHtml(verdict.name)}</title><style>${STYLE}</style></head><body><main>`,
     `<h1>Cluster ${escapeHtml(verdict.name)}</h1><p id="headline" class="${worst?.severity === 'warning' ? 'warn' : classOf(verdict)}">${escapeHtml(verdict.words)}</p>`,
     worst === undefined ? '' : `<p id="next"><b>Next:</b> ${escapeHtml(worst.next)}</p>`,
+    ...(view.judged?.further ?? [])
+      .filter(({ severity }) => severity === 'critical')
+      .map((each) => `<p class="bad"><b>Also:</b> ${escapeHtml(causeWords(each))}</p>`),
     chainId !== undefined && one === undefined
       ? `<p class="bad">There is no chain ${escapeHtml(chainId)} here</p>`
       : '',
@@ -140,7 +144,7 @@ function list(lines: readonly Line[]): string {
 }
 
 function tableSection({ rows }: ChainTable, { chains, judged }: ClusterView): string {
-  const monikers = new Map(chains.map(({ chainId, moniker }) => [chainId, moniker]));
+  const byId = new Map(chains.map((chain) => [chain.chainId, chain]));
   const critical =
     judged &&
     new Set(
@@ -153,9 +157,7 @@ function tableSection({ rows }: ChainTable, { chains, judged }: ClusterView): st
   const hasBlocks = rows.some((each) => each.strip.length > 0);
   const titles = ['chain', 'state', 'last signed', 'nodes', ...(hasBlocks ? ['last blocks'] : [])];
   const head = titles.map((title) => `<th scope="col">${title}</th>`).join('');
-  const body = rows
-    .map((each) => row(each, { hasBlocks, isMild: isMild(each), moniker: monikers.get(each.chainId) }))
-    .join('');
+  const body = rows.map((each) => row(each, { hasBlocks, isMild: isMild(each) }, byId.get(each.chainId))).join('');
   return section(
     rows.length === 1 ? '1 chain' : `${rows.length} chains`,
     `<table><thead><tr>${head}</tr></thead><tbody>${body}</tbody></table>${hasBlocks ? stripKey() : ''}`,
@@ -172,14 +174,16 @@ function noteList({ notes }: ChainTable): string {
 
 function row(
   { chainId, state, signed, nodes, strip: blocks }: ChainRow,
-  { hasBlocks, isMild, moniker }: { hasBlocks: boolean; isMild: boolean; moniker: string | undefined },
+  { hasBlocks, isMild }: { hasBlocks: boolean; isMild: boolean },
+  { moniker, untilJailMs }: Partial<ChainView> = {},
 ): string {
   // Unlike `encodeURIComponent`, this takes any text.
   const link = `<a href="?${new URLSearchParams({ chain: chainId })}">${escapeHtml(chainId)}</a>`;
   const named = moniker === undefined ? '' : ` <span class="soft">${escapeHtml(moniker)}</span>`;
+  const jail = untilJailMs === undefined ? '' : `<br><span class="bad">jail in ${ageInWords(untilJailMs)}</span>`;
   const missed = blocks.filter(({ inclusion }) => inclusion === 'missed').length;
   const last = blocks.length === 0 ? '' : cells(blocks, `${missed} of the last ${blocks.length} blocks missed`);
-  return `<tr><th scope="row">${link}${named}</th><td class="${isMild ? 'warn' : classOf(state)}">${escapeHtml(state.words)}</td><td>${escapeHtml(signed)}</td><td>${nodes}</td>${hasBlocks ? `<td>${last}</td>` : ''}</tr>`;
+  return `<tr><th scope="row">${link}${named}</th><td class="${isMild ? 'warn' : classOf(state)}">${escapeHtml(state.words)}${jail}</td><td>${escapeHtml(signed)}</td><td>${nodes}</td>${hasBlocks ? `<td>${last}</td>` : ''}</tr>`;
 }
 
 function chainSection({ chainId, address, keyWords, rotation, signed, nodes, silence, ...sight }: ChainView): string {

@@ -175,6 +175,28 @@ export const validator = z.object({
   upgrade: z.object({ name: text, height }).nullable(),
 });
 
+/** The cluster's proposals since this cosigner started, once for each height and round. */
+export const proposals = z.object({
+  asked: count,
+  signed: count,
+  /** Those that became the block. Null without RPC endpoints. */
+  committed: count.nullable(),
+  /** The last heights whose signed proposal did not, since the last one that did. */
+  lost: z.array(height).max(LIST_MAX).optional(),
+  /** For the other cosigners, those that it has just had: `HEIGHT/ROUND/`, and if signed the start of the block's hash. */
+  recent: z
+    .array(z.string().regex(/^[0-9]{1,19}\/[0-9]{1,10}\/[0-9a-f]{0,64}$/))
+    .max(LIST_MAX)
+    .optional(),
+});
+
+export const refusals = z.object({
+  /** By kind of request: what this cosigner has refused since the cluster last signed that kind. */
+  open: z.array(z.object({ kind: text, firstAgeMs: ms, lastAgeMs: ms, node: text, reason: text })).max(LIST_MAX),
+  /** When it last signed the kinds that other cosigners refuse. */
+  signed: z.array(z.object({ kind: text, ageMs: ms })).max(LIST_MAX),
+});
+
 export const rotation = z.object({
   oldAddress: text,
   nextAddress: text,
@@ -203,6 +225,10 @@ const chain = z.object({
   /** Null while the validator votes, or is not expected to. Older releases have neither field. */
   silence: silence.nullable().optional(),
   progress: progress.optional(),
+  /** Absent in releases up to 0.3.0. */
+  proposals: proposals.optional().catch(undefined),
+  /** Absent while no cosigner has an open refusal. */
+  refusals: refusals.optional().catch(undefined),
   /** Absent while the chain is signed. */
   pause: z.object({ cause: text, text }).nullable().optional(),
   /** Absent without RPC endpoints. What an endpoint says must not make a cosigner look absent. */

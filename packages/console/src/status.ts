@@ -55,6 +55,8 @@ export interface ConsoleChain {
   /** Undefined while the validator votes, or is not expected to. */
   readonly silence?: Silence | undefined;
   readonly progress?: Progress | undefined;
+  readonly proposals?: JsonOf<typeof schema.proposals> | undefined;
+  readonly refusals?: JsonOf<typeof schema.refusals> | undefined;
   /** Why the chain is not signed until an operator resumes it. */
   readonly pause?:
     | { readonly cause: 'second-signer' | 'standby' | 'operator' | 'recovery' | 'wrong-key'; readonly text: string }
@@ -145,6 +147,8 @@ export function renderStatus(status: ConsoleStatus): StatusJson {
       ...(more.resetNumber ? { resetNumber: more.resetNumber } : {}),
       silence: silence ?? null,
       ...(progress === undefined ? {} : { progress }),
+      ...(more.proposals === undefined ? {} : { proposals: more.proposals }),
+      ...(more.refusals === undefined ? {} : { refusals: more.refusals }),
       ...(more.pause === undefined ? {} : { pause: { cause: more.pause.cause, text: more.pause.text } }),
       ...(more.onChain === undefined ? {} : { onChain: more.onChain }),
       ...(more.validator === undefined ? {} : { validator: more.validator }),

@@ -5,7 +5,7 @@ import { bestSight, hasLiveEndpoint } from './on-chain.js';
 import type { StatusJson } from './status.js';
 import { ageInWords, timeInWords } from './time-words.js';
 
-type Told = Pick<StatusJson['chains'][number], 'validator' | 'onChain' | 'resetNumber'>;
+type Told = Pick<StatusJson['chains'][number], 'validator' | 'onChain' | 'resetNumber' | 'proposals'>;
 type Validator = NonNullable<Told['validator']>;
 
 const STATE_WORDS: ReadonlyMap<string, string> = new Map([
@@ -26,13 +26,22 @@ export function bestValidator(seen: readonly Told[]): Validator | undefined {
   return (knowing.find(({ onChain }) => onChain && hasLiveEndpoint(onChain)) ?? knowing[0])?.validator;
 }
 
+/** The count of the first cosigner that has RPC endpoints, or else of this one. */
+export function bestProposals(seen: readonly Told[]): Told['proposals'] {
+  return (seen.find(({ proposals }) => typeof proposals?.committed === 'number') ?? seen[0])?.proposals;
+}
+
 export function factLines(seen: readonly Told[]): Line[] {
   const validator = bestValidator(seen);
   const { slashing, upgrade } = validator ?? {};
   const { halt, missedWithOthers } = bestSight(seen)?.onChain ?? {};
+  const { asked, signed, committed } = bestProposals(seen) ?? {};
   const facts = {
     validator: validator && validatorWords(validator),
     slashing: validator?.state === 'active' && slashing && slashingWords(slashing),
+    proposals:
+      asked &&
+      `${asked} asked, ${signed} signed, ${committed === null ? 'committed not known without rpc' : `${committed} committed`}`,
     upgrade: upgrade && `${JSON.stringify(upgrade.name)} at height ${upgrade.height}`,
     halt:
       halt &&

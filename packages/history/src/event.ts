@@ -32,8 +32,8 @@ export const historyEventSchema = z.discriminatedUnion('kind', [
     key: z.string().optional(),
     reset: z.number().int().positive().optional(),
   }),
-  /** A rule forbids this signature. */
-  z.object({ kind: z.literal('refused'), ...request, reason }),
+  /** A rule forbids this signature. `code`, since version 0.4: `MARK`, or the guard's code, such as `HELD`. */
+  z.object({ kind: z.literal('refused'), ...request, reason, code: z.string().optional() }),
   /** Too few cosigners answered in time. */
   z.object({ kind: z.literal('given-up'), ...request, reason }),
   /** The node had gone before it got an answer. */

@@ -82,6 +82,9 @@ export interface SignerBackend {
   /**
    * Hears of a request that nobody could sign, such as one for another chain, with the reason. The
    * node only shows it in its own log.
+   *
+   * @param kind - `proposal`, `prevote`, `precommit`, `extension`, `second-extension`, `raw-bytes`,
+   *   `public-key` or `unknown`
    */
-  unanswerable?(reason: string): void;
+  unanswerable?(reason: string, kind?: string): void;
 }

@@ -356,3 +356,18 @@ it('the backend hears of a request for another chain, also from a node that dial
   await answerCall('GetPubKey', Uint8Array.of(10, 1, 120), context, NEVER).catch(() => {});
   expect(heard).toHaveLength(3);
 });
+
+it('the backend hears which kind of request cannot be answered', async () => {
+  const { backend, context } = setUp();
+  const heard: string[] = [];
+  Object.assign(backend, { unanswerable: (_reason: string, kind: string) => heard.push(kind) });
+  for (const request of [
+    askVote({ type: 1 }, { chainId: 'another' }),
+    askVote({ type: 1, extension: Uint8Array.of(1) }),
+    askVote({ type: 2, nonRpExtension: Uint8Array.of(1) }),
+    { kind: 'unknown' } as const,
+  ])
+    await handleRequest(request, context, NEVER);
+  await answerCall('GetPubKey', Uint8Array.of(10, 1, 120), context, NEVER).catch(() => {});
+  expect(heard).toEqual(['prevote', 'extension', 'second-extension', 'unknown', 'public-key']);
+});

@@ -76,6 +76,8 @@ export interface ObservedRequest {
   readonly node: string;
   /** Undefined for bytes without height, round and step. */
   readonly signBytes: Uint8Array | undefined;
+  /** The kind of such bytes. */
+  readonly rawKind?: string | undefined;
   readonly latencyMs: number;
 }
 
@@ -90,12 +92,13 @@ export interface CosignerObserver {
       resetNumber?: number | undefined;
     },
   ): void;
-  denied(observed: ObservedRequest & { reason: string }): void;
+  /** `code`: the guard that has stopped a vote or proposal; undefined: a signature or a mark rules it out. */
+  denied(observed: ObservedRequest & { reason: string; code?: string | undefined }): void;
   failed(observed: ObservedRequest & { reason: string }): void;
   /** The node had gone before it got an answer. */
   abandoned(observed: ObservedRequest): void;
   /** A request was refused before it reached the core, such as one for another chain. */
-  unanswerable?(observed: { chainId: string; node: string; reason: string }): void;
+  unanswerable?(observed: { chainId: string; node: string; reason: string; kind?: string | undefined }): void;
   roleChanged(observed: { role: string; term: bigint; leader: string | undefined }): void;
   badShare(observed: { culprits: readonly string[] }): void;
   hedged(observed: { chainId: string }): void;

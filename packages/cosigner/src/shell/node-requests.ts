@@ -61,8 +61,8 @@ export class NodeRequests {
       sign: (request, signal) =>
         this.#sign(request, signal, node, keys?.forSigning(request.signBytes, request.validatorAddress, signal)),
       signRaw: (request, signal) => this.#signRaw(request, signal, node, keys?.forRawBytes()),
-      unanswerable: (reason) => {
-        this.#deps.observer.unanswerable?.({ chainId, node, reason });
+      unanswerable: (reason, kind) => {
+        this.#deps.observer.unanswerable?.({ chainId, node, reason, kind });
         this.#log.say('warn', node, { chainId, node, reason }, 'the node asks for the wrong thing');
       },
     };
@@ -83,7 +83,7 @@ export class NodeRequests {
 
   #signRaw(request: RawSignRequest, signal: AbortSignal, node: string, key?: Uint8Array) {
     return this.#ask<RawOutcome>(
-      { chainId: request.chainId, node, key, signBytes: undefined, stepOf: () => request.kind },
+      { chainId: request.chainId, node, key, signBytes: undefined, rawKind: request.kind, stepOf: () => request.kind },
       (core, answer) => core.signRaw({ ...request, key }, answer),
       signal,
     );
@@ -136,7 +136,7 @@ export class NodeRequests {
         return;
       }
       case 'denied':
-        observer.denied({ ...request, reason: outcome.message });
+        observer.denied({ ...request, reason: outcome.message, code: outcome.code });
         this.#log.say('warn', chainId, { chainId, node, hrs: hrs(), reason: outcome.message }, 'denied');
         this.#deps.denied?.(chainId, node);
         return;
@@ -157,6 +157,6 @@ interface Asked extends Omit<ObservedRequest, 'latencyMs'> {
   stepOf(): string;
 }
 
-function observed({ chainId, node, signBytes }: Asked, sinceMs: number): ObservedRequest {
-  return { chainId, node, signBytes, latencyMs: performance.now() - sinceMs };
+function observed({ chainId, node, signBytes, rawKind }: Asked, sinceMs: number): ObservedRequest {
+  return { chainId, node, signBytes, rawKind, latencyMs: performance.now() - sinceMs };
 }

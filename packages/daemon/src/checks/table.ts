@@ -11,6 +11,7 @@ import { BLOCK_CHECKS } from './running/blocks.js';
 import { CANNOT_SIGN, COSIGNER_CHECKS } from './running/cosigners.js';
 import { HALT_CHECKS } from './running/halts.js';
 import { HOLD_CHECKS, SECOND_SIGNER } from './running/holds.js';
+import { REQUEST_CHECKS } from './running/requests.js';
 import { UPKEEP_CHECKS } from './running/upkeep.js';
 import { STANDING_CHECKS, TOMBSTONED } from './running/validator.js';
 import { VOTE_CHECKS } from './running/votes.js';
@@ -34,6 +35,7 @@ export const CHECKS: readonly Check[] = [
   ...HOLD_CHECKS,
   ...VOTE_CHECKS,
   ...COSIGNER_CHECKS,
+  ...REQUEST_CHECKS,
   ...BLOCK_CHECKS,
   ...UPKEEP_CHECKS,
   ...FILE_CHECKS,

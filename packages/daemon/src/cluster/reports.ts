@@ -1,5 +1,6 @@
 /** Puts the status of this process together from its parts, and fetches that of the other cosigners. */
 
+import type { ChainWatch } from '@quorumsign/chain-watch';
 import type { ConsoleStatus } from '@quorumsign/console';
 import type { Cosigner, CosignerStatus } from '@quorumsign/cosigner';
 import type { BackupWatch } from '../backup/backup-watch.js';
@@ -7,6 +8,7 @@ import type { BlockTally } from '../chain/block-tally.js';
 import type { ValidatorWatch } from '../chain/validator-watch.js';
 import type { ChainProblems } from '../chain-problems.js';
 import type { HealthWatch } from '../health/health-watch.js';
+import type { RequestWatch } from '../health/request-watch.js';
 import type { SilenceWatch } from '../health/silence-watch.js';
 import { ThreadLoad } from '../health/thread-load.js';
 import type { OpenHistory } from '../history/open-history.js';
@@ -33,6 +35,7 @@ export interface Reporting {
   readonly history: OpenHistory;
   readonly health: HealthWatch;
   readonly silence: SilenceWatch;
+  readonly requests: RequestWatch;
   readonly backups: BackupWatch;
   readonly rotation: OpenRotation;
   readonly tally: BlockTally;
@@ -42,14 +45,14 @@ export interface Reporting {
 
 export function createReports(
   about: Pick<ConsoleStatus, 'cluster' | 'cosigner' | 'version'>,
-  parts: Reporting,
+  parts: Reporting & { readonly watch: ChainWatch },
 ): Reports {
   const { cosigner, problems, history, health, silence, backups, rotation, tally, now } = parts;
   let lastAnswers: readonly Other[] = [];
   let warnings: ConsoleStatus['warnings'] = [];
   const load = new ThreadLoad();
   const unjudged = (own: CosignerStatus): ConsoleStatus => {
-    const chains = parts.validators.addTo(tally.addTo(silence.chainsOf(own)));
+    const chains = parts.requests.addTo(parts.validators.addTo(tally.addTo(silence.chainsOf(own))));
     const backup = backups.status(own);
     const busy = load.at(performance.eventLoopUtilization());
     return { ...about, ...own, chains, busy, warnings, backup, badChains: problems.all, recent: history.recent() };
@@ -72,6 +75,8 @@ export function createReports(
   const others = sharedFor(OTHERS_MS, now, async () => {
     const answers = await askOthers(cosigner, now);
     lastAnswers = answers;
+    // A slow endpoint must not hold up the status.
+    void parts.requests.look(answers, parts.watch);
     await silence.lookInTurns(status(), answers);
     return answers;
   });

@@ -5,6 +5,7 @@ import type { CosignerObserver, ObservedRequest } from '@quorumsign/cosigner';
 import type { HistoryEvent, RequestEvent } from '@quorumsign/history';
 import { type Hrs, parseSignBytes, SignBytesError } from '@quorumsign/sign-state';
 import type { Failure } from '../health/request-record.js';
+import type { RequestWatch } from '../health/request-watch.js';
 import type { SilenceWatch } from '../health/silence-watch.js';
 
 /** A node that hangs up after so long has run out of patience, and its vote is lost. */
@@ -15,21 +16,33 @@ export function createObserver(
   history: { add(event: HistoryEvent): void },
   health: { asked(chainId: string, node: string, height: bigint): void },
   silence: Pick<SilenceWatch, 'signed' | 'failed'>,
+  requests?: Pick<RequestWatch, 'ended' | 'unanswerable'>,
 ): CosignerObserver {
   let lastLeader = '';
-  const requestOf = (observed: ObservedRequest): Omit<RequestEvent, 'kind'> | undefined => {
+  const requestOf = (
+    observed: Parameters<RequestWatch['ended']>[0],
+    outcome: 'signed' | Failure['outcome'],
+  ): Omit<RequestEvent, 'kind'> | undefined => {
     const request = describe(observed);
+    requests?.ended(observed, outcome, request?.step);
     if (request !== undefined) health.asked(request.chain, request.node, BigInt(request.height));
     return request;
   };
-  const unsigned = (request: Omit<RequestEvent, 'kind'>, outcome: Failure['outcome'], reason: string): void => {
-    history.add(outcome === 'abandoned' ? { kind: outcome, ...request } : { kind: outcome, ...request, reason });
+  const unsigned = (
+    request: Omit<RequestEvent, 'kind'>,
+    outcome: Failure['outcome'],
+    reason: string,
+    more: { code?: string } = {},
+  ): void => {
+    history.add(
+      outcome === 'abandoned' ? { kind: outcome, ...request } : { kind: outcome, ...request, reason, ...more },
+    );
     silence.failed(request.chain, { node: request.node, asked: hrsOf(request), outcome, reason });
   };
   return {
     signed: (observed) => {
       metrics.signed(observed);
-      const request = requestOf(observed);
+      const request = requestOf(observed, 'signed');
       const signature = Buffer.from(observed.signature).toString('base64');
       const key = Buffer.from(observed.publicKey).toString('base64');
       if (request === undefined) return;
@@ -44,22 +57,25 @@ export function createObserver(
     },
     denied: (observed) => {
       metrics.denied(observed);
-      const request = requestOf(observed);
-      if (request !== undefined) unsigned(request, 'refused', observed.reason);
+      const request = requestOf(observed, 'refused');
+      if (request !== undefined) unsigned(request, 'refused', observed.reason, { code: observed.code ?? 'MARK' });
     },
     failed: (observed) => {
       metrics.failed(observed);
-      const request = requestOf(observed);
+      const request = requestOf(observed, 'given-up');
       if (request !== undefined) unsigned(request, 'given-up', observed.reason);
     },
     abandoned: (observed) => {
       const reason = 'the node had gone before it got an answer';
       if (observed.latencyMs >= TIMED_OUT_MS) metrics.failed(observed);
-      const request = requestOf(observed);
+      const request = requestOf(observed, 'abandoned');
       if (request !== undefined) unsigned(request, 'abandoned', reason);
     },
-    unanswerable: ({ chainId, node, reason }) =>
-      silence.failed(chainId, { node, asked: undefined, outcome: 'refused', reason }),
+    unanswerable: ({ chainId, node, reason, kind }) => {
+      if (kind !== undefined) requests?.unanswerable(chainId, { kind, node, reason });
+      // A node goes on voting after a message that its signer does not know.
+      if (kind !== 'unknown') silence.failed(chainId, { node, asked: undefined, outcome: 'refused', reason });
+    },
     roleChanged: (observed) => {
       metrics.roleChanged(observed);
       const { leader = '', term } = observed;

@@ -27,6 +27,7 @@ import { ChainProblems } from '../chain-problems.js';
 import { createReports, type Reporting, type Reports } from '../cluster/reports.js';
 import type { DaemonContext } from '../context.js';
 import { HealthWatch } from '../health/health-watch.js';
+import { RequestWatch } from '../health/request-watch.js';
 import { SilenceWatch } from '../health/silence-watch.js';
 import { createObserver } from '../history/observer.js';
 import { openHistory } from '../history/open-history.js';
@@ -82,7 +83,7 @@ export async function openParts(startup: Startup): Promise<Parts> {
   const watch = await openChainWatch({ home, config, cosigner, listeners, addressBook, logger }, context);
   const evidence = new Evidence(cosigner.sight, watch);
   const tally = new BlockTally(watch);
-  listeners.push(evidence, tally);
+  listeners.push(evidence, tally, base.requests);
   const validators = new ValidatorWatch(watch, systemClock, logger);
 
   let served: readonly { readonly chainId: string }[] = opened.cosigner.chains;
@@ -94,6 +95,7 @@ export async function openParts(startup: Startup): Promise<Parts> {
   const parts = { ...base, cosigner, watch, evidence, tally, validators, rotation };
   const reloader = reloaderOf(parts, (next) => {
     served = next.chains;
+    base.requests.configure(next.chains);
     history.configure(next);
     base.health.configure(next);
     return [...base.silence.configure(next.chains), ...base.backups.configure(next)];
@@ -138,6 +140,7 @@ async function openBase(startup: Startup): Promise<BaseParts> {
     problems,
     history,
     silence,
+    requests: new RequestWatch(config.chains, systemClock),
     now,
     metrics: createMetrics(),
     addressBook: names.addressBook,
@@ -158,7 +161,7 @@ function openCosigner(base: BaseParts, hooks: CosignerHooks): Promise<Cosigner> 
     ...hooks.deps,
     logger,
     addressBook,
-    observer: createObserver(base.metrics, base.history, base.health, base.silence),
+    observer: createObserver(base.metrics, base.history, base.health, base.silence, base.requests),
     raftTrace: trace?.write,
     store,
     shareSets: shares.shareSets,

@@ -58,7 +58,7 @@ function watchDenials(backend: SignerBackend): { backend: SignerBackend; denied:
       publicKeyForNode: async (chainId) => backend.publicKeyForNode?.(chainId),
       sign: async (request, signal) => count(await backend.sign(request, signal)),
       signRaw: async (request, signal) => count(await backend.signRaw(request, signal)),
-      unanswerable: (reason) => backend.unanswerable?.(reason),
+      unanswerable: (reason, kind) => backend.unanswerable?.(reason, kind),
     },
     denied: () => denials > 0,
   };

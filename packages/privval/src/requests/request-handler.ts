@@ -17,7 +17,7 @@ import type { NodeProposal, NodeReply, NodeRequest, NodeVote, RelayNote } from '
 import { encodeReply } from '../messages/reply-encoder.js';
 import { decodeRequest } from '../messages/request-decoder.js';
 import type { RawSignOutcome, RawSignRequest, SignerBackend, SignOutcome, SignRequest } from '../signer-backend.js';
-import { checkProposal, checkVote, type SignExtensions } from './sign-checks.js';
+import { checkProposal, checkVote, type SignExtensions, voteKind } from './sign-checks.js';
 
 const SIGNATURE_BYTES = 64;
 /** So much of a chain id that a peer sends is shown. */
@@ -93,16 +93,17 @@ export async function handleRequest(
     case 'sign-bytes':
       return signBytes(request, context, signal);
     case 'unknown':
+      context.backend.unanswerable?.('this signer does not know the message', 'unknown');
       return { kind: 'reply', reply: { kind: 'empty' } };
   }
 }
 
 async function answerPublicKey(chainId: string, context: RequestContext): Promise<HandledRequest> {
   const { backend } = context;
-  if (chainId !== context.chainId) return refuseChain('pub-key', chainId, context);
+  if (chainId !== context.chainId) return refuseChain('pub-key', chainId, context, 'public-key');
   const publicKey = (await backend.publicKeyForNode?.(chainId)) ?? backend.publicKey(chainId);
   if (publicKey !== undefined) return { kind: 'reply', reply: { kind: 'pub-key', publicKey } };
-  return refuseChain('pub-key', chainId, context);
+  return refuseChain('pub-key', chainId, context, 'public-key');
 }
 
 async function signVote(
@@ -111,10 +112,11 @@ async function signVote(
   signal: AbortSignal,
 ): Promise<HandledRequest> {
   const { vote, chainId, skipExtensionSigning } = request;
-  if (chainId !== context.chainId) return refuseChain('sign-vote', chainId, context);
+  if (chainId !== context.chainId) return refuseChain('sign-vote', chainId, context, voteKind(vote));
   const { signExtensions, secondExtension = false } = context;
   const checked = checkVote(vote, { chainId, signExtensions, skipExtensionSigning, secondExtension });
-  if (checked.kind === 'refused') return cannotSign('sign-vote', checked.message, context);
+  if (checked.kind === 'refused')
+    return cannotSign('sign-vote', checked.message, context, checked.part ?? voteKind(vote));
   const { signRequest } = checked;
   const wantsSecond = secondExtension && signRequest.extensionSignBytes !== undefined;
   const second = { chainId, kind: 'second-extension', bytes: vote.nonRpExtension } as const;
@@ -141,7 +143,7 @@ async function signBytes(
 ): Promise<HandledRequest> {
   const { chainId } = context;
   const checked = rawRequestOf(request, context);
-  if (typeof checked === 'string') return cannotSign('sign-bytes', checked, context);
+  if (typeof checked === 'string') return cannotSign('sign-bytes', checked, context, 'raw-bytes');
   const outcome = await requestRawSignature({ chainId, ...checked }, context, signal);
   if (outcome.kind === 'denied') return refuse('sign-bytes', outcome.message);
   if (outcome.kind === 'gave-up') return outcome;
@@ -183,9 +185,9 @@ async function signProposal(
   signal: AbortSignal,
 ): Promise<HandledRequest> {
   const { proposal, chainId } = request;
-  if (chainId !== context.chainId) return refuseChain('sign-proposal', chainId, context);
+  if (chainId !== context.chainId) return refuseChain('sign-proposal', chainId, context, 'proposal');
   const checked = checkProposal(proposal, { chainId });
-  if (checked.kind === 'refused') return cannotSign('sign-proposal', checked.message, context);
+  if (checked.kind === 'refused') return cannotSign('sign-proposal', checked.message, context, 'proposal');
   const outcome = await requestSignature(checked.signRequest, context, signal);
   if (outcome.kind === 'denied') return refuse('sign-proposal', outcome.message);
   if (outcome.kind === 'gave-up') return outcome;
@@ -232,14 +234,24 @@ function findMisfit(outcome: Extract<SignOutcome, { kind: 'signed' }>, request: 
 type SignRequestKind = 'sign-vote' | 'sign-proposal' | 'sign-bytes';
 
 /** The request itself is wrong, so the backend is not asked. */
-function cannotSign(request: SignRequestKind, message: string, { backend }: RequestContext): HandledRequest {
-  backend.unanswerable?.(message);
+function cannotSign(
+  request: SignRequestKind,
+  message: string,
+  { backend }: RequestContext,
+  kind: string,
+): HandledRequest {
+  backend.unanswerable?.(message, kind);
   return refuse(request, message);
 }
 
-function refuseChain(request: SignRequestKind | 'pub-key', found: string, context: RequestContext): HandledRequest {
+function refuseChain(
+  request: SignRequestKind | 'pub-key',
+  found: string,
+  context: RequestContext,
+  kind: string,
+): HandledRequest {
   const message = wrongChain(found, context);
-  context.backend.unanswerable?.(message);
+  context.backend.unanswerable?.(message, kind);
   const otherChain = found === context.chainId ? undefined : found.slice(0, CHAIN_SHOWN);
   return { kind: 'reply', reply: { kind: 'refused', request, message }, otherChain };
 }

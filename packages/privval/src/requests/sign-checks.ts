@@ -40,7 +40,17 @@ export type SignExtensions = 'when-wanted' | 'never';
 
 export type CheckedRequest =
   | { readonly kind: 'accepted'; readonly signRequest: SignRequest }
-  | { readonly kind: 'refused'; readonly message: string };
+  | {
+      readonly kind: 'refused';
+      readonly message: string /** Set if only this part of a vote is wrong. */;
+      readonly part?: VotePart;
+    };
+
+type VotePart = 'extension' | 'second-extension';
+
+export function voteKind({ type }: NodeVote): string {
+  return type === TYPE_PREVOTE ? 'prevote' : type === TYPE_PRECOMMIT ? 'precommit' : 'unknown';
+}
 
 /** Checks a vote and encodes the bytes to sign. */
 export function checkVote(
@@ -53,13 +63,19 @@ export function checkVote(
   }
   const extensible = type === TYPE_PRECOMMIT && blockId !== undefined;
   if (extension.length > 0 && !extensible) {
-    return refused('a vote extension may only come with a precommit for a block');
+    return refused('a vote extension may only come with a precommit for a block', 'extension');
   }
   if (extension.length > EXTENSION_BYTES_MAX) {
-    return refused(`vote extension must be at most ${EXTENSION_BYTES_MAX} bytes, found ${extension.length}`);
+    return refused(
+      `vote extension must be at most ${EXTENSION_BYTES_MAX} bytes, found ${extension.length}`,
+      'extension',
+    );
   }
   if (vote.nonRpExtension.length > 0 && !(options.secondExtension && extensible)) {
-    return refused('non-replay-protected vote extensions are not signed: their bytes could be those of any vote');
+    return refused(
+      'non-replay-protected vote extensions are not signed: their bytes could be those of any vote',
+      'second-extension',
+    );
   }
   if (vote.validatorAddress.length > VALIDATOR_ADDRESS_BYTES_MAX) {
     return refused(`validator address must be at most 20 bytes, found ${vote.validatorAddress.length}`);
@@ -102,6 +118,6 @@ function encodeOrRefuse(encode: () => SignRequest): CheckedRequest {
   }
 }
 
-function refused(message: string): CheckedRequest {
-  return { kind: 'refused', message };
+function refused(message: string, part?: VotePart): CheckedRequest {
+  return { kind: 'refused', message, ...(part && { part }) };
 }

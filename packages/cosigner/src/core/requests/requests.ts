@@ -261,7 +261,7 @@ export class Requests {
     }
     const chain = withKey(known, request.key, request.message.height);
     if (chain === undefined) {
-      this.#deny(request, noSuchKey(known.chainId));
+      this.#denyFor(request, { code: 'NOT_SERVED', text: noSuchKey(known.chainId) });
       return;
     }
     // If this cosigner has missed a reset, its old signatures must not refuse votes of the new chain.

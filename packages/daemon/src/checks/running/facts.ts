@@ -21,7 +21,10 @@ export interface Inside {
 
 /** This cosigner's chain, with `onChain` and `validator` of the cosigner that sees best. */
 export interface ChainFacts
-  extends Omit<Chain, 'publicKey' | 'rotation' | 'round' | 'step' | 'resetNumber' | 'priority'> {
+  extends Omit<
+    Chain,
+    'publicKey' | 'rotation' | 'round' | 'step' | 'resetNumber' | 'priority' | 'proposals' | 'refusals'
+  > {
   /** What each cosigner says of it, this one first. */
   readonly seen: readonly (Chain & { readonly cosigner: string })[];
   readonly core: CoreChain | undefined;

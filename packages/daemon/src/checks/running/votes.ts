@@ -8,9 +8,16 @@ import type { Found } from '../found.js';
 import { type ChainFacts, eachChain, highest, type RunningFacts } from './facts.js';
 
 /** What follows from any lack of signatures. */
-export const LOST_VOTES: readonly string[] = ['votes-lost', 'missing-blocks', 'missed-with-others', 'miss-rate'];
+export const LOST_VOTES: readonly string[] = [
+  'requests-refused',
+  'proposals-lost',
+  'votes-lost',
+  'missing-blocks',
+  'missed-with-others',
+  'miss-rate',
+];
 /** A node that is refused hangs up, so these follow from a hold too. */
-export const LOST_NODES: readonly string[] = ['no-node', 'node-away'];
+export const LOST_NODES: readonly string[] = ['no-node', 'node-away', 'relay-away'];
 /** A node that votes sends several requests for each block. */
 const SILENT_MS = 300_000;
 const START_NODE = 'Start the node, or read its log';
@@ -39,6 +46,22 @@ export const VOTE_CHECKS: readonly RunningCheck[] = [
     hides: [...LOST_VOTES, ...LOST_NODES, 'heights'],
     next: 'See docs/operation/runbook.md',
     run: eachChain(noVotes),
+  },
+  {
+    code: 'relay-away',
+    severity: 'warning',
+    needs: 'running',
+    state: 'RELAY AWAY',
+    failsDoctor: true,
+    hides: ['no-node'],
+    next: START_RELAY,
+    run: eachChain((chain) => {
+      // During a hold, the cosigners hang up after each refusal.
+      if (chain.seen.some(({ pause }) => pause)) return undefined;
+      const fault = lostRelays(chain);
+      if (fault === undefined) return absentRelays(chain).map((found) => ({ ...found, hides: [] }));
+      return { severity: 'critical', cause: `NO VOTES for ${chain.chainId}: ${fault.words}` };
+    }),
   },
   {
     code: 'no-node',
@@ -105,16 +128,6 @@ export const VOTE_CHECKS: readonly RunningCheck[] = [
     ),
   },
   {
-    code: 'relay-away',
-    severity: 'warning',
-    needs: 'running',
-    state: 'RELAY AWAY',
-    failsDoctor: true,
-    next: START_RELAY,
-    // During a hold, the cosigners hang up after each refusal.
-    run: eachChain((chain) => (chain.seen.some(({ pause }) => pause) ? [] : absentRelays(chain))),
-  },
-  {
     code: 'node-silent',
     severity: 'warning',
     needs: 'running',
@@ -134,12 +147,35 @@ interface Fault {
 export function knownFault(chain: ChainFacts, { canSign }: RunningFacts): Fault | undefined {
   if (chain.pause) return { code: 'paused', words: 'signing is paused', next: endOfPause(chain.chainId, chain.pause) };
   const reason = !canSign ? 'no-quorum' : chain.lacksNode ? 'no-node' : chain.silence?.cause;
-  const late = missedUpgrade(chain, reason);
-  if (late !== undefined || reason === undefined) return late;
+  const known = causeBehind(chain, reason);
+  if (known !== undefined || reason === undefined) return known;
   return {
     code: reason,
     words: CAUSE_WORDS.get(reason) ?? reason,
     next: belowMark(chain)?.next ?? nextStep(reason, chain),
+  };
+}
+
+/** Why no node is there or asks, where more is known than that. */
+function causeBehind(chain: ChainFacts, code: string | undefined): Fault | undefined {
+  const known = (code === 'no-node' ? lostRelays(chain) : undefined) ?? missedUpgrade(chain, code);
+  if (known !== undefined || code !== 'not-asked' || chain.live?.active !== false) return known;
+  return {
+    code,
+    words: 'the validator is not in the active set',
+    next: 'See in an explorer whether it is jailed, or has too little stake',
+  };
+}
+
+/** Every node is behind a relay that is away, so nothing is known against the nodes. */
+function lostRelays(chain: ChainFacts): Fault | undefined {
+  const all = chain.lacksNode ? byAddress(chain) : [];
+  if (all.length === 0 || all.some(([, alike]) => relayState(alike) !== 'away')) return undefined;
+  const names = all.map(([address]) => address).join(' and ');
+  return {
+    code: 'no-node',
+    words: all.length === 1 ? `the relay ${names} is away` : `the relays ${names} are away`,
+    next: START_RELAY,
   };
 }
 
@@ -174,9 +210,9 @@ function noVotes(chain: ChainFacts, { own }: RunningFacts): Found | undefined {
   const silence = own.epoch > 0 ? chain.silence : chain.seen.find((each) => each.silence)?.silence;
   if (!silence) return undefined;
   const { cause: reason, text: detail } = silence;
-  const late = missedUpgrade(chain, reason);
-  const cause = late === undefined ? headlineOf(silence) : `NO VOTES for ${chain.chainId}: ${late.words}`;
-  const found = { reason, detail, cause, next: late?.next ?? nextStep(reason, chain) };
+  const known = causeBehind(chain, reason);
+  const cause = known === undefined ? headlineOf(silence) : `NO VOTES for ${chain.chainId}: ${known.words}`;
+  const found = { reason, detail, cause, next: known?.next ?? nextStep(reason, chain) };
   if (silence.cause !== 'refused') return { ...found, hides: [...LOST_VOTES, ...LOST_NODES] };
   return { ...found, next: heights(chain)?.next ?? found.next, ...belowMark(chain) };
 }
