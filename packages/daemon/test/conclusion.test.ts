@@ -112,6 +112,24 @@ describe('explain does not guess', () => {
       new Date(NOON),
     );
 
+  it('explain names dead disks, and not another signer', () => {
+    const late = { ...asked('refused'), reason: 'another signer may have signed this' };
+    for (const step of ['prevote', 'precommit']) {
+      const waits = ['the disk of beta hangs', 'no leader'].map((reason) => ({
+        ...asked('given-up', { step }),
+        reason,
+      }));
+      expect(explain(missed, [...waits, late]).facts.onChain?.text).toBe(
+        `not in the commit: the ${step} was not signed in time: the disk of beta hangs; no leader`,
+      );
+    }
+    expect(explain(signed, [{ n: 1, at: NOON, after: '', kind: 'gap', events: 2 }, late]).facts.onChain).toMatchObject({
+      fault: null,
+      text: expect.stringContaining('the disk of alpha'),
+    });
+    expect(explain(signed, [asked('signed', { step: 'prevote' }), late]).facts.onChain?.fault).toBeNull();
+  });
+
   it('judges a height by the key of that time', () => {
     const verdict = (signatures: string[]) =>
       explain({ inclusion: 'outside', signatures }, [asked('signed')]).facts.onChain;

@@ -36,6 +36,7 @@ const refused = (...of: Parameters<typeof request>): HistoryEvent => ({
   kind: 'refused',
   ...request(...of),
   reason: 'height-regression: last signed height 900',
+  code: 'MARK',
 });
 
 it('explain says that a relay has asked several cosigners, and whose logs show an absent one', () => {
@@ -182,4 +183,10 @@ it('explain does not call a former member silent', async () => {
   expect(await ofGamma(later, { begunMs: 0 })).toContain('only if the height is from before it left. ');
   for (const epoch of [{ members: named('gamma') }, { members: [] }, { change: { parties: named('gamma') } }])
     expect(await ofGamma(later, epoch)).toBe('gamma told nothing: UNANSWERED');
+});
+
+it('knows a refusal by the mark from its code, and not from its words', () => {
+  const told = (more: object) => storyOf(12n, [by('alpha', entry(0, { ...refused(), ...more }))]).verdicts.join();
+  expect(told({ reason: 'other words' })).toContain('state reset');
+  expect(told({ code: 'HELD' })).not.toContain('state reset');
 });

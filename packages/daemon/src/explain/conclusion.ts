@@ -1,12 +1,12 @@
 /** The verdict of `explain`: what the chain's commit says of a height, and whose fault a miss was. Pure. */
 
-import { type HistoryEntry, isRequest, type RequestEvent } from '@quorumsign/history';
+import type { HistoryEntry, RequestEvent } from '@quorumsign/history';
 import { tryParseSignBytes } from '@quorumsign/sign-state';
 import type { BlockReport } from '../chain/block-question.js';
 import type { HeightReport } from '../history/questions.js';
-import { LATE_MS } from './story.js';
+import { LATE_MS, reasonsOf } from './story.js';
 import { tooSlowFor } from './too-slow.js';
-import { holdBefore, type Known, lostHistories, outageBefore } from './unasked.js';
+import { holdBefore, type Known, lostHistories, outageBefore, requestsOf } from './unasked.js';
 
 type Request = HistoryEntry & RequestEvent;
 type Signed = Request & { readonly kind: 'signed' };
@@ -30,7 +30,7 @@ export function concludeHeight(
     (isUnasked ? beforeRequests(height, reports, { block, now }) : undefined) ??
     outageOf(asked, reports, block) ??
     (isUnasked ? holdOrLostNode(height, reports, block) : undefined) ??
-    conclude(asked, block, isWhole);
+    conclude(asked, block, isWhole, gapIn(reports));
   const slow = found.fault === 'node' && block.inclusion === 'missed' ? tooSlowFor(height, reports, block) : undefined;
   const { fault, text }: Conclusion = slow === undefined ? found : { fault: 'cluster', text: slow };
   const others = block.withOthers ? '. Many other validators missed this block too' : '';
@@ -54,10 +54,7 @@ export function byKeyOfThen(height: bigint, reports: readonly HeightReport[], bl
 }
 
 function requestsAt(height: bigint, reports: readonly HeightReport[]): Request[] {
-  return reports
-    .flatMap(({ entries }) => entries)
-    .filter((entry): entry is Request => isRequest(entry) && BigInt(entry.height) === height)
-    .sort((a, b) => Date.parse(a.at) - Date.parse(b.at));
+  return requestsOf(reports).filter((entry) => BigInt(entry.height) === height);
 }
 
 /** Why the histories have no request, if the cause is not the node. */
@@ -104,7 +101,21 @@ function outageOf(
   return { fault: 'cluster', text };
 }
 
-function conclude(asked: readonly Request[], block: BlockReport, isWhole: boolean): Conclusion {
+/** Where a signature may be that the histories do not show. Undefined: they have no known gap. */
+function gapIn(reports: readonly HeightReport[]): string | undefined {
+  const names = reports.flatMap(({ cosigner, entries }) =>
+    entries.some(({ kind }) => kind === 'gap') ? cosigner : [],
+  );
+  if (names.length > 0) return `the disk of ${names.join(' and ')} did not take that part of the history`;
+  return reports.some(({ problem }) => problem !== undefined) ? 'a cosigner that did not answer has it' : undefined;
+}
+
+function conclude(
+  asked: readonly Request[],
+  block: BlockReport,
+  isWhole: boolean,
+  gap: string | undefined,
+): Conclusion {
   switch (block.inclusion) {
     case null:
       return { fault: null, text: whyNoCommit(block) };
@@ -125,7 +136,7 @@ function conclude(asked: readonly Request[], block: BlockReport, isWhole: boolea
     }
     case 'signed':
     case 'nil':
-      return whoSigned(asked, block, isWhole);
+      return whoSigned(asked, block, gap);
   }
 }
 
@@ -138,7 +149,7 @@ function whyNoCommit({ haltedAt, upgrade, problem }: BlockReport): string {
   return `not ${upgrade === undefined ? 'known' : 'decided yet'}, because the RPC endpoints stay at height ${haltedAt}. ${why}`;
 }
 
-function whoSigned(asked: readonly Request[], block: BlockReport, isWhole: boolean): Conclusion {
+function whoSigned(asked: readonly Request[], block: BlockReport, gap: string | undefined): Conclusion {
   const isNil = block.inclusion === 'nil';
   const where = isNil ? 'in the commit, for nil' : 'in the commit';
   const precommits = asked.filter(({ step }) => step === 'precommit');
@@ -150,17 +161,16 @@ function whoSigned(asked: readonly Request[], block: BlockReport, isWhole: boole
     const why = 'The node did not get the block or enough prevotes in time, or rejected the block: see its log';
     return { fault: 'node', text: `${took}. ${why}` };
   }
-  const wasRefused = isWhole && precommits.length > 0 && precommits.every(({ kind }) => kind === 'refused');
+  const wasRefused = gap === undefined && precommits.length > 0 && asked.every(({ kind }) => kind === 'refused');
   const twice = precommits.some(({ kind, round }) => kind === 'signed' && round === block.round)
     ? '. This cluster signed a precommit in that round too, so the validator may have DOUBLE SIGNED: look for evidence in the next blocks'
     : '';
   if (block.heldBack === true || wasRefused)
     return { fault: 'other-signer', text: `${where}, signed by another signer${twice}` };
   // A history is not synced and has a size limit, so a gap in it proves no second signer.
-  const gap = isWhole ? 'the history has lost it' : 'a cosigner that did not answer has it';
   return {
     fault: null,
-    text: `${where}, but no history has that signature. Another signer made it, as before a move, or ${gap}${twice}`,
+    text: `${where}, but no history has that signature. Another signer made it, as before a move, or ${gap ?? 'the history has lost it'}${twice}`,
   };
 }
 
@@ -169,11 +179,11 @@ function whyMissed(asked: readonly Request[], block: BlockReport, isWhole: boole
   const inRound = precommits.filter(({ round }) => round === (block.round ?? precommits.at(-1)?.round));
   const signed = inRound.find(({ kind }) => kind === 'signed');
   if (signed !== undefined) return lostAfterSigning(signed, inRound, block);
-  if (inRound.length > 0) return notSigned(inRound);
+  if (inRound.length > 0) return notSigned(inRound, asked);
   // A node does not get to its precommit while it waits for its prevote.
   const last = asked.at(-1);
   const lastVote = asked.filter(({ step, round }) => step === last?.step && round === last.round);
-  if (last !== undefined && !lastVote.some(({ kind }) => kind === 'signed')) return notSigned(lastVote);
+  if (last !== undefined && !lastVote.some(({ kind }) => kind === 'signed')) return notSigned(lastVote, asked);
   const other = precommits.findLast(({ kind }) => kind === 'signed');
   if (other !== undefined) {
     const what = `signed${isForNil(other) ? ' for nil' : ''} in ${duration(tookMs(other, precommits))}`;
@@ -201,7 +211,7 @@ function keptWaiting(asked: readonly Request[], block: BlockReport): Conclusion 
     const end = signed ?? vote.at(-1) ?? wait;
     const ms = tookMs(end, waits.filter(isSame));
     if (ms <= LATE_MS || !explainsMiss(end, ms, asked, block)) continue;
-    if (signed === undefined) return notSigned(vote);
+    if (signed === undefined) return notSigned(vote, asked);
     return { fault: 'cluster', text: `not in the commit: the cluster took ${duration(ms)} for the ${wait.step}` };
   }
   return undefined;
@@ -236,12 +246,24 @@ function lostAfterSigning(signed: Request, asked: readonly Request[], { lastPrec
   return { fault: 'node', text: `${what}. ${why}` };
 }
 
-/** @param asked - requests for one vote, none of them signed */
-function notSigned(asked: readonly Request[]): Conclusion {
-  const last = asked.findLast(({ kind }) => kind !== 'abandoned') ?? asked.at(-1);
-  const what = `not in the commit: the ${last?.step} was`;
-  if (last?.kind === 'refused') return { fault: 'cluster', text: `${what} refused by the cluster: ${last.reason}` };
-  if (last?.kind === 'given-up') return { fault: 'cluster', text: `${what} not signed in time: ${last.reason}` };
+/**
+ * A node that was kept waiting asks again when the cluster has gone on, and is refused then. So a
+ * refusal is the cause only if no wait for an unsigned vote of the height came before it.
+ *
+ * @param vote - requests for one vote, none of them signed
+ */
+function notSigned(vote: readonly Request[], all: readonly Request[]): Conclusion {
+  const refused = vote.find((each) => each.kind === 'refused');
+  const isSigned = ({ step, round }: Request): boolean =>
+    all.some((each) => each.kind === 'signed' && each.step === step && each.round === round);
+  const isWait = ({ kind, ms }: Request): boolean => kind === 'given-up' || (kind === 'abandoned' && ms > LATE_MS);
+  const waits = all.slice(0, refused && all.indexOf(refused)).filter((each) => isWait(each) && !isSigned(each));
+  const asked = waits.length > 0 ? waits : vote;
+  const what = `not in the commit: the ${asked[0]?.step} was`;
+  if (refused !== undefined && waits.length === 0)
+    return { fault: 'cluster', text: `${what} refused by the cluster: ${refused.reason}` };
+  const reasons = reasonsOf(waits.filter(({ kind }) => kind === 'given-up'));
+  if (reasons !== '') return { fault: 'cluster', text: `${what} not signed in time: ${reasons}` };
   const ms = Math.max(...asked.map((each) => each.ms));
   return {
     fault: ms > LATE_MS ? 'cluster' : 'node',

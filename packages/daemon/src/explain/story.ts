@@ -11,8 +11,6 @@ export const LATE_MS = 1000;
 /** A sentry that lags asks within this time. A later request is for another run of the chain. */
 const LAG_MS_MAX = 600_000;
 
-const BELOW_MARK = /^height-regression|have a floor there$/;
-
 const LOST_LATER =
   'all of it was signed in time. If a vote is not in the block all the same, it was lost after it had left the signer: look at the node and its peers';
 
@@ -111,8 +109,9 @@ function adviceAfterReset(refused: readonly Request[]): string {
 
 /** A validator that has moved here has no history of the first heights of its chain. */
 function adviceBelowMark(wanted: readonly Request[]): string[] {
-  const refused = wanted.find((each) => reasonOf(each).some((reason) => BELOW_MARK.test(reason)));
-  if (refused === undefined || wanted.some(({ kind }) => kind === 'signed')) return [];
+  const refused = wanted.find((each) => each.kind === 'refused' && each.code === 'MARK');
+  // A request that was not refused shows that the mark passed this height only later.
+  if (refused === undefined || wanted.some(({ kind }) => kind !== 'refused')) return [];
   return [
     `a higher height was signed before. If the chain has begun again under the same id, see quorumsign state reset ${shellWord(refused.chain)}. Otherwise the node is behind, and must catch up`,
   ];
@@ -154,10 +153,7 @@ function verdictOf(asked: readonly Request[], seen: readonly Seen[]): string {
   if (tookMs <= LATE_MS) return `${name}: signed ${tookMs} ms after the first node had asked.${disagree}`;
   const sinceMs = Math.min(...asked.map(startOf));
   const cause = causeOf(seen, sinceMs, Math.max(...asked.map(({ at }) => Date.parse(at))));
-  const reasons = [...new Set(asked.flatMap(reasonOf))]
-    // Drop a reason that is only the beginning of a longer one.
-    .filter((each, _, all) => !all.some((other) => other !== each && other.startsWith(each)))
-    .join('; ');
+  const reasons = reasonsOf(asked);
   if (tookMs === Number.POSITIVE_INFINITY) return `${name}: NOT signed. ${reasons}.${cause}${disagree}`;
   const until = reasons === '' ? '' : ` Until then: ${reasons}.`;
   return `${name}: signed late, ${(tookMs / 1000).toFixed(1)} s after the first node had asked.${until}${cause}${disagree}`;
@@ -215,8 +211,15 @@ function causeOf(seen: readonly Seen[], fromMs: number, toMs: number): string {
   ].join('');
 }
 
+/** Each reason once, in the order of the requests. */
+export function reasonsOf(asked: readonly RequestEvent[]): string {
+  const all = [...new Set(asked.flatMap(reasonOf))];
+  // Drop a reason that is only the beginning of a longer one.
+  return all.filter((each) => !all.some((other) => other !== each && other.startsWith(each))).join('; ');
+}
+
 /** Returns the reason why a request got no signature. */
-function reasonOf(entry: Request): string[] {
+function reasonOf(entry: RequestEvent): string[] {
   if (entry.kind === 'signed') return [];
   return ['reason' in entry ? entry.reason : 'the node had gone before it got an answer'];
 }

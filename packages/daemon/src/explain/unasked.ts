@@ -80,10 +80,12 @@ export function outageBefore(height: bigint, reports: readonly HeightReport[], k
 /** A standby or pause that has ended shows only as a refusal, or as a lack of requests. @returns undefined for neither */
 export function holdBefore(height: bigint, reports: readonly HeightReport[]): string | undefined {
   if (reports.some(({ problem }) => problem !== undefined)) return undefined;
-  const last = lastHeightBelow(height, requestsOf(reports)).at(-1);
+  const asked = lastHeightBelow(height, requestsOf(reports));
+  const last = asked.at(-1);
   if (last === undefined)
     return 'No earlier request is recorded either. The cluster may still have stood by, as before a move, or it had no node';
-  return last.kind === 'refused'
+  // After a wait, a refusal only shows that the node came too late.
+  return last.kind === 'refused' && !asked.some(({ kind }) => kind === 'given-up')
     ? `The last request before it, at height ${last.height}, was refused: ${last.reason}`
     : undefined;
 }
@@ -92,7 +94,7 @@ function mayBeMissed({ block }: Known): boolean {
   return (block?.inclusion ?? 'missed') === 'missed';
 }
 
-function requestsOf(reports: readonly HeightReport[]): Request[] {
+export function requestsOf(reports: readonly HeightReport[]): Request[] {
   return reports
     .flatMap(({ entries }) => entries)
     .filter((entry): entry is Request => isRequest(entry))
