@@ -56,7 +56,7 @@ it.each<[BlockReport, HistoryEntry[], string | null, string]>([
     missed,
     [asked('given-up', { ms: 2500 }), asked('signed')],
     'cluster',
-    'in 2.5 s, but not in the commit. The cluster',
+    'in 2.5 s, but not in the commit. The cluster was too slow: the reason',
   ],
   [missed, [asked('refused')], 'cluster', 'the precommit was refused by the cluster: the reason'],
   [missed, [asked('given-up', { step: 'prevote' })], 'cluster', 'the prevote was not signed in time: the reason'],

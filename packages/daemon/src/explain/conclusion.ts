@@ -212,7 +212,10 @@ function keptWaiting(asked: readonly Request[], block: BlockReport): Conclusion 
     const ms = tookMs(end, waits.filter(isSame));
     if (ms <= LATE_MS || !explainsMiss(end, ms, asked, block)) continue;
     if (signed === undefined) return notSigned(vote, asked);
-    return { fault: 'cluster', text: `not in the commit: the cluster took ${duration(ms)} for the ${wait.step}` };
+    return {
+      fault: 'cluster',
+      text: `not in the commit: the cluster took ${duration(ms)} for the ${wait.step}${whyGivenUp(vote)}`,
+    };
   }
   return undefined;
 }
@@ -237,7 +240,7 @@ function whyUnasked(isWhole: boolean): string {
 function lostAfterSigning(signed: Request, asked: readonly Request[], { lastPrecommitAt }: BlockReport): Conclusion {
   const ms = tookMs(signed, asked);
   const what = `signed${isForNil(signed) ? ' for nil' : ''} in ${duration(ms)}, but not in the commit`;
-  if (ms > LATE_MS) return { fault: 'cluster', text: `${what}. The cluster was too slow` };
+  if (ms > LATE_MS) return { fault: 'cluster', text: `${what}. The cluster was too slow${whyGivenUp(asked)}` };
   const askedAfterMs = lastPrecommitAt === undefined ? 0 : Date.parse(signed.at) - ms - Date.parse(lastPrecommitAt);
   const why =
     askedAfterMs > 0
@@ -262,13 +265,19 @@ function notSigned(vote: readonly Request[], all: readonly Request[]): Conclusio
   const what = `not in the commit: the ${asked[0]?.step} was`;
   if (refused !== undefined && waits.length === 0)
     return { fault: 'cluster', text: `${what} refused by the cluster: ${refused.reason}` };
-  const reasons = reasonsOf(waits.filter(({ kind }) => kind === 'given-up'));
-  if (reasons !== '') return { fault: 'cluster', text: `${what} not signed in time: ${reasons}` };
+  const reasons = whyGivenUp(waits);
+  if (reasons !== '') return { fault: 'cluster', text: `${what} not signed in time${reasons}` };
   const ms = Math.max(...asked.map((each) => each.ms));
   return {
     fault: ms > LATE_MS ? 'cluster' : 'node',
     text: `${what} not signed when the node left, after ${duration(ms)}`,
   };
+}
+
+/** To end a sentence with. A sick disk shows only in the later ones of several reasons. */
+function whyGivenUp(asked: readonly Request[]): string {
+  const reasons = reasonsOf(asked.filter(({ kind }) => kind === 'given-up'));
+  return reasons === '' ? '' : `: ${reasons}`;
 }
 
 /** From the first request for this vote to its signature. */

@@ -211,11 +211,9 @@ function causeOf(seen: readonly Seen[], fromMs: number, toMs: number): string {
   ].join('');
 }
 
-/** Each reason once, in the order of the requests. */
+/** Each clause once, in the order of the requests. Several cosigners give reasons that mostly agree. */
 export function reasonsOf(asked: readonly RequestEvent[]): string {
-  const all = [...new Set(asked.flatMap(reasonOf))];
-  // Drop a reason that is only the beginning of a longer one.
-  return all.filter((each) => !all.some((other) => other !== each && other.startsWith(each))).join('; ');
+  return [...new Set(asked.flatMap(reasonOf).flatMap((reason) => reason.split('; ')))].join('; ');
 }
 
 /** Returns the reason why a request got no signature. */
