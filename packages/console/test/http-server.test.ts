@@ -132,7 +132,8 @@ describe('http server', () => {
     ];
     const counts = { signed: 0, nil: 0, missed: 0, outside: 0 };
     const onChain = { active: null, height: null, blocks: '', missedInARow: 0, counts, endpoints: [] };
-    const status = sampleStatus({ chains: sampleStatus().chains.map((chain) => ({ ...chain, onChain })) });
+    const proposals = { asked: 0, signed: 0, committed: 0 };
+    const status = sampleStatus({ chains: sampleStatus().chains.map((chain) => ({ ...chain, onChain, proposals })) });
     const first = await metrics.render(status);
     expect(first.split('\n')).toEqual(expect.arrayContaining(zeros('my-chain-1', 'gamma')));
     for (const [, name] of first.matchAll(/^# TYPE (\S+) counter$/gm))

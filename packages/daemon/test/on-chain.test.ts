@@ -53,9 +53,9 @@ describe('a silence', () => {
     const said = () => JSON.stringify(NAMES.map((name) => judged(cluster.status(name)).findings));
     expect(said()).toMatch(/PAUSED.*was refused/);
     cluster.pauses.clear();
-    expect(said()).not.toMatch(/paused|refused/i);
+    expect(said()).not.toMatch(/paused|(?<!requests-)refused/i);
     await cluster.pass(6);
-    expect(said()).not.toMatch(/paused|refused/i);
+    expect(said()).not.toMatch(/paused|(?<!requests-)refused/i);
     expect(cluster.causes()).toEqual(NAMES.map(() => 'not-asked'));
   });
 
