@@ -59,6 +59,27 @@ const INCIDENTS = [
   ['blocks that many others missed do not page', [{ blocks: `${'M'.repeat(80)}s`, seconds: 600 }], [], 'WillHurt'],
   ['after unjailing the miss rate starts afresh', [{ blocks: 'sm' }, outside('jailed')], ['Jailed']],
   ['new misses after unjailing count', [outside('jailed'), { blocks: 'ssm', seconds: 480 }], ['Jailed', 'MissRate']],
+  ...['standby', 'operator'].map((cause) => [
+    `blocks missed during a move or a pause do not count towards the miss rate: ${cause}`,
+    [
+      { blocks: 'mmms', pause: { cause, text: '' }, seconds: 480 },
+      // Enough for the finding, and too few for the alert.
+      { blocks: 'ssssssssm', seconds: 480 },
+    ],
+    [],
+  ]),
+  [
+    'refused raw bytes warn',
+    [{ refusals: { open: [{ kind: 'raw-bytes', firstAgeMs: 60_000, lastAgeMs: 0 }], signed: [] } }],
+    [],
+    'RequestsRefused',
+  ],
+  [
+    'lost proposals warn',
+    [{ proposals: { asked: 3, signed: 3, committed: 0, lost: ['1', '2', '3'] } }],
+    [],
+    'ProposalsLost',
+  ],
   ['too little stake only warns', [outside('inactive')], [], 'NotInActiveSet'],
   ['leaving the set for a reason that is not known pages', [outside('unknown')], ['NoVotes not-asked']],
 ];
@@ -105,6 +126,8 @@ function play(phases) {
         mark: { ...base.mark, height: BigInt(signed) },
         nodes: [{ ...base.nodes[0], connected: cause !== 'no-node' }],
         pause: phase.pause,
+        refusals: phase.refusals,
+        proposals: phase.proposals,
         silence: isSilent ? { chainId: base.chainId, cause, sinceMs: 1000 * signedAt, text: '' } : undefined,
         validator: phase.validator === null ? undefined : { ...ACTIVE, height, ...phase.validator },
         onChain: {
