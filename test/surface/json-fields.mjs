@@ -3,7 +3,7 @@
 
 import { join } from 'node:path';
 import { SyntaxKind } from 'typescript/unstable/ast';
-import { SymbolFlags, TypeFlags } from 'typescript/unstable/sync';
+import { TypeFlags } from 'typescript/unstable/sync';
 import { alternativesOf, hasMembers } from './types.mjs';
 
 /**
@@ -82,10 +82,10 @@ function readFunction({ checker }, body) {
   if (body.kind === SyntaxKind.FunctionDeclaration && body.getText().includes("output === 'json'"))
     printed.push(...calls.filter(([callee]) => callee.getText() === 'JSON.stringify').map(([, value]) => value));
   const callees = calls.map(([callee]) => callee).filter((callee) => callee.kind === SyntaxKind.Identifier);
+  // By its type, a function is also found behind `onDemand`.
   const declarations = checker
-    .getSymbolAtLocation(callees)
-    .filter((symbol) => symbol !== undefined)
-    .flatMap((symbol) => (symbol.flags & SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol).declarations)
+    .getTypeAtLocation(callees)
+    .flatMap((type) => type?.getSymbol()?.declarations ?? [])
     .filter(({ kind, path }) => kind === SyntaxKind.FunctionDeclaration && !path.endsWith('.d.ts'));
   return { answers: checker.getTypeAtLocation(printed), calls: declarations.map((each) => each.resolve()) };
 }

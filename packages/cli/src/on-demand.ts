@@ -2,7 +2,9 @@
 
 type OnDemand<Module> = {
   readonly [Name in keyof Module]: Module[Name] extends (...args: infer Args) => infer Result
-    ? (...args: Args) => Promise<Awaited<Result>>
+    ? Result extends Promise<unknown>
+      ? Module[Name]
+      : (...args: Args) => Promise<Result>
     : never;
 };
 

@@ -13,7 +13,11 @@ const IN_CHECKOUT = 'packages/cli/';
 /** Characters of a release's commit that are shown, as git does in a repository of this size. */
 const SHOWN = 7;
 
-export function version(flags: { readonly long: boolean }, options: GlobalOptions, context: CommandContext): void {
+export async function version(
+  flags: { readonly long: boolean },
+  options: GlobalOptions,
+  context: CommandContext,
+): Promise<void> {
   const short = { version: VERSION, commit: commit() ?? null, node: process.version };
   const text = `${short.version} (commit ${short.commit ?? 'unknown'}, Node ${short.node})`;
   if (!flags.long) {
