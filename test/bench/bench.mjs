@@ -18,6 +18,7 @@ import { markdown } from './table.mjs';
 
 /** By name: a file in `rows/`, and its function. */
 const MEASUREMENTS = {
+  starts: { file: 'starts', run: 'starts' },
   '32-chains': { file: 'some-chains', run: 'chains32', hasHorcrux: true },
   '3-of-5': { file: 'some-chains', run: 'fiveCosigners' },
   '256-chains': { file: 'full-cluster', run: 'fullCluster' },
