@@ -33,7 +33,7 @@ try {
 async function becomeTheCommand() {
   excuseWhenPrinted(process.stdout);
   process.argv.splice(2, flags.length, 'demo', ...flags.filter((flag) => flag !== '--no-build'));
-  await import('../../packages/cli/dist/bin.js');
+  await import('../../packages/cli/dist/linked/bin.cjs');
 }
 
 async function playOnChain() {

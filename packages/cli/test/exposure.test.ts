@@ -16,7 +16,7 @@ const folder = await mkdtemp(join(tmpdir(), 'quorumsign-exposure-'));
 afterAll(() => rm(folder, { recursive: true }));
 
 /** The program that the launcher starts. */
-const BUILT = fileURLToPath(new URL('../dist/bin.js', import.meta.url));
+const BUILT = fileURLToPath(new URL('../dist/linked/bin.cjs', import.meta.url));
 /** The bit of SIGUSR1 in the masks of proc(5). */
 const SIGUSR1_BIT = 1n << 9n;
 /** Starts the launcher in a process that got SIGUSR1 before, and whose debugger is open. */

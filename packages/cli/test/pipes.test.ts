@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 
-const BIN = fileURLToPath(new URL('../dist/bin.js', import.meta.url));
+const BIN = fileURLToPath(new URL('../dist/linked/bin.cjs', import.meta.url));
 /** The pipe is full before the command writes. */
 const FILL = 'head -c 65536 /dev/zero';
 

@@ -47,6 +47,9 @@ afterAll(async () => {
 
 const chainId = 'my-chain/1';
 
+/** ext4 flushes a file that was truncated and written again, which takes longer than all else here. */
+const IN_PLACE = { flag: 'r+' };
+
 describe('a share file', () => {
   for (const passphrase of ['correct horse', undefined]) {
     const kind = passphrase === undefined ? 'in the clear' : 'encrypted';
@@ -101,7 +104,7 @@ describe('a share file', () => {
       // The work factor is a number in the header. Some flips there would cause hours of work,
       // which is not what this tests.
       if (bit >> 3 < good.indexOf('\n---')) continue;
-      await writeFile(file, flipped);
+      await writeFile(file, flipped, IN_PLACE);
       await expect(readShare(asked, frost)).rejects.toThrow(KeystoreError);
     }
   });
@@ -115,7 +118,7 @@ describe('a share file', () => {
     for (let bit = 0; bit < good.length * 8; bit++) {
       const flipped = Buffer.from(good);
       flipped.writeUInt8(flipped.readUInt8(bit >> 3) ^ (1 << (bit & 7)), bit >> 3);
-      await writeFile(file, flipped);
+      await writeFile(file, flipped, IN_PLACE);
       const found = await readShare({ ...options, identifier: 1, group }, frost).catch((error: unknown) => error);
       // Nothing tells a flipped bit in the version from a newer release. It is refused all the same.
       if (found instanceof NewerFormatError && /^\{"version":[359],/.test(flipped.toString())) continue;
@@ -249,7 +252,7 @@ describe('the public part', () => {
     for (let index = 0; index < good.length; index++) {
       const flipped = Buffer.from(good);
       flipped.writeUInt8(flipped.readUInt8(index) ^ (1 << (index % 8)), index);
-      await writeFile(file, flipped);
+      await writeFile(file, flipped, IN_PLACE);
       const found = await load().catch((error: unknown) => error);
       // A flipped bit in white space may give other white space.
       if (found instanceof Error) expect(found.name).toMatch(/^(Keystore|Frost)Error$/);
@@ -524,7 +527,7 @@ describeVectors('the files of CometBFT', keyVectors, (vectors) => {
     for (let bit = 0; bit < good.length * 8; bit++) {
       const flipped = Buffer.from(good);
       flipped.writeUInt8(flipped.readUInt8(bit >> 3) ^ (1 << (bit & 7)), bit >> 3);
-      await writeFile(file, flipped);
+      await writeFile(file, flipped, IN_PLACE);
       const found = await importValidatorKey(file).catch((error: unknown) => error);
       if (found instanceof KeystoreError) expect(found.message).not.toContain(secret.slice(4, 24));
       else expect(found, `bit ${bit}`).toMatchObject({ address: vectors.ed25519.address.toUpperCase() });

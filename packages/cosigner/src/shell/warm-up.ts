@@ -174,6 +174,9 @@ function linkOf(a: string, b: string): string {
   return a < b ? `${a}-${b}` : `${b}-${a}`;
 }
 
+/** Compiled code serves every cosigner of a process. */
+let isWarm = false;
+
 /** Runs the warm-up, and returns the native signature verifier that the warm-up used. */
 export function warmVerifier(
   latest: KeyShareSet | undefined,
@@ -181,6 +184,8 @@ export function warmVerifier(
   logger: Logger,
 ): ReturnType<typeof createVerifier> {
   const verify = createVerifier();
+  if (isWarm) return verify;
+  isWarm = true;
   const startedMs = performance.now();
   const { threshold, members } = latest ?? { threshold: 2, members: [1, 2, 3] };
   const votes = warmUp(frost, { threshold, members: members.length, verify, nowMs: () => performance.now() });
