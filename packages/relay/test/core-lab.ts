@@ -5,7 +5,7 @@ import { ManualClock } from '../../privval/test/fakes.js';
 import { ChainRelay } from '../src/core/chain-relay.js';
 import type { Link } from '../src/core/link.js';
 import { importKey } from '../src/shell/served-chain.js';
-import { CHAIN, honestReply } from './signer.js';
+import { CHAIN, honestReply, voteRequest } from './signer.js';
 
 export class Scripted {
   delayMs = 5;
@@ -75,10 +75,19 @@ export class Lab {
   readonly all = [this.alpha, this.beta, this.gamma];
 
   /** All are connected, and alpha is asked first. */
-  static serving(): Lab {
+  static started(): Lab {
     const lab = new Lab();
     for (const each of lab.all) each.connect();
     lab.clock.advance(100);
+    return lab;
+  }
+
+  /** It is past its first precommit, for which all are asked. */
+  static serving(): Lab {
+    const lab = Lab.started();
+    lab.ask(voteRequest());
+    lab.clock.advance(100);
+    for (const each of lab.all) each.votes = 0;
     return lab;
   }
 

@@ -152,6 +152,44 @@ describe('from one cosigner, this never reaches the node and costs no vote:', ()
   });
 });
 
+describe('an empty second extension', () => {
+  const withSecond = altered({ secondExtensionSignature: KEY.sign(new Uint8Array()) });
+  const whole = withSecond(decodeRequest(voteRequest()));
+
+  it("a cosigner cannot leave out CometBFT 2.0's second extension signature just after the relay's start", () => {
+    const lab = Lab.started();
+    lab.beta.reply = lab.gamma.reply = withSecond;
+    lab.beta.delayMs = lab.gamma.delayMs = 2 * FALLBACK_MS;
+    expect([lab.ask(voteRequest()), lab.rejected]).toEqual([whole, ['alpha']]);
+  });
+
+  it("nor after the node's upgrade, while the others dial again", () => {
+    const lab = Lab.serving();
+    lab.relay.nodeChanged('node-away');
+    lab.relay.nodeChanged('serving');
+    lab.beta.reply = withSecond;
+    for (const each of [lab.beta, lab.gamma]) each.hangUp();
+    lab.clock.setTimer(300, () => lab.beta.connect());
+    expect(lab.ask(voteRequest())).toEqual(whole);
+  });
+
+  it('for an older node, the cluster confirms once that it signs none', () => {
+    const lab = Lab.started();
+    vote(lab, 3);
+    expect([lab.votes, lab.rejected]).toEqual([[3, 1, 1], []]);
+  });
+
+  it('the only cosigner that is left serves an older node, and confirms nothing', () => {
+    const lab = Lab.started();
+    for (const each of [lab.beta, lab.gamma]) each.hangUp();
+    lab.clock.advance(PING_MS);
+    vote(lab);
+    lab.beta.reply = withSecond;
+    lab.beta.connect();
+    expect(lab.ask(voteRequest())).toEqual(whole);
+  });
+});
+
 describe('an honest reply that looks odd', () => {
   it('a vote may come back with the timestamp of another sentry', () => {
     const lab = Lab.serving();
@@ -299,7 +337,7 @@ describe('refusals', () => {
 });
 
 it('a stop waits until a chain has just committed, and no other is voting', () => {
-  const lab = Lab.serving();
+  const lab = Lab.started();
   const mayStop = () => isBetweenBlocks([lab.relay]);
   expect(mayStop()).toBe(true);
   vote(lab);

@@ -62,7 +62,7 @@ export class ChainRelay {
     this.#deps = deps;
     this.cosigners = new Cosigners(deps.clock);
     this.key = new ValidatorKey(chainId, deps.importKey);
-    this.#check = new SignatureCheck(chainId);
+    this.#check = new SignatureCheck(chainId, () => this.#canConfirm());
     this.#cancelTick = deps.clock.setTimer(PING_MS, () => this.#tick());
     this.#findKey();
   }
@@ -119,6 +119,7 @@ export class ChainRelay {
     if (this.#node === 'serving' && state !== 'serving') {
       this.#poll?.cancel();
       this.key.voted(undefined);
+      this.#check.nodeLeft();
     }
     this.#node = state;
     this.cosigners.tell(state, false);
@@ -226,6 +227,12 @@ export class ChainRelay {
       },
     });
     this.#poll.start();
+  }
+
+  /** A Byzantine leader can make the others give up and hang up. They are back soon, so they still count. */
+  #canConfirm(): boolean {
+    const { clock, witnesses } = this.#deps;
+    return this.cosigners.links.length >= witnesses() || clock.nowMs() - this.#linkEndedAtMs < PING_MS;
   }
 
   #linksChanged(): void {

@@ -15,6 +15,7 @@ type Reply<Kind> = Extract<NodeReply, { kind: Kind }>;
 const FORGED = { kind: 'wrong', problem: 'its signature does not verify' } as const;
 const REFUSAL = { kind: 'claim', claim: 'refused', isFallback: true } as const;
 const MISSING = 'an extension signature is missing';
+const EXTENSIONS_MAX = 2;
 const REASON_SHOWN = 200;
 
 export class SignatureCheck {
@@ -24,9 +25,19 @@ export class SignatureCheck {
    * for CometBFT 2.0. A request with an empty extension does not show whether the node needs them.
    */
   #extensions = 1;
+  /** Until then, one cosigner's reply with fewer than all proves nothing. */
+  #isConfirmed = false;
+  readonly #canConfirm: () => boolean;
 
-  constructor(chainId: string) {
+  /** @param canConfirm - false if too few cosigners are there. To insist would then cost an older node every block */
+  constructor(chainId: string, canConfirm: () => boolean) {
     this.#chainId = chainId;
+    this.#canConfirm = canConfirm;
+  }
+
+  /** It may come back as CometBFT 2.0. */
+  nodeLeft(): void {
+    this.#isConfirmed = false;
   }
 
   judge(request: SignRequest, reply: NodeReply, key: PublicKey): Verdict {
@@ -44,8 +55,9 @@ export class SignatureCheck {
 
   /** The node has got this answer. */
   passed(request: SignRequest, answer: NodeReply): void {
-    if (request.kind === 'sign-vote' && answer.kind === 'signed-vote' && isExtended(request))
-      this.#extensions = extensionsOf(answer);
+    if (request.kind !== 'sign-vote' || answer.kind !== 'signed-vote' || !isExtended(request)) return;
+    this.#extensions = extensionsOf(answer);
+    this.#isConfirmed ||= this.#canConfirm();
   }
 
   #vote(request: Request<'sign-vote'>, found: Reply<'signed-vote'>, key: PublicKey): Verdict {
@@ -74,7 +86,8 @@ export class SignatureCheck {
     if (extensionSignBytes === undefined) return { kind: 'good', reply };
     if (extensionSignature && !key.verifies(extensionSignBytes, extensionSignature)) return FORGED;
     if (secondExtensionSignature && !key.verifies(vote.nonRpExtension, secondExtensionSignature)) return FORGED;
-    if (count < this.#extensions) return { kind: 'claim', claim: `${count} extensions`, reply, problem: MISSING };
+    const expected = this.#isConfirmed || !this.#canConfirm() ? this.#extensions : EXTENSIONS_MAX;
+    if (count < expected) return { kind: 'claim', claim: `${count} extensions`, reply, problem: MISSING };
     return { kind: 'good', reply };
   }
 
