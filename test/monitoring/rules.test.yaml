@@ -32,6 +32,21 @@ tests:
       - { eval_time: 8m, alertname: QuorumsignCannotSign }
       - { eval_time: 8m, alertname: QuorumsignAllCosignersDown }
 
+  - name: a relay.yaml that no longer loads raises an alert
+    interval: 15s
+    input_series:
+      - { series: 'quorumsign_relay_config_valid{job="r", instance="broken"}', values: '1x4 0x36' }
+      - { series: 'quorumsign_relay_config_valid{job="r", instance="corrected"}', values: '1x4 0x8 1x28' }
+    alert_rule_test:
+      - { eval_time: 3m, alertname: QuorumsignRelayConfig }
+      - eval_time: 8m
+        alertname: QuorumsignRelayConfig
+        exp_alerts:
+          - exp_labels: { severity: warning, job: r, instance: broken }
+            exp_annotations:
+              summary: The relay at broken cannot load its relay.yaml, and may not start again. Its log says why
+              runbook: docs/operation/runbook.md#relayconfig
+
   - name: no cosigner is ready and votes are lost, beside a healthy cluster in the same job and on the same chain
     interval: 15s
     input_series:

@@ -4,12 +4,13 @@ import { createMetrics } from '@quorumsign/console';
 import { CHECKS } from '@quorumsign/daemon';
 import { describe, expect, it } from 'vitest';
 import { sampleStatus } from '../../packages/console/test/sample-status.js';
+import { metricsOf } from '../../packages/relay/src/shell/monitoring.js';
 
 const read = (path: string) => readFileSync(fileURLToPath(new URL(`../../${path}`, import.meta.url)), 'utf8');
 
 /** The names of all metrics, with those of each part of a histogram. */
-async function metricNames(): Promise<Set<string>> {
-  const text = await createMetrics().render(sampleStatus());
+async function metricNames(more = ''): Promise<Set<string>> {
+  const text = more + (await createMetrics().render(sampleStatus()));
   const types = [...text.matchAll(/^# TYPE (\S+) (\S+)$/gm)];
   return new Set(types.flatMap(([, name = '', type]) => (type === 'histogram' ? [`${name}_bucket`] : [name])));
 }
@@ -63,7 +64,7 @@ it('the chart can put its namespace into every selector of the rules', () => {
 
 describe('every metric exists that is named in', () => {
   it.each(['deploy/helm/quorumsign/rules.yaml', 'deploy/helm/quorumsign/dashboard.json'])('%s', async (path) => {
-    const known = await metricNames();
+    const known = await metricNames(metricsOf({ id: '', version: '', configError: null, chains: [] }).join(''));
     const named = [...read(path).matchAll(/\b((?:quorumsign|process)_[a-z_]+)\{/g)].map(([, name]) => name ?? '');
     expect(named.length).toBeGreaterThan(8);
     expect(named.filter((name) => !known.has(name))).toEqual([]);

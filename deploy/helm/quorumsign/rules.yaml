@@ -293,6 +293,14 @@ groups:
         annotations:
           summary: "The cosigner at {{ $labels.instance }} has no current backup: quorumsign status says what to do"
           runbook: docs/operation/runbook.md#nobackup
+      # Only where Prometheus scrapes the relays too.
+      - alert: QuorumsignRelayConfig
+        expr: group by (namespace, job, instance) (quorumsign_relay_config_valid{} == 0)
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The relay at {{ $labels.instance }} cannot load its relay.yaml, and may not start again. Its log says why"
+          runbook: docs/operation/runbook.md#relayconfig
       - alert: QuorumsignSlow
         expr: histogram_quantile(0.99, sum by (namespace, job, chain, le) (rate(quorumsign_sign_latency_seconds_bucket{}[10m]))) > 0.5
         for: 10m

@@ -60,7 +60,7 @@ export function createMonitor(status: () => RelayStatus, latencies: LatencyHisto
   });
 }
 
-function metricsOf({ id, version, configError, chains }: RelayStatus): string[] {
+export function metricsOf({ id, version, configError, chains }: RelayStatus): string[] {
   const byChain = (value: (chain: ChainStatus) => Sample[1]): Sample[] =>
     chains.map((each) => [{ chain: each.chainId }, value(each)]);
   const byCosigner = (value: (cosigner: CosignerStatus) => Sample[1]): Sample[] =>
