@@ -91,6 +91,20 @@ async function portInUse(story) {
   move(26670);
 }
 
+/** The script has written the file, and died before the restart that a move to one interface needs. */
+async function halfActivated(story) {
+  const { hosts, operator } = story;
+  const listen = onAlpha(story, 26670);
+  const { listen: before } = (await relayStatus(story)).chains[0];
+  const file = `/${HOME}/relay.yaml`;
+  hosts.shell('alpha', `sed -i 's/${before.replace(/[[\].]/g, '\\$&')}/${listen}/' ${file}`);
+  await until('the reload to fail', async () => (await relayStatus(story)).configError !== null);
+  operator.edit(({ relays }) => Object.assign(relays[0].chains[0], { listen }));
+  match(await operator.apply(), /restart the relay/);
+  equal((await relayStatus(story)).chains[0].listen, listen);
+  await untilVoting(story);
+}
+
 async function upgrade(story) {
   const { hosts, operator, state } = story;
   const cosigner = () => `${pidOf(story, 'quorumsign')} ${hosts.shell('alpha', 'readlink /opt/quorumsign')}`;
@@ -118,6 +132,7 @@ export const RELAY_ROWS = [
   { what: 'relay: a new member', play: replace, goal: [1, 1] },
   { what: 'relay: a port in use is taken back', play: portInUse },
   // Whether its start fits between two blocks depends on the load of the machine.
+  { what: 'relay: an activation that died halfway', play: halfActivated, mayMiss: true },
   { what: 'relay: a higher release', play: upgrade, goal: [1, 1], mayMiss: true },
   { what: 'relay: a new identity', play: newIdentity, goal: [1, 0], mayMiss: true },
 ];

@@ -28,6 +28,7 @@ const RUNNING = {
   linked: RELEASE,
   ports: [26670],
   isStale: false,
+  hasOtherFile: false,
 };
 const serving = (more: object) => ({ ...ENTRY, chains: [{ ...SERVED, ...more }] });
 const dialling = (name: string, ...nodes: { address: string }[]) => listing(name, { chainId: 'main-1', nodes });

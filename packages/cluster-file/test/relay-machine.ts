@@ -10,6 +10,7 @@ import type { Call } from './lab.js';
 export class RelayMachine {
   readonly files: RelayFiles;
   relay: Relay | undefined;
+  #loaded = '';
   readonly #releases = new Set<string>();
 
   constructor(home: string) {
@@ -29,7 +30,7 @@ export class RelayMachine {
       const { version = '', chains = [], id: used = id } = this.relay?.status() ?? {};
       const ports = chains.map(({ listen }) => Number(listen.split(':')[1]));
       const config = existsSync(files.config) ? readFileSync(files.config, 'base64') : '';
-      return json({ id, running: version, linked: version, ports, stale: used !== id, config });
+      return json({ id, running: version, linked: version, ports, stale: used !== id, config, loaded: this.#loaded });
     }
     if (what === 'relay-install') {
       this.#releases.add(release);
@@ -43,6 +44,7 @@ export class RelayMachine {
       this.relay = new Relay(identity, { clock: systemClock, logger: silentLogger, version: release });
     }
     await this.relay?.apply(config);
+    this.#loaded = readFileSync(files.config, 'base64');
     return json({});
   }
 }

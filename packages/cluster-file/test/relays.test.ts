@@ -87,6 +87,27 @@ it('a second run does nothing', async () => {
   expect(lab.calls.filter(changes)).toEqual([]);
 });
 
+it('an activation that dies halfway is done again by the next apply', async () => {
+  const moved = { ...served, node: `tcp://127.0.0.1:${await freePort()}` };
+  entry.chains = [moved];
+  lab.between = async (call, pass) => {
+    if (call.what !== 'relay-activate') return await pass();
+    writeFileSync(machine.files.config, call.stdin);
+    return GONE;
+  };
+  expect(await lab.apply()).toMatchObject({ away: [{ name: 'sentry' }] });
+  lab.between = (_call, pass) => pass();
+  [served, sent.length] = [moved, 0];
+  expect(await lab.apply()).toMatchObject({ ...DONE, steps: [{ kind: 'relay-settings' }] });
+  await expectServed();
+});
+
+it('a damaged relay.yaml is restored, also with the cosigners that this run does not reach', async () => {
+  writeFileSync(machine.files.config, 'threshold: [');
+  expect(planText(await lab.apply({ only: ['sentry', 'beta'] }))).toContain('restore its relay.yaml');
+  expect(parse(readFileSync(machine.files.config, 'utf8')).cosigners).toHaveLength(3);
+});
+
 it('a replaced member is admitted and the old one dropped', async () => {
   lab.file.cosigners[2] = { ...(await lab.entry('delta')), replaces: 'gamma' };
   const admitted: string[][] = [];
@@ -116,10 +137,29 @@ it('an away relay keeps its pin', async () => {
   expect([await lab.apply({ only: names() }), logins()]).toMatchObject([{ ...DONE, steps: [] }, []]);
 });
 
+it('apply does not replace members until a relay that is away knows too few of them', async () => {
+  const zeta = await lab.entry('zeta');
+  const replacing = (old: string) => ({
+    cosigners: lab.file.cosigners.map((each) => (each.name === old ? { ...zeta, replaces: old } : each)),
+  });
+  const expectPlanned = async (file: Parameters<Lab['plan']>[0]) =>
+    expect(planText(await lab.plan(file))).toContain('add zeta');
+  await expectPlanned(replacing('beta'));
+  // The relay does not know the new home of delta.
+  lab.between = async (call, pass) => (call.machine === 'sentry' ? GONE : await pass());
+  expect((await lab.plan(replacing('beta'))).refusals).toEqual([
+    expect.stringMatching(/relay sentry. Without beta it is known to admit 1 .* needs 2/),
+  ]);
+  await expectPlanned(replacing('delta'));
+  const chains = lab.file.chains.map((chain) => ({ ...chain, nodes: [{ address: served.node }] }));
+  await expectPlanned({ ...replacing('beta'), chains, relays: undefined, remove: { relays: ['sentry'] } });
+  await lab.cluster.stopOne('beta');
+  await vi.waitFor(() => expectPlanned(replacing('beta')), PATIENCE);
+});
+
 it('a step that fails on the relay keeps no cosigner from its own, and a later run catches it up', async () => {
   lab.between = async (call, pass) =>
     call.what === 'relay-activate' ? { code: 1, stdout: '', stderr: 'disk full' } : await pass();
-  await lab.cluster.stopOne('beta');
   expect(await lab.apply()).toMatchObject({ later: ['sentry: disk full'] });
   expect(lab.told).toMatch(/beta +start the service/);
   lab.between = (_call, pass) => pass();

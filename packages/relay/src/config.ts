@@ -5,6 +5,13 @@ import { type HostPort, parseHostPort } from '@quorumsign/runtime/internal';
 import { CHAIN_ID_BYTES_MAX } from '@quorumsign/sign-state';
 import { z } from 'zod';
 
+export { witnessesOf } from './core/cosigners.js';
+
+/** The systemd service keeps a copy of the settings in effect. `cluster apply` plans from it. */
+export const SERVICE_FILES = {
+  config: '/var/lib/quorumsign-relay/relay.yaml',
+  loaded: '/run/quorumsign-relay/relay.loaded.yaml',
+} as const;
 /** During a change of the members, the file lists the old and the new ones: twice the largest cluster. */
 export const COSIGNERS_MAX = 30;
 const CHAINS_MAX = 256;

@@ -22,7 +22,7 @@ const until = (holds: () => unknown) => vi.waitUntil(holds, { timeout: 60_000, i
 /** Alpha and beta are connected. Gamma is listed too. */
 async function running() {
   const home = mkdtempSync(join(tmpdir(), 'quorumsign-relay-'));
-  const files = relayFiles({}, () => home);
+  const files = { ...relayFiles({}, () => home), loaded: join(home, 'relay.loaded.yaml') };
   const id = await ensureIdentity(files.identity);
   const node = new TestNode(
     { listen: 'tcp://127.0.0.1:0', chainId: CHAIN, extensionsEnabled: true },
@@ -79,7 +79,7 @@ async function running() {
   const get = (path: string) => fetch(`http://${http}${path}`);
   const status = async (): Promise<RelayStatus> => JSON.parse(await (await get('/status')).text());
   const linesWith = (text: string) => logger.lines.filter((line) => JSON.stringify(line).includes(text));
-  return { node, chain, port, alpha, beta, ended, write, signal, dial, vote, get, status, linesWith };
+  return { home, node, chain, port, alpha, beta, ended, write, signal, dial, vote, get, status, linesWith };
 }
 
 describe('this gets one clear log line and costs no vote:', () => {
@@ -141,7 +141,9 @@ it('a reload changes whom it admits without dropping the others', async () => {
 });
 
 it('a bad file or a port in use keeps the old settings, and a hangup tries again', async () => {
-  const { chain, write, signal, status, vote } = await running();
+  const { home, chain, write, signal, status, vote, get } = await running();
+  const read = (name: string) => readFileSync(join(home, name), 'utf8');
+  const before = read('relay.yaml');
   write({ threshold: 9 });
   await until(async () => (await status()).configError?.includes('threshold'));
   const listen = `127.0.0.1:${await freePort()}`;
@@ -149,10 +151,13 @@ it('a bad file or a port in use keeps the old settings, and a hangup tries again
   await other.start();
   write({ chains: [chain, { chainId: 'two', listen, node: `tcp://127.0.0.1:${await freePort()}` }] });
   await until(async () => (await status()).configError?.includes('LISTEN_FAILED'));
+  expect(read('relay.loaded.yaml')).toBe(before);
+  expect(await (await get('/metrics')).text()).toContain('\nquorumsign_relay_config_valid 0\n');
   await vote();
   await other.stop();
   signal('hangup');
   await until(async () => (await status()).configError === null);
+  expect(read('relay.loaded.yaml')).toBe(read('relay.yaml'));
   expect((await status()).chains.map(({ state }) => state)).toEqual(['serving', 'waiting']);
   await vote();
 });

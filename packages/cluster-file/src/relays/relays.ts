@@ -23,13 +23,15 @@ const HEAD =
   "# Written by quorumsign cluster apply. Edit the cluster's file, because the next run undoes changes here.";
 const id = z.string().regex(/^[0-9a-f]{40}$/);
 const release = z.string().regex(/^[\w.-]{0,100}$/);
+const base64 = z.string().max(512 * 1024);
 const answerSchema = z.object({
   id: id.or(z.literal('')),
   running: release,
   linked: release,
   ports: z.array(z.int()).max(1000),
   stale: z.boolean(),
-  config: z.string().max(512 * 1024),
+  config: base64,
+  loaded: base64,
 });
 
 interface RelayMachine {
@@ -117,14 +119,21 @@ export class Relays {
     const { entry, host } = machine;
     const wanted = releaseOf(this.#session.wanted, entry)?.name ?? 'quorumsign-relay';
     const probe = host.parse(probeSchema, await host.script('probe', [wanted, 'fitness', '']));
-    const { stale: isStale, ...answer } = host.parse(answerSchema, await this.#script(machine, 'relay-probe', []));
+    const {
+      stale: isStale,
+      loaded,
+      ...answer
+    } = host.parse(answerSchema, await this.#script(machine, 'relay-probe', []));
+    // To remove relay.yaml is how an operator gives a relay to another cluster.
+    const inEffect = (answer.config && loaded) || answer.config;
     machine.seen = {
       ...answer,
       entry,
       probe,
       isStale,
       id: answer.id || undefined,
-      config: decodeConfig(answer.config),
+      config: decodeConfig(inEffect),
+      hasOtherFile: inEffect !== answer.config,
     };
   }
 
@@ -154,9 +163,9 @@ function fail(machine: RelayMachine, error: unknown): void {
   machine.failure = { name, reason, isAway };
 }
 
-function decodeConfig(base64: string): RelayConfig | undefined {
+function decodeConfig(encoded: string): RelayConfig | undefined {
   try {
-    return relayConfigSchema.parse(parse(Buffer.from(base64, 'base64').toString(), { logLevel: 'error' }));
+    return relayConfigSchema.parse(parse(Buffer.from(encoded, 'base64').toString(), { logLevel: 'error' }));
   } catch {
     return undefined; // It is written anew.
   }

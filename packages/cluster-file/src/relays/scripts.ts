@@ -3,15 +3,18 @@
  * wanted release, or is empty. Only the relay's user touches its home, so no link in there can mislead root.
  */
 
+import { SERVICE_FILES } from '@quorumsign/relay/config';
 import { installScript } from '../machines/scripts.js';
 
 const SERVICE = 'quorumsign-relay';
 const HOME = `/var/lib/${SERVICE}`;
-const CONFIG = `${HOME}/relay.yaml`;
+const CONFIG = SERVICE_FILES.config;
 const LINK = `/opt/${SERVICE}`;
 const UNIT = `/etc/systemd/system/${SERVICE}.service`;
 /** The unit writes it at each start. */
 const IDENTITY_SUM = `/run/${SERVICE}/identity.sum`;
+/** It is missing while no relay runs, and with an operator's own unit that has no RuntimeDirectory. */
+const LOADED = SERVICE_FILES.loaded;
 /** For a start or a reload. Two of them, and two stops, fit into the time that a command has. */
 const LISTEN_SECONDS_MAX = 20;
 
@@ -37,9 +40,9 @@ export const RELAY_SCRIPTS = {
     id= stale=false
     if [ -d "$release" ] && own test -e ${HOME}/identity 2>/dev/null; then id=$(relay id); fi
     [ ! -s ${IDENTITY_SUM} ] || own sha256sum -c ${IDENTITY_SUM} >/dev/null 2>&1 || stale=true
-    printf '{"id":"%s","running":"%s","linked":"%s","ports":[%s],"stale":%s,"config":"%s"}' \\
+    printf '{"id":"%s","running":"%s","linked":"%s","ports":[%s],"stale":%s,"config":"%s","loaded":"%s"}' \\
       "$id" "$(readlink "$(main)/exe" | cut -d/ -f3)" "\${linked##*/}" "$(ports)" $stale \\
-      "$(own cat ${CONFIG} 2>/dev/null | base64 -w0)"`,
+      "$(own cat ${CONFIG} 2>/dev/null | base64 -w0)" "$(own cat ${LOADED} 2>/dev/null | base64 -w0)"`,
 
   /** The archive is the input. Nothing that runs is touched. */
   'relay-install': `(${installScript(SERVICE, HOME)}
@@ -48,7 +51,8 @@ export const RELAY_SCRIPTS = {
 
   /**
    * relay.yaml is the input, $2 is reload or restart, and $3 has the ports. The node has no other signer, so
-   * the script itself goes back if the relay does not listen, also when the run was killed meanwhile.
+   * the script itself goes back if the relay does not listen, also when the run was killed meanwhile. It goes
+   * back to what the relay had loaded, because the file may be that of an activation that died halfway.
    */
   'relay-activate': `${SHARED}
     use() {
@@ -65,14 +69,15 @@ export const RELAY_SCRIPTS = {
     own tee "$new" >/dev/null
     relay check --config "$new" >/dev/null
     own sync "$new"
-    [ ! -e ${CONFIG} ] || own cp ${CONFIG} "$new.old"
+    own cp ${LOADED} "$new.old" 2>/dev/null || [ ! -e ${CONFIG} ] || own cp ${CONFIG} "$new.old"
     own mv "$new" ${CONFIG}
     [ "$2" = reload ] || use "$release"
     if systemctl "$2" ${SERVICE}; then
       end=$(($(date +%s) + ${LISTEN_SECONDS_MAX}))
       while [ "$(date +%s)" -lt $end ] && ! systemctl -q is-failed ${SERVICE}; do
         sleep 1
-        [ "$(ports)" != "$3" ] || exit 0
+        [ "$(ports)" = "$3" ] || continue
+        if [ ! -e ${LOADED} ] || own cmp -s ${LOADED} ${CONFIG}; then exit 0; fi
       done
     fi
     left='It runs as before'

@@ -1,13 +1,13 @@
-/** The two files of a relay. The identity is an Ed25519 seed in hex, like a cosigner's node identity. */
+/** The files of a relay. The identity is an Ed25519 seed in hex, like a cosigner's node identity. */
 
 import { randomBytes, randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { link, mkdir, open, rm, writeFile } from 'node:fs/promises';
+import { link, mkdir, open, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { KEY_BYTES, secretConnectionIdOf } from '@quorumsign/privval/socket/internal';
 import { assertKnownVersion, readInput, versionKey, versionLine } from '@quorumsign/runtime';
 import { parse } from 'yaml';
-import { type RelayConfig, relayConfigSchema } from '../config.js';
+import { type RelayConfig, relayConfigSchema, SERVICE_FILES } from '../config.js';
 import { RelayError, reasonOf } from '../errors.js';
 
 const FILE_BYTES_MAX = 256 * 1024;
@@ -15,6 +15,13 @@ const FILE_BYTES_MAX = 256 * 1024;
 export interface RelayFiles {
   readonly config: string;
   readonly identity: string;
+  /** Gets a copy of the settings in effect. */
+  readonly loaded?: string | undefined;
+}
+
+interface ConfigFile {
+  readonly config: RelayConfig;
+  readonly text: string;
 }
 
 export interface Identity {
@@ -23,20 +30,28 @@ export interface Identity {
 }
 
 /** @param home - is asked only if a path is not given */
-export function relayFiles(given: { [Name in keyof RelayFiles]?: string | undefined }, home: () => string): RelayFiles {
-  return { config: given.config ?? join(home(), 'relay.yaml'), identity: given.identity ?? join(home(), 'identity') };
+export function relayFiles(
+  given: { [Name in 'config' | 'identity']?: string | undefined },
+  home: () => string,
+): RelayFiles {
+  const config = given.config ?? join(home(), 'relay.yaml');
+  const isService = config === SERVICE_FILES.config && existsSync(dirname(SERVICE_FILES.loaded));
+  const loaded = isService ? SERVICE_FILES.loaded : undefined;
+  return { config, loaded, identity: given.identity ?? join(home(), 'identity') };
 }
 
 /** @throws RelayError `RELAY_CONFIG`, `RELAY_IDENTITY` */
-export async function loadFiles(files: RelayFiles): Promise<Identity & { readonly config: RelayConfig }> {
-  return { config: await loadConfig(files.config), ...(await loadIdentity(files.identity)) };
+export async function loadFiles(files: RelayFiles): Promise<Identity & ConfigFile> {
+  return { ...(await loadConfig(files.config)), ...(await loadIdentity(files.identity)) };
 }
 
 /** @throws RelayError `RELAY_CONFIG` */
-export async function loadConfig(file: string): Promise<RelayConfig> {
+export async function loadConfig(file: string): Promise<ConfigFile> {
+  let text: string;
   let document: unknown;
   try {
-    document = parse(await readText(file), { logLevel: 'error' });
+    text = await readText(file);
+    document = parse(text, { logLevel: 'error' });
     assertKnownVersion('configuration', versionKey(document), 'it');
   } catch (cause) {
     throw new RelayError('RELAY_CONFIG', `${file}: ${reasonOf(cause).split(':\n')[0]}. See docs/nodes/relay.md`, {
@@ -44,9 +59,20 @@ export async function loadConfig(file: string): Promise<RelayConfig> {
     });
   }
   const parsed = relayConfigSchema.safeParse(document);
-  if (parsed.success) return parsed.data;
+  if (parsed.success) return { config: parsed.data, text };
   const problems = parsed.error.issues.map(({ path, message }) => `${path.join('.') || 'the file'}: ${message}`);
   throw new RelayError('RELAY_CONFIG', `${file}: ${problems.join('; ')}`);
+}
+
+/** A copy that cannot be renewed is removed, because it would name settings that are no longer in effect. */
+export async function storeLoaded(file: string, text: string): Promise<void> {
+  try {
+    await writeFile(`${file}.new`, text, { mode: 0o600 });
+    await rename(`${file}.new`, file);
+  } catch (error) {
+    await rm(file, { force: true });
+    throw error;
+  }
 }
 
 /** Makes the identity unless there is one. @returns its id @throws RelayError `RELAY_IDENTITY` */

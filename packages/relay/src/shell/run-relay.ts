@@ -2,9 +2,9 @@
 
 import { unwatchFile, watchFile } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { systemClock } from '@quorumsign/runtime';
-import { RelayError } from '../errors.js';
-import { loadConfig, loadFiles, type RelayFiles } from './files.js';
+import { type Logger, systemClock } from '@quorumsign/runtime';
+import { RelayError, reasonOf } from '../errors.js';
+import { loadConfig, loadFiles, type RelayFiles, storeLoaded } from './files.js';
 import { Relay, type RelayDeps } from './relay.js';
 import { startWatchdog } from './watchdog.js';
 
@@ -30,7 +30,7 @@ export async function runRelay(files: RelayFiles, deps: RunDeps): Promise<void> 
   // Reloads take turns, and the first waits for the start. A failed start is thrown below.
   let turn: Promise<Relay | undefined> = started.catch(() => undefined);
   const reloadSoon = (): void => {
-    turn = turn.then((relay) => relay && reload(relay, files.config, deps));
+    turn = turn.then((relay) => relay && reload(relay, files, deps));
   };
   const ignoreHangup = deps.onHangup(reloadSoon);
   watchFile(files.config, { interval: WATCH_MS }, reloadSoon);
@@ -51,16 +51,18 @@ export async function runRelay(files: RelayFiles, deps: RunDeps): Promise<void> 
 }
 
 async function start(files: RelayFiles, { logger, version }: RunDeps): Promise<Relay> {
-  const { config, ...identity } = await loadFiles(files);
+  const { config, text, ...identity } = await loadFiles(files);
   const relay = new Relay(identity, { clock: systemClock, logger, version });
   await relay.apply(config);
+  await recordLoaded(files, text, logger);
   return relay;
 }
 
-async function reload(relay: Relay, file: string, { logger }: RunDeps): Promise<Relay> {
+async function reload(relay: Relay, files: RelayFiles, { logger }: RunDeps): Promise<Relay> {
   try {
-    const config = await loadConfig(file);
+    const { config, text } = await loadConfig(files.config);
     await relay.apply(config);
+    await recordLoaded(files, text, logger);
     relay.configError = null;
     logger.info({ cosigners: config.cosigners.map(({ name }) => name), chains: config.chains.length }, 'reloaded');
   } catch (error) {
@@ -69,4 +71,11 @@ async function reload(relay: Relay, file: string, { logger }: RunDeps): Promise<
     logger.error({ reason: error.message }, 'not reloaded: the old settings stay');
   }
   return relay;
+}
+
+async function recordLoaded({ loaded }: RelayFiles, text: string, logger: Logger): Promise<void> {
+  if (loaded === undefined) return;
+  await storeLoaded(loaded, text).catch((error: unknown) =>
+    logger.warn({ reason: reasonOf(error) }, 'cannot record the settings in effect: cluster apply goes by relay.yaml'),
+  );
 }

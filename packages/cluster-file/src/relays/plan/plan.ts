@@ -13,6 +13,7 @@ import { isSame } from '../../plan/settings.js';
 import type { Plan, PlanOptions, Seen, Step } from '../../plan/types.js';
 import { changeText, configNow, needsRestart } from './config.js';
 import { FUTURE_ID, portsOf } from './entry.js';
+import { memberProblems } from './members.js';
 import { pinOf, relayOf } from './nodes.js';
 import { FIRST_RELEASE, fileProblems, isOlder, machineProblems, nodesOf } from './problems.js';
 import type { SeenRelay, Situation } from './types.js';
@@ -31,7 +32,9 @@ export function planWithRelays(situation: Situation, options: PlanOptions): Plan
   };
   const base = plan(wanted, observed, options);
   const away = [...base.away, ...relays.failed.flatMap(({ isAway, ...rest }) => (isAway ? rest : []))];
-  const refusals = [...new Set([...base.refusals, ...fileProblems(situation)])];
+  const refusals = [
+    ...new Set([...base.refusals, ...fileProblems(situation), ...memberProblems(situation, fit, base.steps)]),
+  ];
   if (refusals.length > 0) return { steps: [], refusals, away, later: [], notes: [] };
   const later = [
     ...base.later,
@@ -72,7 +75,7 @@ function withStepsOf(situation: Situation, relay: SeenRelay, others: Pick<Plan, 
     steps.push({ kind: 'relay-install', name, text: `install ${release.name} for the relay` });
   let written = relay.config;
   let isUp = relay.id !== undefined && !relay.isStale && relay.ports.length > 0;
-  let { running } = relay;
+  let { running, hasOtherFile } = relay;
   const reach = (config: RelayConfig): void => {
     if (config.cosigners.length < config.threshold) return;
     const change = changeText(written, config);
@@ -81,8 +84,9 @@ function withStepsOf(situation: Situation, relay: SeenRelay, others: Pick<Plan, 
       const text = `${change}\n${relay.ports.length > 0 ? 'restart' : 'start'} the relay`.trim();
       steps.push({ kind: 'relay-start', name, text, config });
       running = release?.name ?? running;
-    } else if (change !== '') steps.push({ kind: 'relay-settings', name, text: change, config });
-    [written, isUp] = [config, true];
+    } else if (change !== '' || hasOtherFile)
+      steps.push({ kind: 'relay-settings', name, text: change || 'restore its relay.yaml', config });
+    [written, isUp, hasOtherFile] = [config, true, false];
   };
   let config = configNow(situation, relay);
   reach(config);

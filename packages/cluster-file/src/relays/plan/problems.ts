@@ -1,4 +1,4 @@
-/** What refuses a file, and what only leaves one relay as it is. No relay's machine can refuse a run. */
+/** What refuses a file, and what only leaves one relay as it is. */
 
 import { relayConfigSchema } from '@quorumsign/relay/config';
 import { releaseOf } from '../../file/schema.js';

@@ -9,8 +9,10 @@ export interface SeenRelay {
   readonly probe: NonNullable<Seen['probe']>;
   /** Undefined until its user, a release and its identity are there. */
   readonly id: string | undefined;
-  /** Undefined if relay.yaml is missing or not valid. */
+  /** What the process has loaded, or else relay.yaml. Undefined if that is missing or not valid. */
   readonly config: RelayConfig | undefined;
+  /** relay.yaml is not what the process has loaded, so its next start would differ or fail. */
+  readonly hasOtherFile: boolean;
   /** The release of the process. Empty if none runs. */
   readonly running: string;
   /** The release of the next start. */
