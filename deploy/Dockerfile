@@ -1,11 +1,12 @@
 # The image of `npm run release`, for those who build with Docker:
-#   docker build -f deploy/Dockerfile -t quorumsign .
+#   docker build -f deploy/Dockerfile --build-arg RELEASE_FLAGS=--official-node -t quorumsign .
 # It is made from the commit that is checked out, so the context needs the folder .git.
 # This Node only builds. The image gets the one whose checksum is in deploy/release/node.json.
 FROM node:24.24.0-bookworm AS build
 WORKDIR /src
 COPY . .
-RUN npm ci --ignore-scripts --no-audit --no-fund && npm run release -- --root /image
+ARG RELEASE_FLAGS
+RUN npm ci --ignore-scripts --no-audit --no-fund && npm run release -- --root /image $RELEASE_FLAGS
 
 FROM scratch
 COPY --from=build /image /

@@ -20,15 +20,11 @@ jobs:
           persist-credentials: false
       - name: Check that the tag names the version
         run: test "$GITHUB_REF_NAME" = "v$(jq -r .version packages/cli/package.json)"
-      - name: Check that the pinned Node is the Node.js project's own build
-        run: |
-          deploy/release/pin-node.sh
-          git diff --exit-code
       - name: Test and make the release on Debian
         run: |
-          docker build --file deploy/Dockerfile --target build --tag build .
-          docker run --rm build npm run test:release
-          docker run --rm --volume "$PWD/release:/out" build npm run release -- --out /out
+          docker build --file deploy/Dockerfile --build-arg RELEASE_FLAGS=--official-node --target build --tag build .
+          docker run --rm build sh -c 'npm run build && npm run test:release'
+          docker run --rm --volume "$PWD/release:/out" build npm run release -- --official-node --out /out
       - uses: actions/upload-artifact@v6
         with:
           name: release
@@ -51,6 +47,9 @@ jobs:
           path: release
       - run: sha256sum --strict -c SHA256SUMS
         working-directory: release
+      - name: Refuse a release with a substitute for Node
+        run: |
+          jq --exit-status 'any(.metadata.properties[]; .name == "quorumsign:node" and (.value | startswith("the official build")))' release/*.cdx.json
       - name: Sign the provenance of SHA256SUMS and of every other file
         id: attest
         uses: actions/attest-build-provenance@v3

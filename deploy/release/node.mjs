@@ -1,6 +1,6 @@
-// The Node that every release ships. `node.json` has its version, and the SHA-256 of the program for
-// each platform. The bytes come from the npm packages `node-PLATFORM`, which are a third party's
-// copies. So nothing of them runs unchecked, and `pin-node.sh` holds the pin to Node's own builds.
+// The pinned Node. `node.json` has its version, and the SHA-256 of the program for each platform.
+// Tests and trial builds take a substitute: the npm packages `node-PLATFORM`, which are a third
+// party's copies. A published release never does (`official-node.mjs`).
 
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -8,8 +8,9 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSy
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 
-/** @type {{ version: string, sha256: Record<string, string> }} */
+/** @type {{ version: string, sha256: Record<string, string>, releaseKeys: string[] }} */
 export const PIN = JSON.parse(readFileSync(new URL('node.json', import.meta.url), 'utf8'));
+export const SUBSTITUTE = "a substitute from a third party's npm package, checked against no signature";
 const CACHE = join(homedir(), '.cache', 'quorumsign');
 const FETCH_MS_MAX = 300_000;
 

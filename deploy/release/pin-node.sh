@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Writes the pin in node.json and the Dockerfile from the Node.js project's own archives. It needs
-# curl and jq, and runs nothing that it fetches.
+# Writes the pin in node.json and the Dockerfile from the Node.js project's signed archives. It needs
+# Node, curl, gpgv and jq, and runs nothing that it fetches.
 #
 #   pin-node.sh           the pinned version again: `git diff` must then be empty
 #   pin-node.sh latest    the newest release of the same major version
@@ -19,11 +19,15 @@ if ! [[ $version =~ ^[0-9]+\.[0-9]+\.[0-9]+$ ]]; then
   exit 2
 fi
 
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
 pin=$(jq --arg version "$version" '.version = $version' node.json)
 for platform in $(jq -r '.sha256 | keys[]' node.json); do
-  name=node-v$version-$platform
-  sum=$(get "v$version/$name.tar.gz" | tar -xzO "$name/bin/node" | sha256sum)
-  pin=$(jq --arg platform "$platform" --arg sum "${sum%% *}" '.sha256[$platform] = $sum' <<<"$pin")
+  sum=$(node --input-type=module -e '
+    import { signedNode } from "./official-node.mjs";
+    const [platform, work, pin] = process.argv.slice(1);
+    console.log((await signedNode(platform, { work, pin: JSON.parse(pin) })).sha256);' "$platform" "$work" "$pin")
+  pin=$(jq --arg platform "$platform" --arg sum "$sum" '.sha256[$platform] = $sum' <<<"$pin")
 done
 echo "$pin" >node.json
 sed -i "s/^FROM node:[0-9.]*/FROM node:$version/" ../Dockerfile

@@ -1,9 +1,10 @@
 /** The README.txt of an archive. `node`: the version of the Node in it. */
-export function readme({ name, version, commit, node }) {
+export function readme({ name, version, commit, node, nodeOrigin }) {
   return `Quorumsign ${version}, commit ${commit.hash}
 A threshold remote signer for Tendermint and CometBFT validators
 
 This directory runs where it is. It has its own Node.js ${node}. So the machine needs nothing but a Linux with glibc.
+That Node is ${nodeOrigin}.
 
     bin/quorumsign --help
 

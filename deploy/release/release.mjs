@@ -2,6 +2,7 @@
 // image, the list of everything in them, and checksums. The same commit and system give the
 // same bytes. It needs Debian, git, npm with its registry, and an installed checkout. `--out DIR`,
 // default `release`. `--root DIR` only unpacks the image there, for `deploy/Dockerfile`.
+// `--official-node` takes the Node.js project's signed build and no substitute, as a published release must.
 
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -11,7 +12,8 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { makeBase, packImage, packLayers } from './image.mjs';
-import { PIN, pinnedNode } from './node.mjs';
+import { PIN, pinnedNode, SUBSTITUTE } from './node.mjs';
+import { OFFICIAL, officialNode } from './official-node.mjs';
 import { buildProgram, headCommit, isNeeded } from './program.mjs';
 import { readme } from './readme.mjs';
 import { sbom } from './sbom.mjs';
@@ -19,7 +21,15 @@ import { PLATFORM } from './system.mjs';
 import { entriesIn, tar } from './tar.mjs';
 
 const PLATFORMS = Object.keys(PIN.sha256);
-const { values } = parseArgs({ options: { out: { type: 'string', default: 'release' }, root: { type: 'string' } } });
+const { values } = parseArgs({
+  options: {
+    out: { type: 'string', default: 'release' },
+    root: { type: 'string' },
+    'official-node': { type: 'boolean' },
+  },
+});
+const isOfficial = values['official-node'] === true;
+const nodeOrigin = isOfficial ? OFFICIAL : SUBSTITUTE;
 const work = mkdtempSync(join(tmpdir(), 'quorumsign-release-'));
 const folderFor = (name) => {
   mkdirSync(join(work, name));
@@ -30,7 +40,10 @@ try {
   const commit = headCommit();
   const { seconds } = commit;
   if (!commit.isClean) console.log(`!! The release is made from ${commit.hash}: what is not committed is not in it`);
-  const node = pinnedNode(PLATFORM);
+  if (!isOfficial) console.log(`!! Its Node is ${SUBSTITUTE}. For real keys, build with --official-node`);
+  const nodes = {};
+  for (const platform of values.root === undefined ? PLATFORMS : [PLATFORM])
+    nodes[platform] = isOfficial ? await officialNode(platform, { work }) : pinnedNode(platform);
   const source = join(work, 'program');
   const installed = buildProgram(source, commit);
   /** The program for a platform, as a part of an archive. All names in it begin with `program/`. */
@@ -40,9 +53,9 @@ try {
   };
 
   const base = folderFor('base');
-  const debian = makeBase(base, node);
+  const debian = makeBase(base, nodes[PLATFORM]);
   const layers = packLayers({ work: folderFor('layers'), base, program: programFor(PLATFORM), seconds });
-  if (values.root === undefined) release({ commit, source, installed, programFor, layers, debian });
+  if (values.root === undefined) release({ commit, source, installed, programFor, layers, debian, nodes });
   else unpack(layers, resolve(values.root));
 } catch (error) {
   console.error(`!! no release: ${error.message}`);
@@ -57,7 +70,7 @@ function unpack(layers, root) {
   for (const layer of layers) execFileSync('tar', ['-C', root, '--numeric-owner', '-xpf', layer]);
 }
 
-function release({ commit, source, installed, programFor, layers, debian }) {
+function release({ commit, source, installed, programFor, layers, debian, nodes }) {
   const { seconds } = commit;
   const { version } = installed['packages/cli'];
   const out = resolve(values.out);
@@ -78,11 +91,11 @@ function release({ commit, source, installed, programFor, layers, debian }) {
     copy(join(source, 'deploy/systemd/quorumsign.service'), 'quorumsign.service');
     copy(join(source, 'deploy/systemd/quorumsign-relay.service'), 'quorumsign-relay.service');
     copy(join(source, 'LICENSE'), 'LICENSE');
-    const node = pinnedNode(platform);
+    const node = nodes[platform];
     mkdirSync(join(own, 'node'));
     copy(node.program, 'node/node');
     copy(node.license, 'node/LICENSE');
-    const text = readme({ name, version, commit, node: PIN.version });
+    const text = readme({ name, version, commit, node: PIN.version, nodeOrigin });
     writeFileSync(join(own, 'README.txt'), text);
     const parts = [{ folder: own, entries: entriesIn(own) }, programFor(platform)];
     tar({ file: make(`${name}.tar.gz`), parts, rename: `s,^,${name}/,`, seconds, more: gzip });
@@ -97,7 +110,7 @@ function release({ commit, source, installed, programFor, layers, debian }) {
     tar({ file: make(`quorumsign-chart-${version}.tgz`), parts, seconds, more: gzip });
   }
 
-  const list = sbom({ version, commit, installed, debian, platform: PLATFORM });
+  const list = sbom({ version, commit, installed, debian, platform: PLATFORM, nodeOrigin });
   writeFileSync(make(`quorumsign-${version}.cdx.json`), `${JSON.stringify(list, null, 2)}\n`);
 
   const sums = made.map((name) => {

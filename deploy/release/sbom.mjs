@@ -10,7 +10,7 @@ const ONLY_IN = 'quorumsign:only-in';
  * @param installed - entries of `package-lock.json` by path
  * @param debian - packages from `makeRoot`
  */
-export function sbom({ version, commit, installed, debian, platform }) {
+export function sbom({ version, commit, installed, debian, platform, nodeOrigin }) {
   const packages = Object.entries(installed).filter(([, { link }]) => link !== true);
   const only = (value) => [{ name: ONLY_IN, value }];
   return {
@@ -20,7 +20,10 @@ export function sbom({ version, commit, installed, debian, platform }) {
     metadata: {
       timestamp: new Date(commit.seconds * 1000).toISOString(),
       component: { type: 'application', 'bom-ref': 'quorumsign', name: 'quorumsign', version },
-      properties: [{ name: 'quorumsign:commit', value: commit.hash }],
+      properties: [
+        { name: 'quorumsign:commit', value: commit.hash },
+        { name: 'quorumsign:node', value: nodeOrigin },
+      ],
     },
     components: [
       ...packages.map(([path, entry]) => npmComponent(path, entry)),

@@ -7,7 +7,7 @@ import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, s
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { PIN, sha256Of } from '../../deploy/release/node.mjs';
+import { PIN, SUBSTITUTE, sha256Of } from '../../deploy/release/node.mjs';
 import { root } from '../support/cluster.mjs';
 import { dockerfileConfig, processorsOf, unlisted } from './contents.mjs';
 import { differs, fact } from './facts.mjs';
@@ -76,11 +76,13 @@ function checkPin(archives, list) {
       return [
         differs(sha256Of(join(archives[platform], 'node/node')), sha256),
         differs(/Node\.js (\S+)\./.exec(read('README.txt'))?.[1], PIN.version),
+        differs(/That Node is (.*)\./.exec(read('README.txt'))?.[1], SUBSTITUTE),
         differs(read('node/LICENSE').slice(0, 19), 'Node.js is licensed'),
         differs([listed?.version, listed?.licenses], [PIN.version, [{ expression: 'MIT' }]]),
       ];
     }),
     differs(sha256Of(join(work, 'root/usr/bin/node')), PIN.sha256[`linux-${process.arch}`]),
+    differs(list.metadata.properties.find(({ name }) => name === 'quorumsign:node')?.value, SUBSTITUTE),
     differs(/^FROM node:(.*)-/m.exec(dockerfile)?.[1], PIN.version),
   ]);
 }
