@@ -30,7 +30,9 @@ jobs:
         run: |
           "$CONDA/bin/conda" create --yes --prefix "$RUNNER_TEMP/mamba" --override-channels --channel conda-forge micromamba
           sudo install "$RUNNER_TEMP/mamba/bin/micromamba" /usr/local/bin
+      - name: Fetch RFC 9591 for its test vectors
+        run: curl --fail --silent --show-error --location --retry 3 --create-dirs --output "$RUNNER_TEMP/vectors/rfc9591.txt" https://www.rfc-editor.org/rfc/rfc9591.txt
       - name: Run the suites as root, because some mount file systems and make networks
         run: |
           sudo git config --system --add safe.directory '*'
-          sudo env "PATH=$PATH" bash .ci/run
+          sudo env "PATH=$PATH" "QUORUMSIGN_VECTORS=$RUNNER_TEMP/vectors" bash .ci/run

@@ -17,6 +17,10 @@ const steps = SUITES.filter(({ name }) => only?.includes(name) ?? true).flatMap(
 });
 const { QUORUMSIGN_VECTORS } = process.env;
 if (!QUORUMSIGN_VECTORS && only === undefined)
-  steps.push({ name: 'published-vectors', seconds: 10, command: "echo '!! SKIPPED QUORUMSIGN_VECTORS is not set'" });
+  steps.push({
+    name: 'published-vectors',
+    seconds: 10,
+    command: "echo '!! SKIPPED QUORUMSIGN_VECTORS is not set: see Test vectors in CONTRIBUTING.md'",
+  });
 const isGood = await runSteps(steps, { maySkip: !release, write: (text) => process.stdout.write(text) });
 process.exitCode = isGood ? 0 : 1;

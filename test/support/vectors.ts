@@ -1,11 +1,15 @@
 /**
  * Reads test vectors. Our own are in the tree, and `npm run vectors` makes them. Those that other
- * projects publish are not. They are read from the directory that QUORUMSIGN_VECTORS names.
+ * projects publish are not. They are read from the directory that QUORUMSIGN_VECTORS names: RFC 9591 as
+ * it is published, and an optional collection of JSON files (CONTRIBUTING.md).
  */
 
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { describe, it } from 'vitest';
+
+const { QUORUMSIGN_VECTORS } = process.env;
+export const VECTORS_DIRECTORY: string | undefined = QUORUMSIGN_VECTORS || undefined;
 
 /** A file of published vectors, and where each group of `T` is in it. */
 export interface PublishedFile<T> {
@@ -44,6 +48,11 @@ export function readPublished<T>(directory: string, { file, groups }: PublishedF
   ) as T;
 }
 
+/** One JSON file demands all, so that a file which gets lost cannot turn its tests off. */
+export function hasCollection(directory: string | undefined): directory is string {
+  return directory !== undefined && readdirSync(directory).some((name) => name.endsWith('.json'));
+}
+
 /** Declares the same tests for our own vectors and for the published ones. */
 export function describeVectors<T>(title: string, sets: VectorSets<T>, declare: (vectors: T) => void): void {
   describe(`${title} (own vectors)`, () => declare(sets.own));
@@ -52,11 +61,10 @@ export function describeVectors<T>(title: string, sets: VectorSets<T>, declare: 
 
 /**
  * The tests come from the rows of the file, so without the file there are none. One test stands for
- * them: it is skipped without the variable, and fails if the file is not usable.
+ * them: it is skipped without the collection, and fails if the file is not usable.
  */
 export function describePublished<T>(title: string, source: PublishedFile<T>, declare: (vectors: T) => void): void {
-  // biome-ignore lint/suspicious/noUndeclaredEnvVars: turbo only builds, and runs no tests.
-  const directory = process.env.QUORUMSIGN_VECTORS;
+  const directory = hasCollection(VECTORS_DIRECTORY) ? VECTORS_DIRECTORY : undefined;
   describe.skipIf(directory === undefined)(`${title} (published vectors)`, () => {
     let vectors: T | undefined;
     let failure: unknown;

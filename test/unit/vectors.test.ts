@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { readPublished } from '../support/vectors.js';
+import { hasCollection, readPublished } from '../support/vectors.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'quorumsign-published-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -13,6 +13,12 @@ describe('published vectors', () => {
   it('are found by their paths, and several paths give one list', () => {
     const groups = { one: 'a.rows', both: ['a.rows', 'b'] };
     expect(readPublished(directory, { file, groups })).toEqual({ one: [1, 2], both: [1, 2, { c: 3 }] });
+  });
+
+  it('are demanded of a directory with any of them, and not of one with only the RFC', () => {
+    const onlyRfc = mkdtempSync(join(directory, 'rfc-'));
+    writeFileSync(join(onlyRfc, 'rfc9591.txt'), '');
+    expect([directory, onlyRfc, undefined].map(hasCollection)).toEqual([true, false, false]);
   });
 
   it('are refused if the file is missing', () => {

@@ -1,8 +1,9 @@
 import { ed25519, ed25519_FROST as oracle } from '@noble/curves/ed25519.js';
 import { describe, expect, it } from 'vitest';
-import { describeVectors } from '../../../test/support/vectors.js';
+import { describeVectors, VECTORS_DIRECTORY } from '../../../test/support/vectors.js';
 import { type Frost, FrostError, type GroupPublic, loadFrost, type SessionCommitment } from '../src/index.js';
 import { fromHex, nativeVerifier, random, toHex } from './native.js';
+import { parseRfcVector, readRfcVector } from './rfc-text.js';
 import { frostVectors, type Signer, type Signing, shardVectors } from './vectors.js';
 
 const frost: Frost = await loadFrost();
@@ -24,34 +25,68 @@ function groupOf(vector: Signing): GroupPublic {
   return group;
 }
 
+function expectSigning(vector: Signing): void {
+  const group = groupOf(vector);
+  expect(toHex(group.groupKey)).toBe(vector.group_public_key);
+  frost.checkGroup(group);
+  const signers = vector.participant_list.map((identifier) => {
+    const bytes = fromHex(vector.participant_shares[identifier] ?? '');
+    const share = frost.importShare({ identifier, epoch: 1, bytes });
+    frost.checkShare(share, group);
+    const row = vector.round_one[identifier] as Signer;
+    const drawn = [fromHex(row.hiding_nonce_randomness), fromHex(row.binding_nonce_randomness)];
+    const nonces = frost.generateNonces(share, () => drawn.shift() as Uint8Array);
+    expect(toHex(nonces.commitment.hiding)).toBe(row.hiding_nonce_commitment);
+    expect(toHex(nonces.commitment.binding)).toBe(row.binding_nonce_commitment);
+    return { identifier, share, nonces };
+  });
+  const list = signers.map(({ identifier, nonces }) => ({ identifier, commitment: nonces.commitment }));
+  const bound = frost.openSession(group, list).bind(fromHex(vector.message));
+  const shares = new Map<number, Uint8Array>();
+  for (const { identifier, share, nonces } of signers) {
+    const signed = bound.signShare(share, nonces);
+    expect(toHex(signed)).toBe(vector.round_two[identifier]?.sig_share);
+    bound.verifyShare(identifier, signed);
+    shares.set(identifier, signed);
+  }
+  expect(toHex(bound.aggregate(shares))).toBe(vector.sig);
+}
+
+/** A vector of our own, laid out as the RFC has its vectors. */
+function asRfcText(vector: Signing): string {
+  const { participant_shares: shares, round_one, round_two } = vector;
+  const lines = [
+    '// A comment',
+    `MAX_PARTICIPANTS: ${Object.keys(shares).length}`,
+    `MIN_PARTICIPANTS: ${vector.config.MIN_PARTICIPANTS}`,
+    ...(['participant_list', 'group_secret_key', 'group_public_key', 'message', 'sig'] as const).map(
+      (name) => `${name}: ${vector[name]}`,
+    ),
+    ...vector.share_polynomial_coefficients.map((value, at) => `share_polynomial_coefficients[${at + 1}]: ${value}`),
+    ...Object.entries(shares).map(([id, value]) => `P${id} participant_share: ${value}`),
+    ...[...Object.entries(round_one), ...Object.entries(round_two)].flatMap(([id, row]) =>
+      Object.entries(row).map(([name, value]) => `P${id} ${name}: ${value}`),
+    ),
+  ].flatMap((line) => line.match(/.{1,69}/g));
+  return `     E.1.  Ours\n     E.2.  Other\n\nE.1.  Ours\n\n   ${lines.join('\n   ')}\n\nE.2.  Other\n\n   sig: 00\n`;
+}
+
+describe('RFC 9591 E.1', () => {
+  it.skipIf(VECTORS_DIRECTORY === undefined)('gives every value of the published vector', () => {
+    expectSigning(readRfcVector(VECTORS_DIRECTORY ?? ''));
+  });
+
+  it("is read in the RFC's layout, and not from a text that lacks a value", () => {
+    const text = asRfcText(frostVectors.own.signings[0] as Signing);
+    for (const end of ['\n', '\r\n']) expectSigning(parseRfcVector(text.replaceAll('\n', end)));
+    expect(() => parseRfcVector(text.replace(' sig:', ' other:'))).toThrow('has no "sig"');
+    expect(() => parseRfcVector('<html>')).toThrow('CONTRIBUTING.md');
+  });
+});
+
 describeVectors('RFC 9591', frostVectors, ({ signings, refused_elements: bad }) => {
   for (const vector of signings) {
-    it(`gives every value of a signing: ${vector.source}`, () => {
-      const group = groupOf(vector);
-      expect(toHex(group.groupKey)).toBe(vector.group_public_key);
-      frost.checkGroup(group);
-      const signers = vector.participant_list.map((identifier) => {
-        const bytes = fromHex(vector.participant_shares[identifier] ?? '');
-        const share = frost.importShare({ identifier, epoch: 1, bytes });
-        frost.checkShare(share, group);
-        const row = vector.round_one[identifier] as Signer;
-        const drawn = [fromHex(row.hiding_nonce_randomness), fromHex(row.binding_nonce_randomness)];
-        const nonces = frost.generateNonces(share, () => drawn.shift() as Uint8Array);
-        expect(toHex(nonces.commitment.hiding)).toBe(row.hiding_nonce_commitment);
-        expect(toHex(nonces.commitment.binding)).toBe(row.binding_nonce_commitment);
-        return { identifier, share, nonces };
-      });
-      const list = signers.map(({ identifier, nonces }) => ({ identifier, commitment: nonces.commitment }));
-      const bound = frost.openSession(group, list).bind(fromHex(vector.message));
-      const shares = new Map<number, Uint8Array>();
-      for (const { identifier, share, nonces } of signers) {
-        const signed = bound.signShare(share, nonces);
-        expect(toHex(signed)).toBe(vector.round_two[identifier]?.sig_share);
-        bound.verifyShare(identifier, signed);
-        shares.set(identifier, signed);
-      }
-      expect(toHex(bound.aggregate(shares))).toBe(vector.sig);
-    });
+    it(`gives every value of a signing: ${vector.source}`, () => expectSigning(vector));
   }
 
   it('refuses every element that is small, non-canonical or not on the curve', () => {

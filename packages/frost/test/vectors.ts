@@ -27,7 +27,7 @@ export const frostVectors: VectorSets<{ signings: readonly Signing[]; refused_el
   own: ownVectors('frost', 'frost'),
   file: 'rfc9591-ed25519.json',
   groups: {
-    signings: ['rfc9591', 'zf_signing', 'zf_big_identifier_signing'],
+    signings: ['zf_signing', 'zf_big_identifier_signing'],
     refused_elements: ['small_order_or_noncanonical_elements.elements', 'invalid_elements.elements'],
   },
 };
