@@ -128,7 +128,7 @@ async function look(
   try {
     return { ...(await ask()), probe };
   } catch (error) {
-    // An older release cannot report. The wanted one will, when it is unpacked beside it.
+    // Release 0.2.0 cannot report. The wanted one will, when it is unpacked beside it.
     if (error instanceof MachineError && !error.isAway && release !== undefined && !probe.has.release) return unread;
     throw error;
   }

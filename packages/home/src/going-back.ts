@@ -1,7 +1,7 @@
 /**
- * What keeps an older release from starting on a home (`docs/operation/stopping-and-upgrading.md`).
+ * What keeps release 0.3.0 from starting on a home (`docs/operation/stopping-and-upgrading.md`).
  *
- * The notes are about the previous release, 0.3.0. Every release refuses keys and records that it
+ * Every release refuses keys and records that it
  * does not know. An operator who goes further back gets the notes of each release on the way.
  */
 
@@ -12,7 +12,7 @@ import type { Config } from './config/schema.js';
 import { homePaths } from './home-paths.js';
 
 /**
- * The settings that the previous release does not know, each with the places where it is set. A
+ * The settings that release 0.3.0 does not know, each with the places where it is set. A
  * test compares the names with the settings of that release.
  */
 export const NEW_SETTINGS: Readonly<Record<string, (config: Config) => readonly string[]>> = {
@@ -27,10 +27,10 @@ const IF_DOWNGRADING: string = 'This matters only if you downgrade';
 
 const PREVIOUS_RELEASE: string = '0.3.0';
 
-/** The most chains that the previous release starts with. */
+/** The most chains that release 0.3.0 starts with. */
 const RELEASED_CHAINS_MAX = 256;
 
-/** A sentence if this number of chains is too high for the previous release, and the one before was not. */
+/** A sentence if this number of chains is too high for release 0.3.0, and the one before was not. */
 export function chainCountNotes(chains: number, before = 0): string[] {
   if (chains <= RELEASED_CHAINS_MAX || before > RELEASED_CHAINS_MAX) return [];
   return [
@@ -68,7 +68,7 @@ export async function firstReleaseNotes(home: string): Promise<string[]> {
   ];
 }
 
-/** What a `state reset` means for a downgrade. Nothing, while the previous release reads its record. */
+/** What a `state reset` means for a downgrade. Nothing, while release 0.3.0 reads its record. */
 export function resetNotes(_store: Pick<RestoredStore, 'lives'>): string[] {
   return [];
 }

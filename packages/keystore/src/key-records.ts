@@ -3,7 +3,7 @@
  *
  * A *spare* is a second copy of a share, in the folder `@<chain>@<address>@<role>/` beside it. The
  * empty file `shares/@<chain>@<address>@removed` says that an operator has removed a key, in every
- * epoch. Older releases ignore both, because `@` is encoded in the names of chains' files.
+ * epoch. Releases up to 0.2.0 ignore both, because `@` is encoded in the names of chains' files.
  */
 
 import { join } from 'node:path';

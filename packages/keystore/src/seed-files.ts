@@ -2,7 +2,7 @@
  * `shares/sealed-seed-ADDRESS.json`: one file for each key that has a seed, whatever its epoch and
  * its chain ids are (ADR 40).
  *
- * The name is longer than any chain id. Older releases take it for the public part of a chain that
+ * The name is longer than any chain id. Releases up to 0.3.0 take it for the public part of a chain that
  * has no share. So they never read it, and their backups and restores carry it.
  */
 

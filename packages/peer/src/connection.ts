@@ -136,7 +136,7 @@ export class Connection implements PacketStreamEvents {
     return this.#agreed?.bootId;
   }
 
-  /** The claim from the peer's hello; undefined before the hello, and of an older release. */
+  /** The claim from the peer's hello; undefined before the hello, and of release 0.1.0. */
   get claim(): Uint8Array | undefined {
     return this.#agreed?.claim;
   }

@@ -21,7 +21,7 @@ export const TICK_MS = 20;
 const HEARTBEAT_MS = 60;
 const ELECTION_MS = 200;
 export const DEADLINE_MS = 2500;
-/** That a process signs as the last release does. */
+/** That a process signs as release 0.1.0 does. */
 const LAST_RELEASE_CHANCE = 0.15;
 
 /** Those of a cosigner whose configuration names none. */
@@ -59,7 +59,7 @@ export interface MachineOptions {
   readonly createRaft: RaftFactory;
   /** The wall time by this machine's clock, ms since 1970. It may jump. */
   readonly wallMs: () => number;
-  /** It never signs as the last release does. */
+  /** It never signs as release 0.1.0 does. */
   readonly isUpgraded?: boolean;
   /** Slower timers make a long schedule cheap. */
   readonly timers?: {

@@ -96,7 +96,7 @@ function example(): ClusterFile {
   };
 }
 
-/** It uses commands of older releases where it can, so that the file can then upgrade them. */
+/** It uses commands of release 0.2.0 where it can, so that the file can then upgrade them. */
 async function read(host: Host): Promise<Found> {
   const shown = z.object({ threshold: z.int(), members: z.array(z.object({ name: z.string() })) });
   const { threshold, members } = await host.ask(shown, { do: 'members show' });

@@ -104,7 +104,7 @@ function planCluster(draft: Draft, newest: Seen, epoch: Epoch): void {
     .flatMap((machine) => (machine.status ? { machine, rank: restartRank(machine.name, statuses) } : []))
     .sort((a, b) => a.rank - b.rank)
     .map(({ machine }) => machine);
-  // An older release may not know the new settings.
+  // Release 0.3.0 may not know the new settings.
   const upgraded = running.filter((machine) => planUpgrade(draft, machine));
   const names = runningThen(draft);
   const isWhole = names.length === wanted.cosigners.length;

@@ -180,7 +180,7 @@ function mayHideVotes({ wasRecovered, begunMs, pauses }: RestoredStore, claim: R
 }
 
 /**
- * The mark of a life in the closings with which the epoch began. If an older release began the
+ * The mark of a life in the closings with which the epoch began. If release 0.1.0 began the
  * epoch with this store, it has kept the closings and has not read that mark.
  */
 function inClosings({ changes }: RestoredStore, chainId: string, life: number): MarkRecord | undefined {

@@ -88,7 +88,7 @@ async function readEpoch(home: string): Promise<Partial<HomeReport>> {
 async function readPublicKey(home: string): Promise<string | undefined> {
   const prepared = join(home, PREPARED_KEY_FILE);
   if (existsSync(prepared)) return (await readPreparedHomeKey(prepared)).recipient;
-  // An older release does not tell.
+  // Release 0.1.0 does not tell.
   const answer = await askCosigner(home, '/keys/home').catch(() => undefined);
   return z.object({ homeKey: z.string() }).safeParse(answer).data?.homeKey;
 }

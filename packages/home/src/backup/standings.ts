@@ -20,7 +20,7 @@ const MANIFEST_BYTES_MAX = 8 * 1024 * 1024;
 /** A running cosigner may replace a file of its store during a reading. */
 const READINGS_MAX = 3;
 
-/** The part of `backup.json`. Version 2 keeps an older release from missing a hold or a reset. */
+/** The part of `backup.json`. Version 2 keeps release 0.2.0 from missing a hold or a reset. */
 export function manifestPart(all: readonly ChainStanding[]): { readonly version: 1 | 2; readonly chains?: unknown } {
   if (all.length === 0) return { version: 1 };
   return { version: all.some(isBinding) ? FORMATS.backup.version : 1, chains: encodeStandings(all) };

@@ -91,7 +91,7 @@ function integer(min: number, max: number) {
 const limits = z
   .strictObject({
     heightJump: integer(1, 1_000_000).default(DEFAULT_LIMITS.heightJump),
-    /** Without effect. Homes of older releases have it. */
+    /** Without effect. Homes of release 3d3ecd5 have it. */
     heightsPerSecond: z.unknown().optional(),
     roundMax: integer(0, 2_147_483_647).default(DEFAULT_LIMITS.roundMax),
   })

@@ -71,8 +71,8 @@ export class Checkup {
     const slowMs = this.#blockTimes.slowMs(nowMs);
     const [peers, unmeasured] = [pulsing.filter(isConnected), view.unmeasured().length];
     vitals.beat({ peers, unmeasured, withholds, slowMs, nodeWaitsMs: this.#deps.nodeWaitsMs() });
-    // Members judge a racing node differently, and it must not get a more lenient leader by waiting. An
-    // older release does not say why a request waits.
+    // Members judge a racing node differently, and it must not get a more lenient leader by waiting.
+    // Release 0.3.0 does not say why a request waits.
     const leader = pulsing.find(
       (name) => name === this.#deps.leader() && !withholds && !vitals.pulseOf(name)?.withholds,
     );

@@ -334,7 +334,7 @@ export class ClusterView {
 
   /**
    * Weighs chains. All members must agree on that, or the leadership would go back and forth. So a chain
-   * has the highest priority that any member gives it, and beside an older release all count the same.
+   * has the highest priority that any member gives it, and beside release 0.3.0 all count the same.
    */
   #scale(): (chainIds: readonly string[]) => number {
     const worths = new Map(

@@ -1,6 +1,6 @@
 /**
  * The coordinator's pool of published commitments. It has one queue for each scope, signer set and
- * member. The scope is `ANY_CHAIN`, or one chain for a set with a member of an older release. The
+ * member. The scope is `ANY_CHAIN`, or one chain for a set with a member of release 0.1.0. The
  * queues are filled in advance, so that a signature takes one round trip. A session takes one
  * commitment from every queue at once. Nothing is ever put back.
  */

@@ -128,7 +128,7 @@ export class CommitmentRefill {
     const reachable = this.#reachable(signerSet);
     const target = this.#target(scope === ANY_CHAIN && !isSpare);
     const wanted = { scope, signerSet, members: reachable.map(identifierOf), target };
-    // A member of the last release drops requests if it gets many for each chain.
+    // A member of release 0.1.0 drops requests if it gets many for each chain.
     const due = pool.due(wanted, scope === ANY_CHAIN ? wanted.target : NONCES_PER_BATCH_MAX, deps.monotonicMs());
     for (const { name, identifier } of reachable) {
       for (let left = due.get(identifier) ?? 0; left > 0; left -= NONCES_PER_BATCH_MAX) {

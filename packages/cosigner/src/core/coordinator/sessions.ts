@@ -276,7 +276,7 @@ export class Sessions {
   #refused(task: SigningTask, session: SigningSession, member: CoreMember, { refusal, refused }: ShareReply): void {
     this.#drop(task, session);
     task.rules.refused?.(member, refusal);
-    // A peer of an older version does not say whether it still has its nonces. So ask it for fresh
+    // A peer of release 3d3ecd5 does not say whether it still has its nonces. So ask it for fresh
     // ones.
     const hasLostNonces = refusal === Refusal.UNSAID || refusal === Refusal.UNKNOWN_NONCES;
     // It is left out after each refusal. So it must not be asked with stale nonces of another set.

@@ -156,7 +156,7 @@ export class Commands {
     );
     if (verdict.kind === 'refused') return refused(verdict.refusal.code, refusalText(chainId, verdict.refusal));
     const replaces = claim?.replaces;
-    // A member has that floor as a vote, as an older release does. The correction would change nothing.
+    // A member has that floor as a vote, as release 0.2.0 does. The correction would change nothing.
     if (replaces !== undefined && verdict.floor?.height === replaces && isAbove(verdict.floor, claim?.floor))
       return refused('NOT_CORRECTABLE', refusalText(chainId, { code: 'NOT_CORRECTABLE', height: replaces }));
     const isCovered = [permits.mark(chainId), ...answers]

@@ -151,7 +151,7 @@ export class Notes {
     const offer = heard !== undefined && hasAnswered(heard.note, asking) ? asking?.offer : undefined;
     const record = offer ?? permits.record(chainId);
     const { mark, covers } = permits.mark(chainId);
-    // An older release takes any floor of a resume for the end of its stand-by.
+    // Release 0.2.0 takes any floor of a resume for the end of its stand-by.
     const resumed = record.hold === undefined && chains.has(chainId) ? record.resumed : undefined;
     const resume = asking?.decided?.resume;
     const sighting = sight.sightings.precommit(chainId);
@@ -243,7 +243,7 @@ function reportedIn({ suspects, sighting }: PauseNote): Reported[] {
     }));
 }
 
-/** An older release tells of every change by itself, so its last note is its answer. */
+/** Release 0.2.0 tells of every change by itself, so its last note is its answer. */
 export function hasAnswered({ isOlder, answers }: Note, asking: Asking | undefined): boolean {
   return isOlder || answers === asking?.question;
 }

@@ -85,7 +85,7 @@ export class Forwarding {
 
   /** On the leader: a follower forwards a request. */
   asked(from: Connection, { id, ...asked }: ForwardRequest): void {
-    // A follower of an older release forwards whatever the leader's life of the chain is.
+    // A follower of release 0.1.0 forwards whatever the leader's life of the chain is.
     if ((asked.life ?? 0) !== this.#deps.life(asked.chainId)) return;
     if (!this.#deps.isLeader()) {
       this.#deps.outbox.urgentFrame(from.peer).forwardReplies.push({ id, ...EMPTY, notLeader: true });
@@ -98,7 +98,7 @@ export class Forwarding {
       signBytes: asked.signBytes,
       extensionSignBytes: asked.wantsExtension ? asked.extensionSignBytes : undefined,
       holdMs: asked.deadlineMs,
-      // A cosigner of an older version does not send the node's name.
+      // A cosigner of release 3d3ecd5 does not send the node's name.
       node: asked.node === '' ? undefined : asked.node,
       key: asked.key,
       origin,

@@ -94,7 +94,7 @@ export function recordInLife(record: ChainRecord, life: number): ChainRecord {
 
 /**
  * The record after its mark has moved. So a vote needs no further write, and the record stays true
- * while an older release signs. To say anything else, write the record after the mark.
+ * while release 0.2.0 signs. To say anything else, write the record after the mark.
  */
 export function afterMark(record: ChainRecord): ChainRecord {
   if (!record.covers && !record.unsharedAbove && !record.claimedMs && !record.suspect && !record.isUntried)
@@ -145,7 +145,7 @@ export function sentRecord(chainId: string, record: ChainRecord): PauseRecord {
   };
 }
 
-/** @param hasMark - an older release stands by only without a mark, and only while its file says so */
+/** @param hasMark - release 0.2.0 stands by only without a mark, and only while its file says so */
 export function storedRecord(chainId: string, record: ChainRecord, hasMark: boolean): CoreRecord {
   const { hold, entry } = record;
   const isUnderstood = hold === undefined || (!hasMark && (hold === 'new' || entry === 'standby'));
@@ -178,7 +178,7 @@ export function readRecord({ chainId, life, foreign, suspect, resumed, permit }:
     suspect: suspect && readPrecommit(suspect),
     resumed: markOf(resumed),
   };
-  // An older release knows only one numbered hold: the stand-by of a new store.
+  // Release 0.2.0 knows only one numbered hold: the stand-by of a new store.
   if (permit === undefined)
     return { ...NO_RECORD, ...paused, hold: undefined, number: resumed === undefined ? 0 : 1, entry: 'unknown' };
   return {

@@ -79,7 +79,7 @@ export interface HeightBudget {
   readonly keptMs?: number | undefined;
   /** The key had never signed. Until this time that is believed. */
   readonly openUntilMs?: number | undefined;
-  /** Only the previous release reads this, after a rollback. */
+  /** Only release 0.1.0 reads this, after a rollback. */
   readonly hour: { readonly height: bigint; readonly timeMs: number; readonly pace: number };
 }
 

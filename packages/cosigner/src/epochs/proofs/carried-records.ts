@@ -37,7 +37,7 @@ export function chainsToCarry(
   return new Set([...sure, ...lone]);
 }
 
-/** @returns undefined if only an older release knows the chain. The record is then derived as at an upgrade */
+/** @returns undefined if only release 0.2.0 knows the chain. The record is then derived as at an upgrade */
 export function recordToBegin(
   chainId: string,
   closings: readonly VerifiedClosing[],

@@ -748,7 +748,7 @@ export interface NonceBatch {
   signerSet: number[];
   commitments: NonceCommitment[];
   /**
-   * The sender will coordinate with these commitments, not the receiver. Only older releases send
+   * The sender will coordinate with these commitments, not the receiver. Only release 0.1.0 sends
    * such a batch, and it is ignored.
    */
   forwarded: boolean;
@@ -953,7 +953,7 @@ export interface HeightBudgetRecord {
   timeMs: bigint;
   /** Heights an hour; 0: not known yet. */
   pace: number;
-  /** Copies of the three fields above. Only the previous release reads them, after a rollback. */
+  /** Copies of the three fields above. Only release 0.1.0 reads them, after a rollback. */
   hourHeight: bigint;
   hourTimeMs: bigint;
   hourPace: number;

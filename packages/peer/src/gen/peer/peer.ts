@@ -57,7 +57,7 @@ export interface Hello {
   readonly bootId: Uint8Array;
   /** 16 random bytes, drawn for this connection. */
   readonly random: Uint8Array;
-  /** Opaque here. It decides between two processes of one name. Older releases send none. */
+  /** Opaque here. It decides between two processes of one name. Release 0.1.0 sends none. */
   readonly claim?: Uint8Array | undefined;
 }
 
