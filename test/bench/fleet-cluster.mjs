@@ -8,9 +8,11 @@ import { fileURLToPath } from 'node:url';
 import { loadFrost } from '@quorumsign/frost';
 import { dealKey, loadConfig, readCurrentEpoch } from '@quorumsign/home';
 import { shareSetFolder, writeShare } from '@quorumsign/keystore';
-import { Cluster, HEIGHT_JUMP_MAX, program } from '../support/cluster.mjs';
+import { Cluster, HEIGHT_JUMP_MAX, program, sleep } from '../support/cluster.mjs';
 
 export const NAMES = ['alpha', 'beta', 'gamma'];
+const TRANSFERS_MAX = 20;
+const TRANSFER_MS = 250;
 
 /** The cosigner that dials a node: the chains go round, and so do the nodes of one chain. */
 export function spread(chain, node = 0, names = NAMES) {
@@ -78,9 +80,14 @@ export function profiledInto(directory) {
   return (name) => launched(build, resolve(directory, `${name}.cpuprofile`));
 }
 
-/** Gives this cosigner the leadership. */
+/** Gives this cosigner the leadership. The cluster also moves it by itself, even while the command starts. */
 export async function lead(cluster, name) {
-  const leader = await cluster.untilLeader();
-  if (leader !== name) await cluster.must(leader, 'leader', 'transfer', name);
-  await cluster.until(async () => (await cluster.leader()) === name, `${name} to lead`);
+  let said = '';
+  for (let transfers = 0; ; transfers++) {
+    const leader = await cluster.untilLeader();
+    if (leader === name) return;
+    if (transfers === TRANSFERS_MAX) throw new Error(`${name} does not lead after ${transfers} transfers. ${said}`);
+    said = (await cluster.runBeside(leader, 'leader', 'transfer', name)).stderr;
+    await sleep(TRANSFER_MS);
+  }
 }

@@ -15,7 +15,8 @@ const COMMAND_MIB = 360;
 export function writeReport(rows, command) {
   const sizes = rows.flatMap(({ size }) => size ?? []);
   const counts = rows.filter(({ isCount }) => isCount);
-  const timed = rows.filter(({ size, isCount }) => size === undefined && !isCount);
+  const relayed = rows.filter(({ what }) => what.startsWith('a relay'));
+  const timed = rows.filter((row) => row.size === undefined && !row.isCount && !relayed.includes(row));
   const hasPeer = ({ bare, oneKey, horcrux }) => (bare ?? oneKey ?? horcrux) !== undefined;
   const table = (heads, some) =>
     markdown([
@@ -52,6 +53,14 @@ ${table(
   ['Quorumsign'],
   timed.filter((row) => !hasPeer(row)),
 )}
+
+## Through a relay
+
+${table(['Quorumsign'], relayed)}
+
+[A relay](../nodes/relay.md) serves one chain with a block every second, after a warm-up of 25 s. Two test nodes take
+turns for 120 blocks each. One goes through the relay, and the other straight to the cosigner that the relay asks,
+which is given the leadership. The relay adds a second encrypted connection, and verifies each signature.
 
 ## The work of a vote
 

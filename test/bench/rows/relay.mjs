@@ -27,18 +27,20 @@ const WARM_UP_MS = 25_000;
 export function relayed({ program, quick }) {
   return withRig(program, async (rig) => {
     const nodes = new Map(['relay', ...NAMES].map((name) => [name, createNode()]));
-    for (const node of nodes.values()) await node.start();
-    const home = join(rig.newDirectory(), 'relay');
-    const relay = await RelayProcess.create({ home, chainId: CHAIN, node: nodes.get('relay').address });
-    const nodesOf = Object.fromEntries(NAMES.map((name) => [name, [nodes.get(name).address]]));
-    const cluster = await Cluster.create({ chainId: CHAIN, nodes: [relay.address], nodesOf });
+    let relay;
+    let cluster;
     try {
+      for (const node of nodes.values()) await node.start();
+      const home = join(rig.newDirectory(), 'relay');
+      relay = await RelayProcess.create({ home, chainId: CHAIN, node: nodes.get('relay').address });
+      const nodesOf = Object.fromEntries(NAMES.map((name) => [name, [nodes.get(name).address]]));
+      cluster = await Cluster.create({ chainId: CHAIN, nodes: [relay.address], nodesOf });
       await relay.serve(cluster);
       await cluster.startAll();
       return await measure({ cluster, relay, nodes }, quick);
     } finally {
-      await relay.stop();
-      await cluster.stop();
+      await relay?.stop();
+      await cluster?.stop();
       for (const node of nodes.values()) await node.stop();
     }
   });
