@@ -1,13 +1,23 @@
-// The settings of quorumsign.yaml and the values of the Helm chart, from their JSON schemas.
+// The settings of quorumsign.yaml, cluster.yaml, relay.yaml and the Helm chart, from their JSON schemas.
 
 import { needsLine } from './needs.mjs';
 
 const CHART = 'deploy/helm/quorumsign';
+/** Each has its word in the snapshot, a module, and the schema's name there. 0.2.0 has only the first. */
+const FILES = [
+  ['setting ', 'packages/cli/dist/index.js', 'configSchema'],
+  ['cluster.yaml ', 'packages/cluster-file/dist/file/schema.js', 'clusterSchema'],
+  ['relay.yaml ', 'packages/relay/dist/config.js', 'relayConfigSchema'],
+];
 
 /** @param {import('./checkout.mjs').Checkout} checkout @returns {Promise<string[]>} */
 export async function settingLines(checkout) {
-  const { configSchema } = await checkout.load(checkout.path('packages/cli/dist/index.js'));
-  const lines = schemaLines('setting ', configSchema.toJSONSchema({ io: 'input', unrepresentable: 'any' }));
+  const lines = [];
+  for (const [word, module, name] of FILES) {
+    if (checkout.read(module) === undefined) continue;
+    const { [name]: schema } = await checkout.load(checkout.path(module));
+    lines.push(...schemaLines(word, schema.toJSONSchema({ io: 'input', unrepresentable: 'any' })));
+  }
   const values = checkout.read(`${CHART}/values.schema.json`);
   if (values === undefined) return lines;
   // The schema does not describe every value that has a default.

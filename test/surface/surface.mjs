@@ -32,8 +32,10 @@ const found = [
 if (values.print) process.stdout.write(textOf(found));
 else {
   const before = existsSync(SNAPSHOT) ? readFileSync(SNAPSHOT, 'utf8').split('\n').filter(Boolean) : [];
-  writeFileSync(SNAPSHOT, textOf([...before, ...found]));
-  console.log(`${new Set([...before, ...found]).size - new Set(before).size} lines added to ${SNAPSHOT}`);
+  // No user can install a private package. Its names up to 0.3.0 stay, and later ones promise nothing.
+  const after = [...before, ...found.filter((line) => !line.startsWith('private '))];
+  writeFileSync(SNAPSHOT, textOf(after));
+  console.log(`${new Set(after).size - new Set(before).size} lines added to ${SNAPSHOT}`);
 }
 
 /** @param {readonly string[]} lines @returns {string} */
