@@ -108,7 +108,10 @@ export const SUITES = [
   {
     name: 'fuzz',
     shows: '[bad input at every port, in RPC answers and in backups](fuzz/README.md)',
-    short: [300, 'npm run fuzz -- --minutes 0.4 --seed 1 --only tcp --only grpc-none --only rpc --only backup'],
+    short: [
+      300,
+      'npm run fuzz -- --minutes 0.4 --seed 1 --only tcp --only grpc-none --only rpc --only backup --only peer --only cosigner',
+    ],
     long: [1200, 'npm run fuzz -- --minutes 10'],
   },
   { name: 'installs', shows: 'each way to install, until it signs', both: [600, 'npm run test:installs'] },
