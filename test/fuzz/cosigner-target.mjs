@@ -68,6 +68,8 @@ async function runHalf(target, durationMs, aboutEpochs) {
         await cluster.kill(name);
         cluster.start(name);
       }
+      // A start on a busy machine can take all the time that the recovery has.
+      await cluster.untilReady(...HONEST);
       await mustRecover('the restart of those that it lied to');
     }
     for (const name of HONEST.filter((each) => !cluster.processes.has(each)))

@@ -108,9 +108,10 @@ export const SUITES = [
   {
     name: 'fuzz',
     shows: '[bad input at every port, in RPC answers and in backups](fuzz/README.md)',
+    // The other targets would go on for as long as the lying cosigner's two clusters take.
     short: [
-      300,
-      'npm run fuzz -- --minutes 0.4 --seed 1 --only tcp --only grpc-none --only rpc --only backup --only peer --only cosigner',
+      600,
+      'npm run fuzz -- --minutes 0.4 --seed 1 --only tcp --only grpc-none --only rpc --only backup --only peer && npm run fuzz -- --minutes 0.4 --seed 1 --only cosigner',
     ],
     long: [1200, 'npm run fuzz -- --minutes 10'],
   },
