@@ -32,7 +32,7 @@ export function systemContext(): SystemContext {
   const log = logOutput(() => {
     isService = true;
     return withoutBlocking(process.stderr);
-  });
+  }, process.env.JOURNAL_STREAM);
   return {
     exit: async (code) => {
       if (isService) setTimeout(() => process.exit(code), LAST_LOG_MS_MAX);

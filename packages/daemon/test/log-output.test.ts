@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { closeSync, createReadStream, mkdtempSync, openSync, rmSync } from 'node:fs';
+import { closeSync, createReadStream, fstatSync, mkdtempSync, openSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough, Writable } from 'node:stream';
@@ -40,4 +40,19 @@ it('the log goes on after its disk was full', async () => {
   await log.drained();
   log.write('kept');
   expect(String(free.read())).toBe('kept');
+});
+
+it.each(['json', 'text'])('only the journal gets the priority of each line: %s', (format) => {
+  const prefixes = (journalStream: string) => {
+    const stream = new PassThrough();
+    const logger = createLogger(
+      { level: 'debug', format, base: {} },
+      logOutput(() => stream, journalStream),
+    );
+    for (const level of ['debug', 'info', 'warn', 'error', 'fatal'] as const) logger[level]('x');
+    return String(stream.read()).match(/^<\d>/gm);
+  };
+  const { dev, ino } = fstatSync(2, { bigint: true });
+  expect(prefixes(`${dev}:${ino}`)).toEqual(['<7>', '<6>', '<4>', '<3>', '<2>']);
+  expect(prefixes(`${dev}:${ino + 1n}`)).toBeNull();
 });

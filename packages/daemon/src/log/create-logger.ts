@@ -5,6 +5,7 @@
 
 import { type Logger, pino } from 'pino';
 import { formatLogLine } from './format-log-line.js';
+import { withPriority } from './journal.js';
 
 export interface LoggerOptions {
   readonly level: string;
@@ -14,10 +15,14 @@ export interface LoggerOptions {
 }
 
 /** @param sink - returns false if it has dropped the line */
-export function createLogger(options: LoggerOptions, sink: { write(text: string): unknown }): Logger {
+export function createLogger(
+  options: LoggerOptions,
+  sink: { write(text: string): unknown; readonly isJournal?: boolean },
+): Logger {
   let dropped = 0;
   const write = (line: string): void => {
-    if (sink.write(options.format === 'text' ? formatLogLine(line) : line) === false) dropped++;
+    const text = options.format === 'text' ? formatLogLine(line) : line;
+    if (sink.write(sink.isJournal ? withPriority(text, line) : text) === false) dropped++;
     else if (dropped > 0) {
       const lines = dropped;
       dropped = 0;

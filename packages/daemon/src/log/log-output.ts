@@ -3,10 +3,13 @@
 import { createWriteStream } from 'node:fs';
 import { Socket } from 'node:net';
 import type { Writable } from 'node:stream';
+import { isJournal } from './journal.js';
 
 const WAITING_BYTES_MAX = 1 << 20;
+const STDERR = 2;
 
 export interface LogOutput {
+  readonly isJournal: boolean;
   /** @returns false if the line was dropped, because too much waits */
   write(text: string): boolean;
   drained(): Promise<unknown>;
@@ -19,11 +22,15 @@ export function withoutBlocking(stream: typeof process.stderr): Writable {
   return createWriteStream('', { fd, autoClose: false }).on('error', () => {});
 }
 
-/** @param open - is called again after a failed write, because a full disk may have room later */
-export function logOutput(open: () => Writable): LogOutput {
+/**
+ * @param open - is called again after a failed write, because a full disk may have room later
+ * @param journalStream - `JOURNAL_STREAM`, if the log goes to standard error
+ */
+export function logOutput(open: () => Writable, journalStream?: string): LogOutput {
   let stream: Writable | undefined;
   let last: Promise<unknown> = Promise.resolve();
   return {
+    isJournal: isJournal(STDERR, journalStream),
     write: (text) => {
       if (!stream?.writable) stream = open();
       if (stream.writableLength >= WAITING_BYTES_MAX) return false;
