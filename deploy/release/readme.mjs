@@ -12,6 +12,9 @@ To install it for all users, unpack it in /opt as root. Then make two links:
     ln -sfn /opt/${name} /opt/quorumsign
     ln -sfn /opt/quorumsign/bin/quorumsign /usr/bin/quorumsign
 
+monitoring/ has alert rules for Prometheus, and a dashboard for Grafana. The cosigners can also
+notify you by themselves: docs/operation/alerts.md.
+
 quorumsign.service is the unit for systemd. How to use it is in the repository:
 docs/operation/installing-as-a-service.md. quorumsign-relay.service is that of a relay:
 docs/operation/a-relay.md. LICENSE is the license of Quorumsign.

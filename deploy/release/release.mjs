@@ -77,6 +77,9 @@ function release({ commit, source, installed, programFor, layers, debian }) {
     copy(join(source, 'deploy/release/quorumsign.sh'), 'bin/quorumsign');
     copy(join(source, 'deploy/systemd/quorumsign.service'), 'quorumsign.service');
     copy(join(source, 'deploy/systemd/quorumsign-relay.service'), 'quorumsign-relay.service');
+    mkdirSync(join(own, 'monitoring'));
+    for (const file of ['rules.yaml', 'dashboard.json'])
+      copy(join(source, 'deploy/helm/quorumsign', file), join('monitoring', file));
     copy(join(source, 'LICENSE'), 'LICENSE');
     const node = pinnedNode(platform);
     mkdirSync(join(own, 'node'));

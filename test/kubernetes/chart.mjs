@@ -56,6 +56,13 @@ function check() {
   deepEqual(sets(render(more).stdout), sets(stdout));
   console.log('ok   a further chain replaces no pod');
 
+  const notify = { slack: '/run/notify/slack', telegram: { file: '/run/notify/telegram', chat: -1001234567890 } };
+  const notifying = render({ ...more, config: { ...more.config, notify } }).stdout;
+  deepEqual(sets(notifying), sets(stdout));
+  const { data } = documents(notifying).find(({ kind }) => kind === 'ConfigMap');
+  deepEqual(parse(data['quorumsign.yaml']).notify, notify);
+  console.log('ok   notify replaces no pod');
+
   more.config.audit.redis.passwordFile = '/run/secrets/redis';
   match(render(more).stdout, /\/run\/secrets\/redis/);
   more.config.audit.redis.passwordFile = 'redis.password';

@@ -12,7 +12,7 @@ tests:
       - eval_time: 10m
         alertname: QuorumsignNodeNotServed
         exp_alerts:
-          - exp_labels: { severity: warning, chain: c, node: "tcp://down:1" }
+          - exp_labels: { severity: warning, priority: normal, chain: c, node: "tcp://down:1" }
             exp_annotations:
               summary: "No cosigner serves tcp://down:1 of c"
               runbook: docs/operation/runbook.md#nodenotserved
@@ -21,7 +21,7 @@ tests:
       - eval_time: 24h10m
         alertname: QuorumsignLongStandby
         exp_alerts:
-          - exp_labels: { severity: warning, chain: c, validator: A }
+          - exp_labels: { severity: warning, priority: normal, chain: c, validator: A }
             exp_annotations:
               summary: "The cluster has stood by for c for a day, and signs nothing. Finish the move: quorumsign resume"
               runbook: docs/operation/runbook.md#longstandby
@@ -34,14 +34,14 @@ tests:
       - eval_time: 4m
         alertname: QuorumsignPaused
         exp_alerts:
-          - exp_labels: { severity: warning, chain: c, validator: A }
+          - exp_labels: { severity: warning, priority: normal, chain: c, validator: A }
             exp_annotations:
               summary: "An operator has paused c. The cluster signs nothing until quorumsign resume"
               runbook: docs/operation/runbook.md#paused
       - eval_time: 4m
         alertname: QuorumsignChainHeld
         exp_alerts:
-          - exp_labels: { severity: critical, chain: d, validator: A, cause: wrong-key }
+          - exp_labels: { severity: critical, priority: normal, chain: d, validator: A, cause: wrong-key }
             exp_annotations:
               summary: "A cosigner does not sign d (wrong-key): quorumsign status says what to do"
               runbook: docs/operation/runbook.md#chainheld

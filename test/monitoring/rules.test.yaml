@@ -3,6 +3,26 @@
 rule_files: [../../deploy/helm/quorumsign/rules.yaml]
 evaluation_interval: 5s
 tests:
+  - name: an alert has the priority of its chain and validator, and the highest if the cosigners differ
+    interval: 15s
+    input_series:
+      - { series: 'quorumsign_finding{instance="a", code="jailed", chain="t\"1", validator="A"}', values: '1x8' }
+      - { series: 'quorumsign_finding{instance="x", code="jailed", chain="t\"1", validator="B"}', values: '1x8' }
+      - { series: 'quorumsign_finding{instance="a", code="jailed", chain="old", validator="A"}', values: '1x8' }
+      - { series: 'quorumsign_node_connected{instance="a", chain="main", node="n"}', values: '0x8' }
+      - { series: 'quorumsign_chain_priority{instance="a", chain="t\"1", validator="A"}', values: '-1x8' }
+      - { series: 'quorumsign_chain_priority{instance="x", chain="t\"1", validator="B"}', values: '-1x8' }
+      - { series: 'quorumsign_chain_priority{instance="y", chain="t\"1", validator="B"}', values: '0x8' }
+      - { series: 'quorumsign_chain_priority{instance="a", chain="main", validator="A"}', values: '1x8' }
+    promql_expr_test:
+      - expr: count by (chain, validator, priority) (ALERTS{chain!=""})
+        eval_time: 1m
+        exp_samples:
+          - { labels: '{chain="t\"1", validator="A", priority="low"}', value: 1 }
+          - { labels: '{chain="t\"1", validator="B", priority="normal"}', value: 1 }
+          - { labels: '{chain="old", validator="A", priority="normal"}', value: 1 }
+          - { labels: '{chain="main", priority="high"}', value: 1 }
+
   - name: one of three cosigners is killed
     interval: 15s
     input_series:
@@ -45,7 +65,7 @@ tests:
       - eval_time: 2m
         alertname: QuorumsignNoVotes
         exp_alerts:
-          - exp_labels: { severity: critical, chain: c, validator: A, cause: no-quorum }
+          - exp_labels: { severity: critical, priority: normal, chain: c, validator: A, cause: no-quorum }
             exp_annotations:
               summary: "No votes are signed on c (no-quorum): quorumsign status says what to do"
               runbook: docs/operation/runbook.md#novotes
@@ -59,7 +79,7 @@ tests:
       - eval_time: 2m
         alertname: QuorumsignVotesLost
         exp_alerts:
-          - exp_labels: { severity: critical, job: q, chain: c, result: failed }
+          - exp_labels: { severity: critical, priority: normal, job: q, chain: c, result: failed }
             exp_annotations:
               summary: "Requests of a node got no signature in time: quorumsign explain HEIGHT"
               runbook: docs/operation/runbook.md#voteslost
@@ -113,7 +133,7 @@ tests:
       - eval_time: 1m
         alertname: QuorumsignNoVotes
         exp_alerts:
-          - exp_labels: { severity: critical, chain: c, validator: A, cause: refused }
+          - exp_labels: { severity: critical, priority: normal, chain: c, validator: A, cause: refused }
             exp_annotations:
               summary: "No votes are signed on c (refused): quorumsign status says what to do"
               runbook: docs/operation/runbook.md#novotes
@@ -175,7 +195,7 @@ tests:
       - eval_time: 3m
         alertname: QuorumsignNodeNotServed
         exp_alerts:
-          - exp_labels: { severity: warning, chain: c, node: "tcp://two:1" }
+          - exp_labels: { severity: warning, priority: normal, chain: c, node: "tcp://two:1" }
             exp_annotations:
               summary: "No cosigner serves tcp://two:1 of c"
               runbook: docs/operation/runbook.md#nodenotserved
@@ -232,7 +252,7 @@ tests:
       - eval_time: 15m
         alertname: QuorumsignSlow
         exp_alerts:
-          - exp_labels: { severity: warning, job: q, chain: c }
+          - exp_labels: { severity: warning, priority: normal, job: q, chain: c }
             exp_annotations:
               summary: "Signatures for c are slow: quorumsign doctor"
               runbook: docs/operation/runbook.md#slow
@@ -286,7 +306,7 @@ tests:
       - eval_time: 80s
         alertname: QuorumsignSecondSigner
         exp_alerts:
-          - exp_labels: { severity: critical, chain: c, validator: A }
+          - exp_labels: { severity: critical, priority: normal, chain: c, validator: A }
             exp_annotations:
               summary: "A second signer has the key of c, so the cluster has paused. Stop that signer: quorumsign status says more"
               runbook: docs/operation/runbook.md#secondsigner
@@ -306,7 +326,7 @@ tests:
       - eval_time: 150s
         alertname: QuorumsignMissingBlocks
         exp_alerts:
-          - exp_labels: { severity: critical, chain: c, validator: A }
+          - exp_labels: { severity: critical, priority: normal, chain: c, validator: A }
             exp_annotations:
               summary: "The last 6 blocks of c lack the validator's vote: quorumsign explain HEIGHT"
               runbook: docs/operation/runbook.md#missingblocks
@@ -328,7 +348,7 @@ tests:
       - eval_time: 25m
         alertname: QuorumsignMissRate
         exp_alerts:
-          - exp_labels: { severity: critical, chain: c, validator: A }
+          - exp_labels: { severity: critical, priority: normal, chain: c, validator: A }
             exp_annotations:
               summary: "Over a tenth of the blocks of c lack the validator's vote: quorumsign status names the heights"
               runbook: docs/operation/runbook.md#missrate
@@ -344,7 +364,7 @@ tests:
       - eval_time: 4m
         alertname: QuorumsignNotInActiveSet
         exp_alerts:
-          - exp_labels: { severity: warning, chain: c, validator: A }
+          - exp_labels: { severity: warning, priority: normal, chain: c, validator: A }
             exp_annotations:
               summary: "The validator is not in the active set of c: quorumsign status says why, if the chain tells"
               runbook: docs/operation/runbook.md#notinactiveset
@@ -353,7 +373,7 @@ tests:
       - eval_time: 12m
         alertname: QuorumsignNoLiveEndpoint
         exp_alerts:
-          - exp_labels: { severity: warning, chain: c, validator: A }
+          - exp_labels: { severity: warning, priority: normal, chain: c, validator: A }
             exp_annotations:
               summary: "No RPC endpoint of c shows new blocks, so missed blocks and a second signer go unseen"
               runbook: docs/operation/runbook.md#noliveendpoint

@@ -77,6 +77,8 @@ function checkPin(archives, list) {
         differs(sha256Of(join(archives[platform], 'node/node')), sha256),
         differs(/Node\.js (\S+)\./.exec(read('README.txt'))?.[1], PIN.version),
         differs(read('node/LICENSE').slice(0, 19), 'Node.js is licensed'),
+        differs(/^groups:/m.test(read('monitoring/rules.yaml')), true),
+        differs(JSON.parse(read('monitoring/dashboard.json')).panels.length > 0, true),
         differs([listed?.version, listed?.licenses], [PIN.version, [{ expression: 'MIT' }]]),
       ];
     }),

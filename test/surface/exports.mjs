@@ -17,6 +17,7 @@ const INSIDE = [
   '@quorumsign/home',
   '@quorumsign/daemon',
   '@quorumsign/cosmos-sdk',
+  '@quorumsign/notify',
   '@quorumsign/cluster-file',
   '@quorumsign/relay',
 ];

@@ -10,6 +10,7 @@ const PURE = [
   'packages/sign-state/src',
   'packages/raft-ts/src',
   'packages/port-guard/src',
+  'packages/notify/src/formats',
   'packages/relay/src/core',
   'packages/cluster-file/src/plan',
   'packages/cluster-file/src/recover/plan',
@@ -28,7 +29,7 @@ const PURE = [
 const LAYERS = [
   ['runtime', 'frost', 'sign-state', 'raft-ts', 'store', 'pki', 'grpc-guard', 'port-guard', 'dial', 'history'],
   ['keystore', 'peer', 'privval', 'console', 'redis', 'chain-watch', 'cosmos-sdk'],
-  ['cosigner', 'privval-conformance', 'chaos', 'relay'],
+  ['cosigner', 'privval-conformance', 'chaos', 'relay', 'notify'],
   ['home'],
   ['daemon', 'cluster-file'],
   ['cli', 'simulator'],

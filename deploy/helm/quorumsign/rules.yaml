@@ -39,13 +39,19 @@ groups:
 
       - alert: QuorumsignTombstoned
         expr: group by (chain, validator) (quorumsign_finding{code="tombstoned"})
-        labels: { severity: critical }
+        labels:
+          severity: critical
+          # The highest that a cosigner gives the chain. A join would drop the alerts of a release without this metric.
+          priority: &priority >-
+            {{ with printf `max(last_over_time(quorumsign_chain_priority{chain=%q, validator=~"%s.*"}[5m]))`
+            $labels.chain $labels.validator | query }}{{ $rank := first . | value }}{{ if lt $rank 0.0 }}low{{
+            else if gt $rank 0.0 }}high{{ else }}normal{{ end }}{{ else }}normal{{ end }}
         annotations:
           summary: "The validator is tombstoned on {{ $labels.chain }} for a double sign. Stop every other signer that has its key"
           runbook: docs/operation/runbook.md#tombstoned
       - alert: QuorumsignJailed
         expr: group by (chain, validator) (quorumsign_finding{code="jailed"})
-        labels: { severity: critical }
+        labels: { severity: critical, priority: *priority }
         annotations:
           summary: "The validator is jailed on {{ $labels.chain }}: quorumsign status says from when unjailing works"
           runbook: docs/operation/runbook.md#jailed
@@ -56,13 +62,13 @@ groups:
             (2 * quorumsign_finding{code="near-jail"} and on (job, instance) quorumsign_ready{} == 1)
             or quorumsign_finding{code="near-jail"}
           ))
-        labels: { severity: critical }
+        labels: { severity: critical, priority: *priority }
         annotations:
           summary: "The validator will soon be jailed on {{ $labels.chain }} ({{ $labels.cause }}): quorumsign status says when, and what to do"
           runbook: docs/operation/runbook.md#nearjail
       - alert: QuorumsignSecondSigner
         expr: group by (chain, validator) (quorumsign_paused{cause="second-signer"} == 1 unless on (job, instance, chain) quorumsign:hidden{code="second-signer"})
-        labels: { severity: critical }
+        labels: { severity: critical, priority: *priority }
         annotations:
           summary: "A second signer has the key of {{ $labels.chain }}, so the cluster has paused. Stop that signer: quorumsign status says more"
           runbook: docs/operation/runbook.md#secondsigner
@@ -72,13 +78,13 @@ groups:
             (quorumsign_paused{cause=~"wrong-key|recovery"} == 1 or quorumsign_finding{code="held"})
             unless on (job, instance, chain) quorumsign:hidden{code="held"}
           )
-        labels: { severity: critical }
+        labels: { severity: critical, priority: *priority }
         annotations:
           summary: "A cosigner does not sign {{ $labels.chain }} ({{ $labels.cause }}): quorumsign status says what to do"
           runbook: docs/operation/runbook.md#chainheld
       - alert: QuorumsignPaused
         expr: group by (chain, validator) (quorumsign_paused{cause="operator"} == 1 unless on (job, instance, chain) quorumsign:hidden{code="paused"})
-        labels: { severity: warning }
+        labels: { severity: warning, priority: *priority }
         annotations:
           summary: "An operator has paused {{ $labels.chain }}. The cluster signs nothing until quorumsign resume"
           runbook: docs/operation/runbook.md#paused
@@ -92,7 +98,7 @@ groups:
           ) >= 5
         # On a fast chain, five blocks are missed before the cause shows. A cosigner that can name it gets 15 s more.
         for: 30s
-        labels: { severity: critical }
+        labels: { severity: critical, priority: *priority }
         annotations:
           summary: "The last {{ $value }} blocks of {{ $labels.chain }} lack the validator's vote: quorumsign explain HEIGHT"
           runbook: docs/operation/runbook.md#missingblocks
@@ -109,7 +115,7 @@ groups:
             )
           ) > 0.1
         for: 5m
-        labels: { severity: critical }
+        labels: { severity: critical, priority: *priority }
         annotations:
           summary: "Over a tenth of the blocks of {{ $labels.chain }} lack the validator's vote: quorumsign status names the heights"
           runbook: docs/operation/runbook.md#missrate
@@ -122,7 +128,7 @@ groups:
               or (quorumsign_silence{} == 1 unless on (chain, validator) quorumsign:validator:ready{})
             ) unless on (job, instance, chain) quorumsign:hidden{code="no-votes"}
           )
-        labels: { severity: critical }
+        labels: { severity: critical, priority: *priority }
         annotations:
           summary: "No votes are signed on {{ $labels.chain }} ({{ $labels.cause }}): quorumsign status says what to do"
           runbook: docs/operation/runbook.md#novotes
@@ -166,7 +172,7 @@ groups:
             unless on (job, instance, chain) last_over_time(quorumsign:hidden{code="votes-lost"}[5m])
           ) >= 3
         for: 30s
-        labels: { severity: critical }
+        labels: { severity: critical, priority: *priority }
         annotations:
           summary: "Requests of a node got no signature in time: quorumsign explain HEIGHT"
           runbook: docs/operation/runbook.md#voteslost
@@ -201,13 +207,13 @@ groups:
 
       - alert: QuorumsignUpgradePlanned
         expr: group by (chain, validator) (quorumsign_finding{code="upgrade-planned"})
-        labels: { severity: info }
+        labels: { severity: info, priority: *priority }
         annotations:
           summary: "An upgrade of {{ $labels.chain }} is planned: quorumsign status has its name and height"
           runbook: docs/operation/runbook.md#upgradeplanned
       - alert: QuorumsignChainHalted
         expr: group by (chain, validator, cause) (quorumsign_finding{code=~"upgrade-halt|chain-halted"})
-        labels: { severity: warning }
+        labels: { severity: warning, priority: *priority }
         annotations:
           summary: "{{ $labels.chain }} shows no new blocks ({{ $labels.cause }}). Compare the height in quorumsign status with an explorer"
           runbook: docs/operation/runbook.md#chainhalted
@@ -220,21 +226,21 @@ groups:
           ) == 0
           or group by (chain, validator) (quorumsign_finding{code="inactive"})
         for: 1m
-        labels: { severity: warning }
+        labels: { severity: warning, priority: *priority }
         annotations:
           summary: "The validator is not in the active set of {{ $labels.chain }}: quorumsign status says why, if the chain tells"
           runbook: docs/operation/runbook.md#notinactiveset
       - alert: QuorumsignNoLiveEndpoint
         expr: max by (chain, validator) (quorumsign_rpc_live{} unless on (job, instance, chain) quorumsign:hidden{code="rpc"}) == 0
         for: 5m
-        labels: { severity: warning }
+        labels: { severity: warning, priority: *priority }
         annotations:
           summary: "No RPC endpoint of {{ $labels.chain }} shows new blocks, so missed blocks and a second signer go unseen"
           runbook: docs/operation/runbook.md#noliveendpoint
       - alert: QuorumsignLongStandby
         expr: group by (chain, validator) (max_over_time(quorumsign_paused{cause="standby"}[5m]) == 1)
         for: 1d
-        labels: { severity: warning }
+        labels: { severity: warning, priority: *priority }
         annotations:
           summary: "The cluster has stood by for {{ $labels.chain }} for a day, and signs nothing. Finish the move: quorumsign resume"
           runbook: docs/operation/runbook.md#longstandby
@@ -246,7 +252,7 @@ groups:
           unless on (chain, node) (quorumsign_node_connected{} and on (job, instance, chain) quorumsign_paused{cause=~"standby|operator"} == 1)
           and on (chain, node) (quorumsign_node_connected{} unless on (job, instance, chain) quorumsign:hidden{code="node-away"})
         for: 2m
-        labels: { severity: warning }
+        labels: { severity: warning, priority: *priority }
         annotations:
           summary: "No cosigner serves {{ $labels.node }} of {{ $labels.chain }}"
           runbook: docs/operation/runbook.md#nodenotserved
@@ -296,7 +302,7 @@ groups:
       - alert: QuorumsignSlow
         expr: histogram_quantile(0.99, sum by (namespace, job, chain, le) (rate(quorumsign_sign_latency_seconds_bucket{}[10m]))) > 0.5
         for: 10m
-        labels: { severity: warning }
+        labels: { severity: warning, priority: *priority }
         annotations:
           summary: "Signatures for {{ $labels.chain }} are slow: quorumsign doctor"
           runbook: docs/operation/runbook.md#slow

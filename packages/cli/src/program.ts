@@ -37,6 +37,7 @@ const { demo } = onDemand(() => import('./commands/demo.js'));
 const { doctor } = onDemand(() => import('./commands/doctor.js'));
 const { auditVerify, explain, history } = onDemand(() => import('./commands/history.js'));
 const { askMayStop } = onDemand(() => import('./commands/may-stop.js'));
+const { notifyTest } = onDemand(() => import('./commands/notify-test.js'));
 const { pause } = onDemand(() => import('./commands/pause.js'));
 const { resume } = onDemand(() => import('./commands/resume.js'));
 const { rollout } = onDemand(() => import('./commands/rollout.js'));
@@ -234,6 +235,10 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
   );
   verb(program, 'doctor', 'what around this cosigner makes it slow or may stop it, and what to do').action(
     async (_flags: object, command: Command) => doctor(globals(command), context),
+  );
+  const notify = verb(program, 'notify', 'messages about incidents');
+  verb(notify, 'test', 'have the running cosigner send a test to each receiver').action(
+    async (_flags: object, command: Command) => notifyTest(globals(command), context),
   );
   const config = verb(program, 'config', 'configuration');
   verb(config, 'check', 'check a home without starting it').action(async (_flags: object, command: Command) =>

@@ -15,7 +15,8 @@ afterEach(() => cluster?.end());
 it('knows every setting that the previous release would refuse', () => {
   const known = settingsOfRelease(RELEASES.at(-1));
   const added = settingsOf(configJsonSchema()).filter((setting) => !known.includes(setting));
-  expect(Object.keys(NEW_SETTINGS).sort()).toEqual([...new Set(added)].sort());
+  const outermost = added.filter((setting) => !added.some((outer) => setting.startsWith(`${outer}.`)));
+  expect(Object.keys(NEW_SETTINGS).sort()).toEqual([...new Set(outermost)].sort());
 });
 
 it('config check, config reload and start say when a new setting is in the way', async () => {

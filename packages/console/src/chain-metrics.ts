@@ -29,13 +29,16 @@ export function createChainMetrics(registry: Registry): (status: ConsoleStatus) 
   const withOthers = new Gauge(
     options('quorumsign_blocks_missed_with_others', 'Misses in the last 100 blocks that many other validators share'),
   );
+  const priorities = new Gauge(options('quorumsign_chain_priority', 'Priority of the chain: -1 low, 0 normal, 1 high'));
   const setValidators = createValidatorMetrics(registry);
   return (status) => {
     setValidators(status);
+    priorities.reset();
     for (const each of [blocks, missed, active, live, height, paused, halted, withOthers]) each.reset();
-    for (const { chainId, publicKey, pause, onChain } of status.chains) {
+    for (const { chainId, publicKey, pause, onChain, priority } of status.chains) {
       if (publicKey === undefined) continue;
       const labels = { chain: chainId, validator: validatorAddress(publicKey) };
+      priorities.set(labels, Number(priority === 'high') - Number(priority === 'low'));
       for (const cause of PAUSE_CAUSES) paused.set({ ...labels, cause }, Number(cause === pause?.cause));
       if (onChain === undefined) continue;
       for (const verdict of INCLUSIONS) blocks.inc({ ...labels, verdict }, onChain.counts[verdict]);

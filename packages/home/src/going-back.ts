@@ -16,6 +16,7 @@ import { homePaths } from './home-paths.js';
  * test compares the names with the settings of that release.
  */
 export const NEW_SETTINGS: Readonly<Record<string, (config: Config) => readonly string[]>> = {
+  notify: ({ notify }) => (notify === undefined ? [] : ['notify']),
   'chains.nodes.relay': ({ chains }) =>
     chains.flatMap(({ chainId, nodes }) =>
       nodes.some((node) => 'relay' in node) ? `nodes[].relay of ${chainId}` : [],

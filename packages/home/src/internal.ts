@@ -1,6 +1,8 @@
 // What our own packages share. This entry promises nothing.
 
+export { receiverEntries, withReceiverFiles } from './config/notify-entry.js';
 export { type Names, openNames } from './names.js';
+export { readReceivers } from './receivers.js';
 export { type AnswerFlags, answersOf, heightsOf, plannerDeps } from './recovery/answers.js';
 export { halfRemovedTexts } from './recovery/half-removed.js';
 export {

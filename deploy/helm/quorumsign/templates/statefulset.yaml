@@ -28,7 +28,7 @@ spec:
         quorumsign/cosigner: {{ $name | quote }}
       annotations:
         # The rest of the configuration is taken over without a restart.
-        quorumsign/needs-restart: {{ omit $config "chains" "peers" "keys" "backup" | toJson | sha256sum }}
+        quorumsign/needs-restart: {{ omit $config "chains" "peers" "keys" "backup" "notify" | toJson | sha256sum }}
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -90,6 +90,7 @@ spec:
             - { name: home, mountPath: /var/lib/quorumsign }
             - { name: files, mountPath: /etc/quorumsign, readOnly: true }
             - { name: passphrase, mountPath: /run/quorumsign, readOnly: true }
+            - { name: notify, mountPath: /run/notify, readOnly: true }
             {{- if $own.backupVolume }}
             - { name: backup, mountPath: {{ include "quorumsign.backupDirectory" $ }} }
             {{- end }}
@@ -103,6 +104,9 @@ spec:
         {{- with $own.backupVolume }}
         - {{ merge (dict "name" "backup") . | toJson }}
         {{- end }}
+        # It names no file, so a new receiver or token replaces no pod.
+        - name: notify
+          secret: { secretName: {{ $.Release.Name }}-notify, optional: true, defaultMode: 0440 }
         - name: files
           projected:
             defaultMode: 0440

@@ -3,9 +3,10 @@
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { shellWord } from '@quorumsign/home';
+import { receiverEntries } from '@quorumsign/home/internal';
 import { type ClusterContext, refused } from '../context.js';
 import { ignoreSecrets } from '../file/git-ignore.js';
-import { loadFile, withAddresses } from '../file/load.js';
+import { loadFile, withAddresses, withTokens } from '../file/load.js';
 import { stepText } from '../plan/text.js';
 import { isRelayStep, type Plan, type Step } from '../plan/types.js';
 import { planWithRelays } from '../relays/plan/plan.js';
@@ -18,7 +19,7 @@ import { assertStartsAgain, LOOK_MS, WAIT_MS_MAX } from './starts.js';
 /** These touch no cosigner that runs, so all machines take them at once. */
 const AT_ONCE: readonly Step['kind'][] = ['install', 'secret', 'reseal', 'start', 'backup'];
 /** No step of these kinds changes what the next one of its kind rests on. */
-const TOGETHER: readonly Step['kind'][] = [...AT_ONCE, 'backup-key', 'accept', 'settings', 'certificate'];
+const TOGETHER: readonly Step['kind'][] = [...AT_ONCE, 'backup-key', 'accept', 'settings', 'certificate', 'tokens'];
 /** Far above the steps and waits of the largest cluster. */
 const ROUNDS_MAX = 5000;
 
@@ -41,8 +42,9 @@ export async function planFile(context: ClusterContext, request: PlanRequest): P
 /** @returns the steps that were taken, and what is left. @throws HomeError, KeystoreError, PkiError, MachineError */
 export async function applyFile(context: ClusterContext, request: ApplyRequest): Promise<Plan> {
   const { session, relays, look, planNow } = await begin(context, request);
-  const { offline, backups, chains } = session.wanted;
-  await ignoreSecrets(context, request.file, [offline, backups, ...chains.map(({ keyFile }) => keyFile)]);
+  const { offline, backups, chains, notify } = session.wanted;
+  const files = [...chains.map(({ keyFile }) => keyFile), ...receiverEntries(notify).map(({ file }) => file)];
+  await ignoreSecrets(context, request.file, [offline, backups, ...files]);
   const approved = new Set<string>();
   const done: Step[] = [];
   /** The cosigners that were found able to start, since the last step. */
@@ -98,7 +100,7 @@ async function begin(
   context: ClusterContext,
   { file, only, renewCertificates }: PlanRequest,
 ): Promise<{ session: Session; relays: Relays; look(): Promise<void>; planNow(): Plan }> {
-  const wanted = await withAddresses(context, await loadFile(file));
+  const wanted = await withAddresses(context, await withTokens(await loadFile(file)));
   const relayNames = wanted.relays?.map(({ name }) => name);
   const session = new Session(context, wanted, only, relayNames);
   const relays = new Relays(session, only);

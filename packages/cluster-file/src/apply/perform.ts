@@ -18,6 +18,7 @@ import { issueCertificate, makeBackupKey } from './offline.js';
 import { makeSecret, trySecret } from './secret.js';
 import type { Session } from './session.js';
 import { activate } from './starts.js';
+import { carryTokens } from './tokens.js';
 
 export { LOOK_MS, WAIT_MS_MAX } from './starts.js';
 
@@ -55,6 +56,8 @@ export async function perform(session: Session, step: Step): Promise<void> {
       session.replacedSettings.set(step.name, session.seen(step.name)?.settings);
       return await host().change({ do: 'settings', run, text: settingsText(step.settings), needs: step.needs });
     }
+    case 'tokens':
+      return await carryTokens(session, step);
     case 'certificate':
       return await host().change({ do: 'certificate', run, ...(await issueCertificate(session, step.name)) });
     case 'generate': {

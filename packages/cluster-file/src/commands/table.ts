@@ -51,6 +51,7 @@ export const TABLE: { readonly [Name in Forwarded]: Row<Name> } = {
   'backup create': { run: backUp },
   'leader transfer': { run: onLeader },
   'config reload': { run: each(runOn) },
+  'notify test': { run: each(runOn) },
   'members withdraw': { run: each(runOn) },
   'state allow-jump': { run: each(runOn) },
   'state reset': { run: reset, asksItself: true, outdatesBackups: true, readsFitness: true },

@@ -25,6 +25,10 @@ const HEAD = `# yaml-language-server: $schema=${SCHEMA_FILE}
 # The whole cluster. This file has no secrets, and fits into Git. Paths start at its directory.
 # After each edit: quorumsign cluster apply
 `;
+const NOTIFY_HINT = `
+# To hear of trouble, save a webhook's URL in a file. docs/operation/alerts.md has the other services.
+# notify: { slack: notify/slack }
+`;
 const COMMENTS: Readonly<Record<string, string>> = {
   threshold:
     'The cosigners that a signature needs: more than half.\nAnyone who can log in to that many machines has the key.',
@@ -77,7 +81,14 @@ export async function initFile(context: ClusterContext, request: InitRequest): P
     context,
     file,
     [],
-    ['/offline', '/backups', '/*.json', `!/${SCHEMA_FILE}`, ...(file.endsWith('.json') ? [`!/${basename(file)}`] : [])],
+    [
+      '/offline',
+      '/backups',
+      '/notify',
+      '/*.json',
+      `!/${SCHEMA_FILE}`,
+      ...(file.endsWith('.json') ? [`!/${basename(file)}`] : []),
+    ],
   );
   await writeFile(file, text, { flag: 'wx' });
 }
@@ -183,5 +194,5 @@ function render(file: ClusterFile): string {
     if (isScalar(key) && comment !== undefined)
       Object.assign(key, { commentBefore: comment.replace(/^/gm, ' '), spaceBefore: true });
   }
-  return `${HEAD}\n${document.toString({ lineWidth: 0 })}`;
+  return `${HEAD}\n${document.toString({ lineWidth: 0 })}${file.settings?.notify ? '' : NOTIFY_HINT}`;
 }

@@ -6,7 +6,8 @@ import { homedir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
 import { loadFrost } from '@quorumsign/frost';
 import { dealKey, type HomeContext, listBackups, readIfWhole, readTextFile } from '@quorumsign/home';
-import { CONFIG_BYTES_MAX, parseWritten } from '@quorumsign/home/apply';
+import { CONFIG_BYTES_MAX, parseWritten, tokenDigest } from '@quorumsign/home/apply';
+import { readReceivers, withReceiverFiles } from '@quorumsign/home/internal';
 import { readBackupKey } from '@quorumsign/keystore';
 import { refused } from '../context.js';
 import { clusterSchema, type Wanted } from './schema.js';
@@ -37,6 +38,7 @@ export async function loadFile(path: string): Promise<Wanted> {
       home: entry.local ? beside(entry.home) : entry.home?.replace(HOME, '.'),
     })),
     chains: file.chains.map((chain) => ({ ...chain, keyFile: beside(chain.keyFile) })),
+    notify: withReceiverFiles(file.notify, (entry) => at(entry.file)),
     relays: file.relays?.map((entry) => ({ ...entry, release: beside(entry.release) })),
     // Named after the cluster, so that an older copy of the file in this directory finds it too.
     pin: await readPin(at(`${encodeURIComponent(file.cluster)}.ca.pem`)),
@@ -55,6 +57,14 @@ export async function withAddresses(context: HomeContext, wanted: Wanted): Promi
     addresses.set(chainId, await addressIn(context, keyFile));
   }
   return { ...wanted, addresses };
+}
+
+/** Finds out what the files of `notify` hold. */
+export async function withTokens(wanted: Wanted): Promise<Wanted> {
+  const tokens = (await readReceivers('.', wanted.notify)).map((each) =>
+    'problem' in each ? each : { service: each.service, digest: tokenDigest(each.secret) },
+  );
+  return { ...wanted, tokens };
 }
 
 /** A trial split finds a damaged file before any machine is changed. @throws KeystoreError */

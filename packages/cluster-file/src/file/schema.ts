@@ -10,6 +10,7 @@ import {
   thresholdProblem,
   typedNameProblem,
 } from '@quorumsign/home';
+import type { Service } from '@quorumsign/notify/receivers';
 import { z } from 'zod';
 import { entryProblems } from '../relays/plan/entry.js';
 
@@ -70,6 +71,7 @@ const fields = z.strictObject({
     .min(1, 'give at least one chain')
     .max(CHAINS_MAX),
   settings: settings.optional(),
+  notify: shape.notify.describe('Where incidents are sent. Its files are on this computer, and apply copies them'),
   relays: z.array(relay).optional().describe("Each runs on a node's machine"),
   remove: z
     .strictObject({
@@ -85,6 +87,7 @@ export const clusterSchema = fields.superRefine((file, context) => {
     if (message !== undefined) context.addIssue({ code: 'custom', path, message });
   };
   add(['threshold'], thresholdProblem(file.threshold, file.cosigners.length));
+  if (file.notify && file.settings?.notify) add(['settings', 'notify'], 'the file has notify twice. Take this one out');
   const ids = file.chains.map(({ chainId }) => chainId);
   const leaving = leavers(file);
   const seen = new Set<string>();
@@ -135,6 +138,10 @@ export interface Wanted extends ClusterFile {
   readonly backupKeys: readonly { readonly name: string; readonly recipient: string; readonly file: string }[];
   /** The whole backups in `backups`. */
   readonly fetched: readonly { readonly cosigner: string; readonly content: string; readonly file: string }[];
+  /** What the files of `notify` hold. */
+  readonly tokens?: readonly ({ readonly service: Service } & ({ digest: string } | { problem: string }))[];
+  /** The cosigners whose release would not start with `notify`. */
+  readonly takesNoNotify?: readonly string[];
   /** By relay: the id that its machine has named in this run. */
   readonly relayIds?: ReadonlyMap<string, string>;
   /** The cosigners whose settings cannot have a relay's name. */

@@ -12,6 +12,7 @@ import { fitnessProblems, isLost, planCredential } from './fitness.js';
 import { acceptHome, awaitsFirstHome, needsBackupKey, planNewCluster, planPin, startStep } from './homes.js';
 import { acceptShares, planDelivered, planGenerated, planKeys } from './keys.js';
 import { planMembers } from './members.js';
+import { planNotify, takesNotify } from './notify.js';
 import { planOtherKeys } from './other-keys.js';
 import { awaitedOfAll, statusesOf, wouldResume } from './quorum.js';
 import { homeProblems, identityProblems, settingsProblems, standbyProblems } from './refusals.js';
@@ -39,7 +40,7 @@ export function plan(wanted: Wanted, observed: Observed, options: PlanOptions): 
   ];
   if (refusals.length === 0) refusals.push(...homeProblems(wanted, seen), ...standbyProblems(wanted, seen));
   const draft: Draft = {
-    wanted,
+    wanted: { ...wanted, takesNoNotify: seen.flatMap((each) => (takesNotify(wanted, each) ? [] : each.name)) },
     seen,
     absent,
     options,
@@ -76,6 +77,7 @@ function planSteps(draft: Draft): void {
     planNewCluster(draft);
     notes.push(...[safetyMarginWarning(wanted.threshold, seen.length) ?? []].flat());
   }
+  for (const machine of seen) planNotify(draft, machine);
   planGenerated(draft);
   planOtherKeys(draft);
   for (const machine of seen) planStillSigned(draft, machine);

@@ -4,6 +4,8 @@
  */
 
 import { configSchema, peerListenOf } from '@quorumsign/home';
+import { tokenPath } from '@quorumsign/home/apply';
+import { withReceiverFiles } from '@quorumsign/home/internal';
 import { type CosignerEntry, hasSecret, type Settings, type Wanted } from '../file/schema.js';
 import { withRelays } from '../relays/plan/nodes.js';
 import type { Epoch } from './types.js';
@@ -38,6 +40,7 @@ export function settingsFor(
   return {
     ...{ cluster, cosigner, threshold, cosigners },
     ...given,
+    notify: notifyFor(wanted, entry),
     peer: given.peer ?? { listen: peerListenOf(entry.address) },
     keys: {
       passphraseCommand: present.keys?.passphraseCommand,
@@ -46,6 +49,13 @@ export function settingsFor(
     },
     chains,
   };
+}
+
+/** Under `settings`, it names files on the machine. The files of the whole cluster's have one place in each home. */
+export function notifyFor(wanted: Wanted, { name, settings }: CosignerEntry): Settings['notify'] {
+  if (wanted.takesNoNotify?.includes(name)) return undefined;
+  const carried = withReceiverFiles(wanted.notify, ({ service }) => tokenPath(service));
+  return settings?.notify ?? carried ?? wanted.settings?.notify;
 }
 
 /** What a new home begins with, before the file's settings. */

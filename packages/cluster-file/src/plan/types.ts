@@ -2,6 +2,7 @@
 
 import type { ChangeFile } from '@quorumsign/home';
 import type { HomeReport } from '@quorumsign/home/apply';
+import type { Service } from '@quorumsign/notify/receivers';
 import type { RelayConfig } from '@quorumsign/relay/config';
 import type { CosignerEntry, Settings, Wanted } from '../file/schema.js';
 
@@ -77,6 +78,7 @@ export type Action =
   /** With `homes`, the delivery also has each cosigner's first home. */
   | { readonly kind: 'deal'; readonly epoch: Epoch; readonly chainIds: string[]; readonly homes?: Settings[] }
   | { readonly kind: 'settings'; readonly settings: Settings; readonly needs: 'reload' | 'restart' }
+  | { readonly kind: 'tokens'; readonly write: readonly Service[]; readonly remove: readonly Service[] }
   | { readonly kind: 'generate'; readonly chainId: string }
   | { readonly kind: 'admit'; readonly change: MemberChange; readonly settings: Settings }
   | { readonly kind: 'approve'; readonly change: MemberChange }

@@ -7,6 +7,7 @@ import type { Check } from './check.js';
 import { FILE_CHECKS } from './home/files.js';
 import { MACHINE_CHECKS } from './home/machine.js';
 import { NETWORK_CHECKS } from './home/network.js';
+import { NOTIFY_CHECKS } from './notify.js';
 import { BLOCK_CHECKS } from './running/blocks.js';
 import { CANNOT_SIGN, COSIGNER_CHECKS } from './running/cosigners.js';
 import { HALT_CHECKS } from './running/halts.js';
@@ -36,6 +37,7 @@ export const CHECKS: readonly Check[] = [
   ...COSIGNER_CHECKS,
   ...BLOCK_CHECKS,
   ...UPKEEP_CHECKS,
+  ...NOTIFY_CHECKS,
   ...FILE_CHECKS,
   ...MACHINE_CHECKS,
   ...NETWORK_CHECKS,

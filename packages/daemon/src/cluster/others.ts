@@ -33,6 +33,7 @@ const statusQuestionSchema = z.object({
 /** The chains are checked later, in turns. */
 const statusAnswerSchema = z.object({
   now: z.iso.datetime(),
+  notify: z.unknown().optional(),
   status: reportedSchema.omit({ findings: true }).extend({ chains: z.array(z.unknown()).max(CHAINS_MAX) }),
 });
 const NO_STATUS = 'its answer is no status';
@@ -47,6 +48,11 @@ export interface Other extends Answered {
   readonly clockMs?: number | undefined;
 }
 
+/** With what it has announced, unchecked. That is only for cosigners, and in no status that others can read. */
+export interface Heard extends Other {
+  readonly notify?: unknown;
+}
+
 /** A question has one of these keys, which is its kind. */
 const KINDS = ['status', 'history', 'block', 'readings', 'nextKeys'] as const;
 
@@ -55,6 +61,7 @@ type Answer = Promise<Uint8Array> | Uint8Array | undefined;
 
 interface Answerers {
   readonly status: () => ConsoleStatus;
+  readonly notify?: () => unknown;
   /** The directory of the history. */
   readonly history: string;
   readonly now: () => Date;
@@ -96,7 +103,7 @@ function answerStatus(wanted: z.output<typeof statusQuestionSchema>, own: Answer
   const silences = wanted.readsSilence || !status.ready ? [] : status.chains.flatMap(({ silence }) => silence ?? []);
   const warnings = [...silences.map(silenceAsWarning), ...status.warnings];
   const told = { ...status, warnings: wanted.readsLarge ? warnings : warnings.slice(0, LIST_MAX) };
-  const answer = encodeMessage({ now: own.now().toISOString(), status: told });
+  const answer = encodeMessage({ now: own.now().toISOString(), status: told, notify: own.notify?.() });
   return wanted.readsLarge ? packed(answer) : answer;
 }
 
@@ -104,14 +111,14 @@ function answerStatus(wanted: z.output<typeof statusQuestionSchema>, own: Answer
  * Asks all other cosigners for their status. A cosigner that has left the epoch is listed only if
  * it still answers.
  */
-export async function askOthers(cosigner: Pick<Cosigner, 'askOthers' | 'status'>, now: () => Date): Promise<Other[]> {
+export async function askOthers(cosigner: Pick<Cosigner, 'askOthers' | 'status'>, now: () => Date): Promise<Heard[]> {
   const askedMs = now().getTime();
   const question = encodeMessage({ status: true, readsSilence: true, readsLarge: true });
   const answers = await cosigner.askOthers(question, ANSWER_MS_MAX);
   const halfMs = (now().getTime() - askedMs) / 2;
   const { peers } = cosigner.status();
   const isThere = ({ name, answer }: OthersAnswer) => answer !== undefined || peers.some((peer) => peer.name === name);
-  const read = async ({ name, answer, problem }: OthersAnswer): Promise<Other> => {
+  const read = async ({ name, answer, problem }: OthersAnswer): Promise<Heard> => {
     if (answer === undefined) return { name, status: undefined, problem, clockMs: undefined };
     const reported = await parse(await unpacked(answer), name);
     if (typeof reported === 'string') return { name, status: undefined, problem: reported, clockMs: undefined };
@@ -119,7 +126,7 @@ export async function askOthers(cosigner: Pick<Cosigner, 'askOthers' | 'status'>
     // beyond that uncertainty.
     const differenceMs = Date.parse(reported.now) - askedMs - halfMs;
     const clockMs = Math.sign(differenceMs) * Math.max(0, Math.abs(differenceMs) - halfMs);
-    return { name, status: reported.status, problem: undefined, clockMs };
+    return { name, status: reported.status, problem: undefined, clockMs, notify: reported.notify };
   };
   return Promise.all(answers.filter(isThere).map(read));
 }
@@ -135,7 +142,10 @@ export function sharedFor<T>(ms: number, now: () => Date, ask: () => Promise<T>)
 }
 
 /** @returns the status, or why there is none */
-async function parse(answer: Uint8Array, name: string): Promise<{ now: string; status: Reported } | string> {
+async function parse(
+  answer: Uint8Array,
+  name: string,
+): Promise<{ now: string; status: Reported; notify?: unknown } | string> {
   try {
     const found = statusAnswerSchema.safeParse(decodeMessage(answer, name)).data;
     if (found === undefined) return NO_STATUS;

@@ -10,6 +10,7 @@ import type { HealthWatch } from '../health/health-watch.js';
 import type { SilenceWatch } from '../health/silence-watch.js';
 import { ThreadLoad } from '../health/thread-load.js';
 import type { OpenHistory } from '../history/open-history.js';
+import type { NotifyWatch } from '../notify/notify-watch.js';
 import type { OpenRotation } from '../rotation/open-rotation.js';
 import { askOthers, type Other, sharedFor } from './others.js';
 
@@ -34,6 +35,7 @@ export interface Reporting {
   readonly health: HealthWatch;
   readonly silence: SilenceWatch;
   readonly backups: BackupWatch;
+  readonly notify: NotifyWatch;
   readonly rotation: OpenRotation;
   readonly tally: BlockTally;
   readonly validators: ValidatorWatch;
@@ -58,6 +60,7 @@ export function createReports(
     const judged = health.judge(unjudged(own), lastAnswers, {
       chains: own.chains,
       redisProblem: history.redisProblem(),
+      notifyProblems: parts.notify.problems(),
       backupProblems: backups.warnings(own),
       keyProblems: rotation.heights.warnings,
     });
@@ -70,9 +73,12 @@ export function createReports(
     return own.chains.length <= QUICK_CHAINS_MAX ? judge(own) : unjudged(own);
   };
   const others = sharedFor(OTHERS_MS, now, async () => {
-    const answers = await askOthers(cosigner, now);
+    const heard = await askOthers(cosigner, now);
+    const answers = heard.map(({ notify: _notify, ...other }) => other);
     lastAnswers = answers;
-    await silence.lookInTurns(status(), answers);
+    const judged = status();
+    parts.notify.look(judged, heard);
+    await silence.lookInTurns(judged, answers);
     return answers;
   });
   return { status, quickStatus, others, lastAnswers: () => lastAnswers };

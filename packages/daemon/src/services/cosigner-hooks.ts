@@ -11,6 +11,7 @@ import type { OpenWatch } from '../chain/open-watch.js';
 import type { Evidence } from '../chain/testimony.js';
 import { answerOther } from '../cluster/others.js';
 import type { Reports } from '../cluster/reports.js';
+import type { NotifyWatch } from '../notify/notify-watch.js';
 import type { OpenRotation } from '../rotation/open-rotation.js';
 
 interface Answering {
@@ -18,6 +19,7 @@ interface Answering {
   readonly watch: OpenWatch;
   readonly evidence: Evidence;
   readonly rotation: OpenRotation;
+  readonly notify: NotifyWatch;
   readonly reports: Reports;
   readonly historyDirectory: string;
   now(): Date;
@@ -55,6 +57,7 @@ function answer(question: Uint8Array, parts: Answering): Promise<Uint8Array> | U
     status,
     history,
     now,
+    notify: () => parts.notify.report(),
     block: (asked) => readBlock(asked, blockDeps),
     readings: (asked) => watch.answer(asked),
     nextKeys: (asked) => rotation.heights.answer(asked),

@@ -38,6 +38,7 @@ export function listServices(parts: Parts, hangups: Hangups): Service[] {
     serviceOf('validators', () =>
       parts.context.every(VALIDATOR_LOOK_MS, () => void parts.validators.look(cosigner.status().chains)),
     ),
+    { name: 'notify', start: () => parts.notify.start(), stop: () => parts.notify.stop() },
     serviceOf('silence', () => lookForSilence(parts)),
     serviceOf('start-log', () => logStart(parts, http?.address)),
     serviceOf('reload-on-hangup', () => reloadOnHangup(hangups, parts)),
@@ -61,7 +62,7 @@ async function serveAdmin(parts: Parts): Promise<Service['stop']> {
     reloader,
     status,
     others,
-    more: parts.rotation.commands,
+    more: { ...parts.rotation.commands, '/notify/test': async () => ({ receivers: await parts.notify.test() }) },
     watch,
     clock: systemClock,
     now,

@@ -30,6 +30,7 @@ import { HealthWatch } from '../health/health-watch.js';
 import { SilenceWatch } from '../health/silence-watch.js';
 import { createObserver } from '../history/observer.js';
 import { openHistory } from '../history/open-history.js';
+import { NotifyWatch } from '../notify/notify-watch.js';
 import type { DaemonOptions } from '../options.js';
 import { openRaftTrace } from '../raft-trace.js';
 import { createReloader, type Reloader } from '../reload/reloader.js';
@@ -96,7 +97,7 @@ export async function openParts(startup: Startup): Promise<Parts> {
     served = next.chains;
     history.configure(next);
     base.health.configure(next);
-    return [...base.silence.configure(next.chains), ...base.backups.configure(next)];
+    return [...base.silence.configure(next.chains), ...base.backups.configure(next), ...base.notify.configure(next)];
   });
   const reports = createReports({ cluster: config.cluster, cosigner: config.cosigner, version }, parts);
   hooks.connect({ ...parts, reports, historyDirectory: homePaths(home).history });
@@ -143,6 +144,7 @@ async function openBase(startup: Startup): Promise<BaseParts> {
     addressBook: names.addressBook,
     health: new HealthWatch(config, { home, logger, context }),
     backups: new BackupWatch(config, { home, frost, logger, context, homeIdentity }),
+    notify: new NotifyWatch(config, { home, logger, now, clock: systemClock, addressBook: names.addressBook }),
     signed: await history.signedAbove(store, latest),
   };
 }

@@ -18,6 +18,7 @@ export const ORDER = {
     'validators',
     'health',
     'backups',
+    'notify',
     'silence',
     // Scripts wait for the log lines "started" and "ready".
     'start-log',
@@ -27,7 +28,7 @@ export const ORDER = {
   ],
   stop: [
     // No timer or signal may begin new work on a cosigner that stops.
-    ['reload-mounted', 'reload-on-hangup', 'start-log', 'silence', 'backups', 'health', 'validators'],
+    ['reload-mounted', 'reload-on-hangup', 'start-log', 'silence', 'notify', 'backups', 'health', 'validators'],
     // These are one step, so that a slow RPC thread cannot delay the hand-over of the leadership.
     ['chain-watch', 'rotation', 'cosigner'],
     // The cosigner needs these until it has stopped. The servers report on it for as long.

@@ -20,4 +20,5 @@ export {
 export { doPart } from './part.js';
 export { archiveFor } from './restore.js';
 export { formerEntry, NEED_A_RESTART, withoutRestart } from './taken-back.js';
+export { tokenDigest, tokenPath } from './tokens.js';
 export { EXPORTED_STATE_FILE, prepareWholeKey, type WholeKeyRequest } from './whole-key.js';

@@ -5,10 +5,12 @@
 
 import { statusSchema } from '@quorumsign/console/internal';
 import { KEYS_MAX } from '@quorumsign/cosigner';
+import { SERVICES } from '@quorumsign/notify/receivers';
 import { z } from 'zod';
 import { CONFIG_BYTES_MAX } from '../config/parse-config.js';
 import { passphraseCommandEntry } from '../config/passphrase-command-entry.js';
 import { CHAINS_MAX, COSIGNERS_MAX, cosignerName } from '../config/schema.js';
+import { SECRET_BYTES_MAX } from '../receivers.js';
 
 const word = z.string().max(300);
 const pem = z.string().max(64 * 1024);
@@ -44,6 +46,8 @@ export const deliverySchema = z.object({
     .optional(),
 });
 
+const token = z.object({ service: z.enum(SERVICES), secret: z.string().max(SECRET_BYTES_MAX).optional() });
+
 export const requestSchema = z.discriminatedUnion('do', [
   z.object({ do: z.literal('report'), run: runId.optional() }),
   z.object({ do: z.literal('lock'), run: runId, replaces: runId.optional() }),
@@ -53,6 +57,7 @@ export const requestSchema = z.discriminatedUnion('do', [
   // Only the program of release 0.3.0 reads `needs`.
   z.object({ do: z.literal('settings'), run: runId, text: configText, needs: z.enum(['reload', 'restart']) }),
   z.object({ do: z.literal('certificate'), run: runId, certificatePem: pem, keyPem: pem }),
+  z.object({ do: z.literal('tokens'), run: runId, tokens: z.array(token).max(SERVICES.length) }),
   z.object({ do: z.literal('backup') }),
   z.object({ do: z.literal('knowledge') }),
   z.object({ do: z.literal('restore'), run: runId, homeKey: word, archive: z.base64() }),
@@ -104,6 +109,8 @@ export const reportSchema = z.object({
   config: configText.optional(),
   ca: pem.optional(),
   certificate: pem.optional(),
+  /** By service: the digest of its file in `notify/`. Missing in release 0.3.0. */
+  tokens: z.record(word, word).optional(),
   hasStore: z.boolean(),
   hasShares: z.boolean(),
   isEncrypted: z.boolean(),

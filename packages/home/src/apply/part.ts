@@ -18,6 +18,7 @@ import { reportHome } from './report.js';
 import { restoreHome } from './restore.js';
 import { changeFiles } from './running.js';
 import { makeSecret, trySecret } from './secret.js';
+import { writeTokens } from './tokens.js';
 
 /** @param text - the request, as JSON. @throws HomeError, KeystoreError, PkiError, StoreError, ConsoleError */
 export async function doPart(context: HomeContext, home: string, text: string): Promise<object> {
@@ -38,6 +39,7 @@ export async function doPart(context: HomeContext, home: string, text: string): 
   if (request.do === 'deliver') await storeDelivery(home, request.delivery);
   if (request.do === 'restore') await restoreHome(home, request);
   if (request.do === 'accept') await acceptDelivery(context, home);
+  if (request.do === 'tokens') await writeTokens(home, request.tokens);
   if (request.do === 'settings') await changeFiles(home, () => writeSettings(home, request.text));
   if (request.do === 'certificate') {
     const { cluster, cosigner } = await loadConfig(home);

@@ -18,6 +18,7 @@ import { dealingOf, hasShareFiles, PREPARED_KEY_FILE, readDelivery } from './del
 import { readLease } from './lease.js';
 import { type HomeReport, type ReportedKey, reportSchema } from './messages.js';
 import { askCosigner, readLoaded, readNeed } from './running.js';
+import { readTokenDigests } from './tokens.js';
 
 /** A change of epoch may remove the files that a reading has just listed. */
 const READINGS_MAX = 3;
@@ -44,6 +45,7 @@ async function readOnce(home: string, now: Date): Promise<HomeReport> {
     config: await textOf(paths.config),
     ca: await textOf(join(paths.tls, 'ca.pem')),
     certificate: await textOf(join(paths.tls, 'cert.pem')),
+    tokens: await readTokenDigests(home),
     hasStore: isMade,
     hasShares: await hasShareFiles(home),
     isEncrypted: true,

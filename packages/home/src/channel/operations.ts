@@ -30,6 +30,7 @@ export const operationSchema = z.discriminatedUnion('do', [
   operation('config reload', {}),
   operation('leader show', {}),
   operation('leader transfer', { name: optional }),
+  operation('notify test', {}),
   operation('pause', { chainId: text }),
   operation('resume', {
     chainId: text,

@@ -14,6 +14,7 @@ import { z } from 'zod';
 import { formatDuration, parseDurationMs } from './duration.js';
 import { HEIGHT_MAX } from './height.js';
 import { nodeEntry } from './node-entry.js';
+import { notifyEntry } from './notify-entry.js';
 import { passphraseCommandEntry } from './passphrase-command-entry.js';
 import { CHAINS_MAX, LOG_FORMATS, LOG_LEVELS } from './ranges.js';
 import { rawBytesEntry } from './raw-bytes-entry.js';
@@ -180,6 +181,7 @@ export const configSchema = z.strictObject({
       required: z.boolean().optional(),
     })
     .optional(),
+  notify: notifyEntry,
   raft: z
     .strictObject({
       heartbeat: duration(10, 10_000).prefault('100ms'),

@@ -32,7 +32,8 @@ export function renderNewcomerConfig(
   const file = `${name}/quorumsign.yaml`;
   // A Byzantine proposer could run any program on the newcomer's machine.
   const configuration = withoutPassphraseCommand(given, file);
-  const proposed = parseConfig(configuration, file);
+  // A lying proposer could have a file sent to its own server, as a token.
+  const { notify: _notify, ...proposed } = parseConfig(configuration, file);
   const document = parseDocument(configuration);
   const wanted: Config = {
     ...proposed,
@@ -51,6 +52,7 @@ export function renderNewcomerConfig(
   for (const key of ['cosigner', 'threshold', 'cosigners'] as const) document.set(key, wanted[key]);
   document.setIn(['peer', 'listen'], wanted.peer.listen);
   document.delete('peers');
+  document.delete('notify');
   document.setIn(['keys', 'backup'], []);
   if (isMap(document.getIn(['audit', 'redis']))) document.deleteIn(['audit', 'redis']);
   if (httpListen !== undefined) document.setIn(['http', 'listen'], httpListen);
@@ -65,7 +67,7 @@ export function renderNewcomerConfig(
 
 /** Lines for the operator. @param file - the name of the change's file, for messages */
 export function settingsToCheck({ configuration }: ChangeFile, file: string): string[] {
-  const { chains, audit, http, keys } = parseConfig(configuration, file);
+  const { chains, audit, http, keys, notify } = parseConfig(configuration, file);
   const lines: string[] = [];
   for (const { chainId, nodes, rpc, rawBytes } of chains) {
     lines.push(`check that the nodes of ${chainId} are yours: ${nodes.map(describeNode).join(', ') || 'none'}`);
@@ -80,6 +82,7 @@ export function settingsToCheck({ configuration }: ChangeFile, file: string): st
   if (!isLoopback(parseListenAddress(http.listen).host))
     lines.push(`check that other machines may read the status: http.listen is ${http.listen}, unless you gave --http`);
   if (audit.redis !== null) lines.push('audit.redis was left out: set it in each new home yourself');
+  if (notify !== undefined) lines.push('notify was left out: set it in each new home yourself, with its files');
   if (keys.passphraseCommand !== undefined)
     lines.push(
       '!! keys.passphraseCommand was left out. members change never passes it on, so the proposer may be compromised',

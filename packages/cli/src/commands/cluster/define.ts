@@ -28,7 +28,7 @@ const FORWARDED: readonly Forwarded[] = [
   ...(['backup create', 'certs show', 'config check', 'config reload', 'leader show', 'leader transfer'] as const),
   ...(['members show', 'members withdraw', 'state show', 'state allow-jump', 'state reset'] as const),
   ...(['keys show', 'keys pubkey', 'keys generate', 'keys refresh', 'keys next', 'keys switch'] as const),
-  ...(['keys remove', 'keys add-seed'] as const),
+  ...(['keys remove', 'keys add-seed', 'notify test'] as const),
 ];
 /** The file says what these would change, and the next `cluster apply` would undo it. */
 const APPLIED: Readonly<Record<string, { readonly first: string; readonly flag?: string }>> = {

@@ -20,6 +20,7 @@ const { keysPubkey, keysShow } = onDemand(() => import('../keys/show.js'));
 const { keysRefresh, membersApply, membersChange, membersShow, membersWithdraw } = onDemand(
   () => import('../members/ask.js'),
 );
+const { notifyTest } = onDemand(() => import('../notify-test.js'));
 const { pause } = onDemand(() => import('../pause.js'));
 const { recover } = onDemand(() => import('../recover/recover.js'));
 const { resume } = onDemand(() => import('../resume.js'));
@@ -46,6 +47,7 @@ const HANDLERS: { readonly [Of in Name]: Handler<Of> } = {
   'config reload': (_, ...rest) => configReload(...rest),
   'leader show': (_, ...rest) => leaderShow(...rest),
   'leader transfer': ({ name }, ...rest) => leaderTransfer(name, ...rest),
+  'notify test': (_, ...rest) => notifyTest(...rest),
   pause: ({ chainId }, ...rest) => pause(chainId, ...rest),
   resume: (given, options, context) =>
     given.state === undefined

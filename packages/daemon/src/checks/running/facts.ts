@@ -15,6 +15,7 @@ type CoreChain = Pick<CosignerStatus['chains'][number], 'chainId' | 'heightAlarm
 export interface Inside {
   readonly chains?: readonly CoreChain[];
   readonly redisProblem?: string | undefined;
+  readonly notifyProblems?: readonly Readonly<Record<'cosigner' | 'service' | 'problem', string>>[] | undefined;
   readonly backupProblems?: readonly ConsoleWarning[];
   readonly keyProblems?: readonly ConsoleWarning[];
 }

@@ -1,0 +1,51 @@
+/** Plans the URLs and tokens of `notify`. The planner knows only their digests. */
+
+import { tokenPath } from '@quorumsign/home/apply';
+import { receiverEntries } from '@quorumsign/home/internal';
+import { SERVICES, type Service } from '@quorumsign/notify/receivers';
+import { releaseOf, serviceOf, type Wanted } from '../file/schema.js';
+import { differences, notifyFor } from './settings.js';
+import type { Draft, Seen } from './types.js';
+
+const FIRST_RELEASE = '0.4.0';
+
+/** A cosigner gets new settings only when it runs the file's release. */
+export function takesNotify(wanted: Wanted, { entry, status, tokens }: Seen): boolean {
+  const version = releaseOf(wanted, entry)?.version ?? status?.version;
+  if (version === undefined) return tokens !== undefined;
+  return version.localeCompare(FIRST_RELEASE, 'en', { numeric: true }) >= 0;
+}
+
+export function planNotify(draft: Draft, machine: Seen): void {
+  const { wanted, steps, later } = draft;
+  const { name, entry, settings, tokens = {} } = machine;
+  const getsHome = steps.some((step) => step.name === name && ['start', 'admit'].includes(step.kind));
+  if (!machine.hasStore && !getsHome) return;
+  if (wanted.takesNoNotify?.includes(name)) {
+    if (wanted.notify !== undefined)
+      later.push(`${name} needs release ${FIRST_RELEASE} for notify, and sends nothing until then`);
+    return;
+  }
+  const notify = notifyFor(wanted, entry);
+  const isHelm = serviceOf(entry) === 'helm';
+  if (isHelm && notify && settings && differences(settings, { ...settings, notify }).changed.length > 0)
+    later.push(`Set config.notify in Helm's values to this, and run helm upgrade: ${JSON.stringify(notify)}`);
+  const named = [notify, isHelm ? settings?.notify : undefined].flatMap(receiverEntries).map(({ file }) => file);
+  const remove = SERVICES.filter((service) => service in tokens && !named.includes(tokenPath(service)));
+  const write = entry.settings?.notify === undefined ? outdated(draft, tokens) : [];
+  const text = Object.entries({ copy: write, delete: remove })
+    .flatMap(([verb, list]) => (list.length === 0 ? [] : `${verb} the secret of notify for ${list.join(', ')}`))
+    .join('\n');
+  if (text !== '') steps.push({ kind: 'tokens', name, text, write, remove });
+}
+
+/** A clone of the repository has no such files, and must be able to do everything else. */
+function outdated({ wanted, later, notes }: Draft, present: Readonly<Record<string, string>>): Service[] {
+  return (wanted.tokens ?? []).flatMap(({ service, ...found }) => {
+    if ('digest' in found) return found.digest === present[service] ? [] : service;
+    const problem = `notify.${service} on this computer: ${found.problem}`;
+    if (service in present) notes.push(`${problem}. The machines keep the secret that they have`);
+    else later.push(problem);
+    return [];
+  });
+}

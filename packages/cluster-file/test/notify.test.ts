@@ -1,0 +1,78 @@
+import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { configSchema } from '@quorumsign/home';
+import { parseWritten } from '@quorumsign/home/apply';
+import { expect, it, onTestFinished } from 'vitest';
+import { ALL } from '../../cli/test/running-cluster.js';
+import { Lab } from './lab.js';
+import { entryOf, kinds, planned, status } from './planned.js';
+
+const { MockReceivers, SECRET } = await import(
+  new URL('../../../test/support/mock-receivers.mjs', import.meta.url).href
+);
+const SLACK = { notify: { slack: 'my.url' }, tokens: [{ service: 'slack', digest: 'new' }] } as const;
+
+it('apply carries the tokens, a new one needs no restart, and none is in a log, status, plan or error', async () => {
+  const [lab, mocks] = [await Lab.create(), await new MockReceivers().start()];
+  onTestFinished(() => lab.cluster.end().then(() => mocks.stop()));
+  const { heartbeat: _heartbeat, ...notify } = mocks.save(lab.desk);
+  Object.assign(lab.file, { notify, backups: undefined, chains: [{ chainId: 'main-1', key: 'generate' }] });
+  const shown: unknown[] = [await lab.plan(), await lab.apply()];
+  const copy = join(lab.cluster.home('beta'), 'notify', 'slack');
+  expect([lab.questions, statSync(copy).mode & 0o777]).toEqual([1, 0o600]);
+  expect(readFileSync(join(lab.desk, '.gitignore'), 'utf8')).toContain('/secrets/slack\n');
+  expect(await lab.forward('notify test')).toMatchObject(Array(3).fill({ code: 0 }));
+  for (const service of Object.keys(notify)) expect(mocks.got[service], service).toHaveLength(3);
+
+  writeFileSync(join(lab.desk, notify.slack), `${mocks.url}/revoked/${SECRET}`);
+  expect(kinds(await lab.apply())).toEqual(Array(3).fill('tokens'));
+  rmSync(join(lab.cluster.home('beta'), 'notify', 'webhook'));
+  const tested = await lab.cluster.command('beta', 'notify', 'test');
+  expect(tested.code).toBe(1);
+  expect(tested.out).toMatch(/telegram: delivered\nslack: NOT DELIVERED: .*404.*webhook: NOT DELIVERED: no such file/s);
+  const ofAlpha = () => lab.cluster.must('alpha', 'status', '-o', 'json');
+  const findings = async () => JSON.stringify(JSON.parse(await ofAlpha()).findings);
+  await expect.poll(findings, { timeout: 60_000, interval: 300 }).toContain('beta cannot use notify.slack');
+  shown.push(tested, await ofAlpha());
+
+  lab.file.notify = undefined;
+  expect(kinds(await lab.apply())).not.toContain('restart');
+  expect(existsSync(copy)).toBe(false);
+  expect((await lab.cluster.command('beta', 'notify', 'test')).err).toContain('beta has no receiver');
+  shown.push(
+    lab.told,
+    lab.heard,
+    lab.calls.map(({ argv }) => argv),
+    ALL.map((name) => lab.cluster.log(name)),
+  );
+  expect(JSON.stringify(shown)).not.toContain(SECRET);
+});
+
+it.each([
+  `slack: https://hooks.example/${SECRET}`,
+  `pagerduty: ${SECRET}`,
+  `pagerduty: { file: ${SECRET} }`,
+  `telegram: { file: "12:${SECRET}", chat: 1 }`,
+])('a secret in the YAML itself is refused, and not repeated: %s', (line) => {
+  const parse = () => parseWritten(configSchema.pick({ notify: true }), `notify:\n  ${line}`, 'file');
+  expect(parse).toThrow(new RegExp(`^(?!.*${SECRET}).*Save it in a file of its own`, 's'));
+});
+
+it('a cosigner of release 0.3.0 gets neither the setting nor a token', () => {
+  const { steps, later } = planned({ alpha: status('alpha', { version: '0.3.0' }) }, SLACK);
+  expect([...new Set(steps.map(({ name }) => name))]).toEqual(['beta', 'gamma']);
+  expect(later).toEqual(['alpha needs release 0.4.0 for notify, and sends nothing until then']);
+});
+
+it('a pod gets the token, and its operator gets the line for Helm', () => {
+  const plan = planned({ alpha: { entry: { ...entryOf('alpha'), kubectl: { namespace: 'q' } } } }, SLACK, ['alpha']);
+  expect(kinds(plan)).toEqual(['tokens']);
+  expect(plan.later.join()).toContain('helm upgrade: {"slack":"notify/slack"}');
+});
+
+it('a clone without the files leaves the tokens on the machines', () => {
+  const file = { ...SLACK, tokens: [{ service: 'slack', problem: 'no such file' }] } as const;
+  const plan = planned({ alpha: { tokens: { slack: 'old' } } }, file, ['alpha']);
+  expect([kinds(plan), plan.later]).toEqual([['settings'], []]);
+  expect(planned({}, file).later).toEqual(['notify.slack on this computer: no such file']);
+});

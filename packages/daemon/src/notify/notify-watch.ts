@@ -1,0 +1,126 @@
+/** Gives the notifier this cosigner's findings and tokens. No message waits for a file, because the disk may hang. */
+
+import type { ConsoleStatus } from '@quorumsign/console';
+import type { AddressBook } from '@quorumsign/dial';
+import type { Config } from '@quorumsign/home';
+import { readReceivers, receiverEntries } from '@quorumsign/home/internal';
+import { createHttp, Notifier, type Report, reportSchema, type TestResult } from '@quorumsign/notify';
+import type { Clock, Logger } from '@quorumsign/runtime';
+import type { Inside } from '../checks/running/facts.js';
+import type { Heard } from '../cluster/others.js';
+import { DaemonError } from '../errors.js';
+
+/** The files are read this often, so a new token needs no reload. */
+const READ_MS = 15_000;
+/** An open status page brings more looks. A claim needs this long to reach a cosigner whose answers are slow. */
+const LOOK_MS_MIN = 2000;
+
+export interface NotifyWatchDeps {
+  readonly home: string;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly addressBook: AddressBook;
+  now(): Date;
+}
+
+export class NotifyWatch {
+  readonly #deps: NotifyWatchDeps;
+  readonly #cosigner: string;
+  readonly #notifier: Notifier;
+  #setting: Config['notify'];
+  #reports = new Map<string, Report>();
+  #reading: Promise<void> | undefined;
+  #readMs = Number.NEGATIVE_INFINITY;
+  #lookedMs = Number.NEGATIVE_INFINITY;
+  #isStopped = false;
+
+  constructor({ cluster, cosigner, notify }: Config, deps: NotifyWatchDeps) {
+    this.#deps = deps;
+    this.#cosigner = cosigner;
+    this.#setting = notify;
+    this.#notifier = new Notifier({ cluster, cosigner }, { ...deps, http: createHttp(deps) });
+  }
+
+  start(): void {
+    void this.#read();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#notifier.configure([]);
+  }
+
+  /** @returns the changes, in words */
+  configure({ notify }: Config): string[] {
+    const isSame = JSON.stringify(notify) === JSON.stringify(this.#setting);
+    this.#setting = notify;
+    void this.#read();
+    const services = receiverEntries(notify).map(({ service }) => service);
+    return isSame ? [] : [`notify sends to ${services.join(', ') || 'nobody'}`];
+  }
+
+  report(): Report | undefined {
+    return this.#setting && this.#notifier.report();
+  }
+
+  /** Also those of the others, because a cosigner that cannot deliver cannot say so. */
+  problems(): Inside['notifyProblems'] {
+    const all = [[this.#cosigner, { problems: this.#notifier.problems() }] as const, ...this.#reports];
+    return all.flatMap(([cosigner, { problems }]) => problems.map((each) => ({ cosigner, ...each })));
+  }
+
+  look({ findings = [], chains, peers, ready, epoch }: ConsoleStatus, answers: readonly Heard[]): void {
+    const nowMs = this.#deps.clock.nowMs();
+    if (nowMs - this.#lookedMs < LOOK_MS_MIN) return;
+    this.#lookedMs = nowMs;
+    this.#reports = new Map();
+    for (const { name, notify } of answers) {
+      const report = notify === undefined ? undefined : reportSchema.safeParse(notify).data;
+      if (report !== undefined) this.#reports.set(name, report);
+    }
+    if (this.#setting === undefined) return;
+    if (nowMs - this.#readMs >= READ_MS || this.#notifier.problems().length > 0) void this.#read();
+    // A newcomer that waits for its key shares can say nothing about the cluster.
+    if (epoch === 0) return;
+    this.#notifier
+      .look({
+        findings,
+        low: new Set(chains.flatMap(({ chainId, priority }) => (priority === 'low' ? chainId : []))),
+        // A cosigner with a hung disk stays ready while the others cannot do without it.
+        canSign: ready && !chains.every(({ silence }) => silence?.cause === 'no-quorum'),
+        wallMs: this.#deps.now().getTime(),
+        reports: this.#reports,
+        unheard: peers.flatMap(({ name }) => (answers.some((each) => each.name === name && each.status) ? [] : name)),
+      })
+      .catch((error: unknown) => this.#failed(error));
+  }
+
+  /** @throws DaemonError `REFUSED` */
+  async test(): Promise<TestResult[]> {
+    // A reading that is under way may have missed the operator's last edit.
+    await this.#reading;
+    await this.#read();
+    const results = await this.#notifier.test();
+    if (results.length > 0) return results;
+    const problem = `${this.#cosigner} has no receiver. Set notify, and run quorumsign cluster apply or quorumsign config reload: docs/operation/alerts.md`;
+    throw new DaemonError({ code: 'REFUSED', problem });
+  }
+
+  /** A reading that hangs is not begun again, or it would use up the threads that the store needs. */
+  #read(): Promise<void> {
+    const setting = this.#setting;
+    this.#reading ??= readReceivers(this.#deps.home, setting)
+      .then((receivers) => this.#notifier.configure(this.#isStopped ? [] : receivers))
+      .catch((error: unknown) => this.#failed(error))
+      .then(() => {
+        this.#reading = undefined;
+        this.#readMs = this.#deps.clock.nowMs();
+        return setting === this.#setting ? undefined : this.#read();
+      });
+    return this.#reading;
+  }
+
+  #failed(error: unknown): void {
+    this.#deps.logger.error({ reason: String(error) }, 'cannot notify');
+  }
+}

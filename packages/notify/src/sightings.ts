@@ -1,0 +1,95 @@
+/** Which of this cosigner's findings have lasted long enough for a message, and which are still there. Pure. */
+
+import type { Incident } from './report.js';
+
+/** By then the cause of a symptom has shown, and a restart or an election is over. */
+const SETTLE_MS = { critical: 30_000, warning: 60_000 };
+/** A finding that comes and goes adds up its time, unless it stays away for this long. */
+const FORGET_MS = 30_000;
+/** A process that was stalled has seen nothing meanwhile. */
+const STEP_MS_MAX = 10_000;
+
+/** As in a status. */
+export interface Finding {
+  readonly code: string;
+  readonly severity: string;
+  readonly chainId?: string | undefined;
+  readonly subject?: string | undefined;
+  readonly cause: string;
+  readonly detail?: string | undefined;
+  readonly next: string;
+  readonly hides: readonly string[];
+  readonly hiddenBy?: string | undefined;
+}
+
+export interface Sighting extends Pick<Incident, 'topic' | 'severity' | 'wakes'> {
+  readonly finding: Finding;
+  /** Empty without a chain. */
+  readonly chainId: string;
+  readonly hasLasted: boolean;
+}
+
+export class Sightings {
+  /** The findings that nothing hides, those that wake first. */
+  shown: readonly Sighting[] = [];
+  readonly #times = new Map<string, { readonly shownMs: number; readonly atMs: number }>();
+  #byChain = new Map<string, Finding[]>();
+  #lookedMs: number | undefined;
+
+  /** @param low - the chains of low priority */
+  look(findings: readonly Finding[], low: ReadonlySet<string>, nowMs: number): void {
+    const shown = new Map<string, Sighting>();
+    this.#byChain = new Map();
+    for (const each of findings.filter(({ severity }) => severity !== 'note'))
+      this.#byChain.set(each.chainId ?? '', [...this.#of(each.chainId ?? ''), each]);
+    for (const finding of findings) {
+      const { severity, chainId = '' } = finding;
+      if (severity !== 'critical' && severity !== 'warning') continue;
+      if (severity === 'warning' && this.#hasOutage(chainId)) continue;
+      const topic = topicOf(finding);
+      const id = JSON.stringify([topic, chainId, severity]);
+      if (finding.hiddenBy !== undefined || shown.has(id)) continue;
+      const last = this.#times.get(id);
+      const stepMs = last !== undefined && last.atMs === this.#lookedMs ? nowMs - last.atMs : 0;
+      const shownMs = (last?.shownMs ?? 0) + Math.min(STEP_MS_MAX, stepMs);
+      this.#times.set(id, { shownMs, atMs: nowMs });
+      const wakes = severity === 'critical' && !low.has(chainId);
+      shown.set(id, { finding, topic, chainId, severity, wakes, hasLasted: shownMs >= SETTLE_MS[severity] });
+    }
+    for (const [id, { atMs }] of this.#times) if (nowMs - atMs >= FORGET_MS) this.#times.delete(id);
+    this.#lookedMs = nowMs;
+    this.shown = [...shown.values()].sort((a, b) => urgencyOf(b) - urgencyOf(a));
+  }
+
+  /** Whether its own finding is there, hidden or not. */
+  has({ topic }: Incident, chainId: string): boolean {
+    return this.#of(chainId).some((each) => topicOf(each) === topic);
+  }
+
+  /** It is not over while a cause would hide it, or while it has only turned into another critical one, such as jail. */
+  keepsOpen(incident: Incident, chainId: string): boolean {
+    if (this.has(incident, chainId)) return true;
+    if ([...this.#of(chainId), ...this.#of('')].some(({ hides }) => hides.includes(incident.code))) return true;
+    const isCritical = ({ severity }: Finding | Incident): boolean => severity === 'critical';
+    return chainId !== '' && isCritical(incident) && this.#of(chainId).some(isCritical);
+  }
+
+  /** The table cannot know all that follows from an outage: a node without its signer is a stuck RPC endpoint too. */
+  #hasOutage(chainId: string): boolean {
+    const isCause = ({ severity, hides }: Finding): boolean => severity === 'critical' && hides.length > 0;
+    return chainId !== '' && [...this.#of(chainId), ...this.#of('')].some(isCause);
+  }
+
+  #of(chainId: string): readonly Finding[] {
+    return this.#byChain.get(chainId) ?? [];
+  }
+}
+
+export function urgencyOf({ severity, wakes }: Pick<Incident, 'severity' | 'wakes'>): number {
+  return Number(severity === 'critical') + Number(wakes);
+}
+
+/** A cosigner and its peers have different codes for its one trouble. So the subject counts there. */
+function topicOf({ code, chainId, subject }: Finding): string {
+  return chainId === undefined && subject !== undefined ? `about ${subject}` : code;
+}
