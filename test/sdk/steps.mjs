@@ -130,7 +130,7 @@ async function lateUpgrade({ net, operator }) {
   await operator.wasPaged('NearJail upgrade');
 }
 
-async function haltForUpgrade(net, name) {
+export async function haltForUpgrade(net, name) {
   const height = (await net.tip()).height + 2 * VOTING_SECONDS;
   const messages = [
     { '@type': '/cosmos.upgrade.v1beta1.MsgSoftwareUpgrade', authority: AUTHORITY, plan: { name, height } },

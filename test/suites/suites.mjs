@@ -82,6 +82,11 @@ export const SUITES = [
     shows: 'jail, upgrades, a rotation and a tombstone on a Cosmos SDK chain, and the alerts for each',
     long: [3600, 'npm run test:sdk'],
   },
+  {
+    name: 'notify',
+    shows: 'one message for each incident on a Cosmos SDK chain, and none for planned work, at mock receivers',
+    long: [3600, 'node test/sdk/notify/notify.mjs'],
+  },
   { name: 'browser', shows: 'the page in Chromium', both: [400, 'npm run test:browser'] },
   {
     name: 'chaos',
