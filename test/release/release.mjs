@@ -78,6 +78,8 @@ function checkPin(archives, list) {
         differs(/Node\.js (\S+)\./.exec(read('README.txt'))?.[1], PIN.version),
         differs(/That Node is (.*)\./.exec(read('README.txt'))?.[1], SUBSTITUTE),
         differs(read('node/LICENSE').slice(0, 19), 'Node.js is licensed'),
+        differs(/^groups:/m.test(read('monitoring/rules.yaml')), true),
+        differs(JSON.parse(read('monitoring/dashboard.json')).panels.length > 0, true),
         differs([listed?.version, listed?.licenses], [PIN.version, [{ expression: 'MIT' }]]),
       ];
     }),

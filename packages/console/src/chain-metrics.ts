@@ -32,13 +32,15 @@ export function createChainMetrics(registry: Registry): (status: ConsoleStatus) 
   const withOthers = new Gauge(
     options('quorumsign_blocks_missed_with_others', 'Misses in the last 100 blocks that many other validators share'),
   );
+  const priorities = new Gauge(options('quorumsign_chain_priority', 'Priority of the chain: -1 low, 0 normal, 1 high'));
   const setValidators = createValidatorMetrics(registry);
   return (status) => {
     setValidators(status);
-    for (const each of [blocks, proposed, missed, active, live, height, paused, halted, withOthers]) each.reset();
-    for (const { chainId, publicKey, pause, onChain, proposals } of status.chains) {
+    for (const each of [blocks, proposed, missed, active, live, height, paused, halted, withOthers, priorities]) each.reset();
+    for (const { chainId, publicKey, pause, onChain, proposals, priority } of status.chains) {
       if (publicKey === undefined) continue;
       const labels = { chain: chainId, validator: validatorAddress(publicKey) };
+      priorities.set(labels, Number(priority === 'high') - Number(priority === 'low'));
       for (const cause of PAUSE_CAUSES) paused.set({ ...labels, cause }, Number(cause === pause?.cause));
       for (const stage of ['asked', 'signed', 'committed'] as const) {
         const count = proposals?.[stage];
