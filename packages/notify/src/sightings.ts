@@ -76,7 +76,8 @@ export class Sightings {
 
   /** The table cannot know all that follows from an outage: a node without its signer is a stuck RPC endpoint too. */
   #hasOutage(chainId: string): boolean {
-    const isCause = ({ severity, hides }: Finding): boolean => severity === 'critical' && hides.length > 0;
+    const isCause = ({ severity, hides, hiddenBy }: Finding): boolean =>
+      severity === 'critical' && hides.length > 0 && hiddenBy === undefined;
     return chainId !== '' && [...this.#of(chainId), ...this.#of('')].some(isCause);
   }
 

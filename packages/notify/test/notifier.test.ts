@@ -113,6 +113,12 @@ describe('what is sent', () => {
     expect(chains()).toEqual(['side-1', 'main-1']);
   });
 
+  it('a warning that explains an outage is sent in its place', async () => {
+    const halt = finding('upgrade-halt', { severity: 'warning', chainId: 'main-1', hides: ['no-votes'] });
+    await world.pass(100, [halt, { ...silent('main-1'), hides: ['no-node'], hiddenBy: halt.code }]);
+    expect(world.messages).toMatchObject([{ code: halt.code, wakes: false }]);
+  });
+
   it('a near jail is not over when the validator is jailed', async () => {
     for (const code of ['near-jail', 'jailed']) await world.pass(100, [finding(code, { chainId: 'main-1' })]);
     expect(world.told).toEqual(['firing near-jail', 'firing jailed']);
