@@ -26,14 +26,10 @@ const PURE = [
  * Packages from the bottom up: each may import those before it, and only those listed in its
  * package.json.
  */
-const LAYERS = [
-  ['runtime', 'frost', 'sign-state', 'raft-ts', 'store', 'pki', 'grpc-guard', 'port-guard', 'dial', 'history'],
-  ['keystore', 'peer', 'privval', 'console', 'redis', 'chain-watch', 'cosmos-sdk'],
-  ['cosigner', 'privval-conformance', 'chaos', 'relay', 'notify'],
-  ['home'],
-  ['daemon', 'cluster-file'],
-  ['cli', 'simulator'],
-];
+const LAYERS = readFileSync(new URL('../../docs/internals/architecture.md', import.meta.url), 'utf8')
+  .match(/(?<=\| )`.*`(?= \|$)/gm)
+  .map((row) => row.match(/[\w-]+/g))
+  .reverse();
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
