@@ -54,6 +54,7 @@ export const CASES = [
   { run: 'keys show --prefix cosmosvalcons', says: /cosmosvalconspub1/ },
   { run: 'keys pubkey --chain-id main-1', says: /ed25519.PubKey/ },
   { run: 'keys pubkey', code: 2, says: /Give --chain-id/ },
+  { run: 'notify test', code: 1, says: /has no receiver/ },
   { run: 'leader show', says: /alpha|beta|gamma/ },
   {
     run: 'leader transfer',
