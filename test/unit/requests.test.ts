@@ -85,6 +85,7 @@ describe('refusals', () => {
     beta.signed(RAW);
     for (const end of [alpha.denied, alpha.failed]) {
       await findings(20_000);
+      alpha.signed(request('prevote', 5));
       end(RAW);
     }
     alpha.watch.configure([{ chainId, priority: 'low' }]);

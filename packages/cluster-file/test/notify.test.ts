@@ -76,3 +76,12 @@ it('a clone without the files leaves the tokens on the machines', () => {
   expect([kinds(plan), plan.later]).toEqual([['settings'], []]);
   expect(planned({}, file).later).toEqual(['notify.slack on this computer: no such file']);
 });
+
+it('the last working receiver does not give way to an unusable one, and an old file says what it turns off', () => {
+  const machines = { alpha: { tokens: { discord: 'good' } } };
+  const file = { ...SLACK, tokens: [{ service: 'slack', problem: 'it is empty' }] } as const;
+  expect(planned(machines, file).refusals.join()).toContain('alpha would lose its last working receiver');
+  expect(planned(machines, SLACK).refusals).toEqual([]);
+  expect(planned(machines, SLACK).notes.filter((note) => note.includes('notify test'))).toHaveLength(1);
+  expect(planned(machines, {}).notes.join()).toContain('TURNS OFF');
+});

@@ -14,8 +14,9 @@ import { type Outcome, Sender, type SenderDeps } from './sender.js';
 /** A message waits this long for the turn of another cosigner. After that, twice is better than never. */
 const PATIENCE_MS = 45_000;
 const BEAT_MS = 60_000;
-/** The operator may fix a refusal at the service, and no file changes then. */
-const REFUSED_MS = 3_600_000;
+/** A message that was refused, or may have arrived, rests. Each time it rests four times longer. */
+const REST_MS_MIN = 60_000;
+const REST_MS_MAX = 3_600_000;
 /** The tests of all cosigners may come at once, and meet a limit. */
 const TEST_WAIT_MS_MAX = 5000;
 
@@ -28,10 +29,10 @@ export class Channel {
   readonly #origin: Origin;
   readonly #deps: SenderDeps;
   readonly #incidents: Incidents;
-  readonly #refusedMs = new Map<string, number>();
+  readonly #resting = new Map<string, { readonly forMs: number; readonly untilMs: number }>();
   #hasClaimed = false;
   #waiting: { readonly name: string; readonly sinceMs: number } | undefined;
-  #beatMs: number | undefined;
+  #deliveredMs: number | undefined;
 
   /** @param before - the channel that this one replaces */
   constructor(receiver: Receiver, origin: Origin, deps: SenderDeps, before?: Channel) {
@@ -44,11 +45,11 @@ export class Channel {
   }
 
   report(): ReceiverReport {
-    const beatAgeMs = this.#beatMs === undefined ? undefined : this.#deps.clock.nowMs() - this.#beatMs;
+    const deliveredAgeMs = this.#deliveredMs === undefined ? undefined : this.#deps.clock.nowMs() - this.#deliveredMs;
     return {
       id: this.id,
       hasTurn: this.#hasClaimed || this.sender.holdsOthers,
-      beatAgeMs,
+      deliveredAgeMs,
       ...this.#incidents.report(),
     };
   }
@@ -56,22 +57,28 @@ export class Channel {
   /** Sends at most one message. */
   async announce(moment: Moment, others: readonly Heard[]): Promise<void> {
     const { clock, logger } = this.#deps;
-    for (const [name, atMs] of this.#refusedMs) if (moment.nowMs - atMs >= REFUSED_MS) this.#refusedMs.delete(name);
-    const due = this.#incidents.look(moment, others).find((each) => !this.#refusedMs.has(nameOf(each)));
+    const all = this.#incidents.look(moment, others);
+    for (const name of this.#resting.keys()) if (all.every((each) => nameOf(each) !== name)) this.#resting.delete(name);
+    const due = all.find((each) => moment.nowMs >= (this.#resting.get(nameOf(each))?.untilMs ?? 0));
     if (!this.#takesTurn(due && nameOf(due), others) || due === undefined) return;
     const { result } = await this.#send(due.message);
-    if (result === 'refused') this.#refusedMs.set(nameOf(due), clock.nowMs());
+    if (result === 'refused' || result === 'unanswered') {
+      const forMs = Math.min(REST_MS_MAX, Math.max(REST_MS_MIN, 4 * (this.#resting.get(nameOf(due))?.forMs ?? 0)));
+      this.#resting.set(nameOf(due), { forMs, untilMs: clock.nowMs() + forMs });
+    }
     if (result !== 'delivered') return;
+    this.#deliveredMs = clock.nowMs();
     this.#incidents.record(due.incident, clock.nowMs());
     logger.info({ receiver: this.receiver.service, code: due.message.code, state: due.message.state }, 'notified');
   }
 
   /** Calls the URL, unless a cosigner has just done so. */
   async beat(canSign: boolean, others: readonly Heard[]): Promise<void> {
-    const isDue = canSign && [this.report(), ...others].every(({ beatAgeMs = BEAT_MS }) => beatAgeMs >= BEAT_MS);
+    const isDue =
+      canSign && [this.report(), ...others].every(({ deliveredAgeMs = BEAT_MS }) => deliveredAgeMs >= BEAT_MS);
     if (!this.#takesTurn(isDue ? 'heartbeat' : undefined, others)) return;
     const { result } = await this.sender.send({ url: this.receiver.secret });
-    if (result === 'delivered') this.#beatMs = this.#deps.clock.nowMs();
+    if (result === 'delivered') this.#deliveredMs = this.#deps.clock.nowMs();
   }
 
   async test(): Promise<Outcome> {
@@ -85,7 +92,7 @@ export class Channel {
       await new Promise<void>((resolve) => this.#deps.clock.setTimer(this.sender.waitMs, resolve));
       outcome = await this.#send(message);
     }
-    if (outcome.result === 'delivered') this.#refusedMs.clear();
+    if (outcome.result === 'delivered') this.#resting.clear();
     return outcome;
   }
 

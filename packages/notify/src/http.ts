@@ -14,8 +14,8 @@ const BODY_LENGTH_MAX = 16_384;
 
 export type Answer =
   | { readonly status: number; readonly headers: IncomingHttpHeaders; readonly body: string }
-  /** It has no secret of the URL. */
-  | { readonly failure: string };
+  /** It has no secret of the URL. `wasSent`: the whole request has left, so it may have arrived. */
+  | { readonly failure: string; readonly wasSent?: boolean };
 
 /** Never rejects. */
 export type Http = (call: Call, proxy: string | undefined, signal: AbortSignal) => Promise<Answer>;
@@ -28,12 +28,14 @@ export function createHttp(deps: DialDeps): Http {
     let [cancelTimer, stop] = [(): void => {}, (): void => {}];
     try {
       return await new Promise<Answer>((resolve, reject) => {
-        const late = { failure: `it does not answer within ${CALL_MS_MAX / 1000} s` };
+        const late = { failure: `it does not answer within ${CALL_MS_MAX / 1000} s`, wasSent: false };
         cancelTimer = deps.clock.setTimer(CALL_MS_MAX, () => resolve(late));
         stop = () => resolve({ failure: 'the cosigner stops, or its setting has changed' });
         if (signal.aborted) return stop();
         signal.addEventListener('abort', stop);
-        exchange(agent, call, proxy).then(resolve, reject);
+        exchange(agent, call, proxy, () => {
+          late.wasSent = true;
+        }).then(resolve, reject);
       });
     } catch (error) {
       if (error instanceof EndpointError) return { failure: error.message };
@@ -49,7 +51,7 @@ export function createHttp(deps: DialDeps): Http {
   };
 }
 
-function exchange(agent: DialAgent, call: Call, proxy: URL | undefined): Promise<Answer> {
+function exchange(agent: DialAgent, call: Call, proxy: URL | undefined, onSent: () => void): Promise<Answer> {
   const url = new URL(call.url);
   const isForwarded = proxy !== undefined && url.protocol === 'http:';
   const path = (isForwarded ? url.origin : '') + url.pathname + url.search;
@@ -69,6 +71,9 @@ function exchange(agent: DialAgent, call: Call, proxy: URL | undefined): Promise
         if (body.length > BODY_LENGTH_MAX) done();
       });
     });
-    sent.on('error', reject).end(call.body && JSON.stringify(call.body));
+    sent
+      .on('error', reject)
+      .on('finish', onSent)
+      .end(call.body && JSON.stringify(call.body));
   });
 }

@@ -14,6 +14,8 @@ import { type Sighting, type Sightings, urgencyOf } from './sightings.js';
 /** An incident ends when no cosigner has seen it for this long. Each return makes it four times longer. */
 const CALM_MS = 30_000;
 const REPEATS_MAX = 3;
+/** While its end waits, the operator sees a good status. So a fault that is back for this long wakes again. */
+const BACK_MS = 120_000;
 /** So long an ended incident is remembered. */
 const REMEMBER_MS = 3_600_000;
 /** Slow chains show a common fault late. They are gathered for this long, and get one further message. */
@@ -42,6 +44,9 @@ interface Known {
   readonly learnedMs: number;
   /** By chain: when any cosigner saw it last. */
   readonly seenMs: Map<string, number>;
+  /** When this cosigner saw it last, and when it came back after a calm. */
+  hadMs?: number;
+  backMs?: number;
 }
 
 export class Incidents {
@@ -83,7 +88,11 @@ export class Incidents {
     }));
     const seen = [...this.#sees, ...others.flatMap(({ sees }) => sees)];
     const ended = open.filter((known) => !this.#goesOn(known, seen, moment));
-    return [...this.#beginnings(open, moment), ...ended.map(({ incident }) => this.#end(incident, wallMs))];
+    return [
+      ...open.flatMap((known) => this.#comeback(known, moment)),
+      ...this.#beginnings(open, moment),
+      ...ended.map(({ incident }) => this.#end(incident, wallMs)),
+    ];
   }
 
   /** It drops the chains that have recovered, so that their next fault is a new incident. */
@@ -100,6 +109,20 @@ export class Incidents {
     // Chains that recover together stay listed, so that the end names them all.
     known.incident = { ...incident, onlySeenBy, chainIds: still.size > 0 ? chainIds : incident.chainIds };
     return chainIds.length > 0;
+  }
+
+  #comeback(known: Known, { nowMs, wallMs, sightings }: Moment): Due | [] {
+    const { incident, learnedMs, hadMs = learnedMs } = known;
+    if (!incident.wakes || !incident.chainIds.some((id) => sightings.has(incident, id))) return [];
+    if (nowMs - hadMs >= CALM_MS) known.backMs = nowMs;
+    known.hadMs = nowMs;
+    const shown = sightings.shown.find(({ topic, wakes }) => wakes && topic === incident.topic);
+    if (shown === undefined || nowMs - (known.backMs ?? nowMs) < BACK_MS) return [];
+    const { cause, detail, next } = shown.finding;
+    return {
+      incident: { ...incident, atMs: Math.max(wallMs, incident.atMs + 1) },
+      message: { ...this.#messageOf(incident), cause, detail, next },
+    };
   }
 
   #beginnings(open: readonly Known[], { sightings, nowMs, wallMs }: Moment): Due[] {

@@ -64,8 +64,9 @@ export class Notifier {
     await Promise.all(
       this.#channels.map((channel) => {
         const others = heard.filter(({ id }) => id === channel.id);
+        for (const { deliveredAgeMs } of others) channel.sender.otherDelivered(deliveredAgeMs);
         return channel.receiver.service === 'heartbeat'
-          ? channel.beat(canSign, others)
+          ? channel.beat(canSign && !this.#isMute(), others)
           : channel.announce(moment, others);
       }),
     );
@@ -89,6 +90,13 @@ export class Notifier {
     });
     const all = [...(await Promise.all(tests)), ...this.#unusable];
     return all.map(({ service, problem }) => ({ receiver: service, delivered: problem === undefined, problem }));
+  }
+
+  /** With every receiver broken, a missing heartbeat is the only way left to say so. */
+  #isMute(): boolean {
+    const channels = this.#channels.filter(({ receiver }) => receiver.service !== 'heartbeat');
+    const isMeant = channels.length > 0 || this.#unusable.some(({ service }) => service !== 'heartbeat');
+    return isMeant && channels.every(({ sender }) => sender.problem !== undefined);
   }
 
   #usable(): Channel[] {

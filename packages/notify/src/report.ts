@@ -37,8 +37,8 @@ const receiver = z.object({
   /** The others should wait. */
   hasTurn: z.boolean(),
   incidents: z.array(incident).max(INCIDENTS_MAX),
-  /** The age of the last heartbeat that it has delivered. */
-  beatAgeMs: z.number().optional(),
+  /** The age of the last message or heartbeat that it has delivered. */
+  deliveredAgeMs: z.number().optional(),
   /** By key: the chains on which it still sees an incident. */
   sees: z.array(z.object({ key: text, chainIds })).max(INCIDENTS_MAX),
 });

@@ -16,8 +16,6 @@ const RETRY_MS_MAX = 120_000;
 const LIMIT_MS_MAX = 3_600_000;
 /** So many failures in a row are a finding. */
 const FAILURES_MAX = 3;
-/** Another cosigner may have delivered since, and then no further try shows that the outage is over. */
-const FAILURE_SHOWN_MS = 300_000;
 
 /** Discord's, and Telegram's. */
 const limitSchema = z.object({
@@ -26,8 +24,8 @@ const limitSchema = z.object({
 });
 
 export interface Outcome {
-  /** After `refused`, the same request would fail again. */
-  readonly result: 'delivered' | 'limited' | 'failed' | 'refused';
+  /** After `refused`, the same request would fail again. After `unanswered`, it may arrive twice. */
+  readonly result: 'delivered' | 'limited' | 'failed' | 'unanswered' | 'refused';
   readonly problem?: string;
 }
 
@@ -44,6 +42,7 @@ export class Sender {
   #calls = 0;
   #failures = 0;
   #freeAtMs = Number.NEGATIVE_INFINITY;
+  #triedMs = Number.NEGATIVE_INFINITY;
   #last: Outcome = { result: 'delivered' };
 
   constructor(receiver: Receiver, deps: SenderDeps) {
@@ -66,9 +65,15 @@ export class Sender {
 
   /** Undefined unless the receiver refuses, or keeps failing. */
   get problem(): string | undefined {
-    const isRecent = this.#deps.clock.nowMs() < this.#freeAtMs + FAILURE_SHOWN_MS;
-    const keepsFailing = this.#failures >= FAILURES_MAX && isRecent;
+    const keepsFailing = this.#failures >= FAILURES_MAX;
     return keepsFailing || this.#last.result === 'refused' ? this.#last.problem : undefined;
+  }
+
+  /** After another cosigner's delivery, this one has nothing left to try, and would report its problem for ever. */
+  otherDelivered(ageMs: number | undefined): void {
+    if (ageMs === undefined || this.#deps.clock.nowMs() - ageMs <= this.#triedMs) return;
+    this.#failures = 0;
+    this.#last = { result: 'delivered' };
   }
 
   /** Never rejects. */
@@ -78,6 +83,7 @@ export class Sender {
     this.#calls++;
     const answer = await http(call, proxy, this.#stop.signal);
     this.#calls--;
+    this.#triedMs = clock.nowMs();
     const outcome = outcomeOf(answer, this.#receiver);
     this.#failures = outcome.result === 'delivered' ? 0 : this.#failures + 1;
     const backoffMs = this.#failures === 0 ? 0 : Math.min(RETRY_MS_MAX, RETRY_MS_MIN * 2 ** (this.#failures - 1));
@@ -94,7 +100,7 @@ export class Sender {
 }
 
 function outcomeOf(answer: Answer, { service }: Receiver): Outcome {
-  if ('failure' in answer) return { result: 'failed', problem: answer.failure };
+  if ('failure' in answer) return { result: answer.wasSent ? 'unanswered' : 'failed', problem: answer.failure };
   const { status } = answer;
   if (status >= 200 && status < 300) return { result: 'delivered' };
   if (status === 429) return { result: 'limited', problem: 'it limits the rate of messages (HTTP 429)' };

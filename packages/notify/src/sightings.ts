@@ -15,6 +15,8 @@ export interface Finding {
   readonly severity: string;
   readonly chainId?: string | undefined;
   readonly subject?: string | undefined;
+  /** Findings of one code are different incidents if this differs. A status does not have it. */
+  readonly apart?: string | undefined;
   readonly cause: string;
   readonly detail?: string | undefined;
   readonly next: string;
@@ -66,18 +68,16 @@ export class Sightings {
     return this.#of(chainId).some((each) => topicOf(each) === topic);
   }
 
-  /** It is not over while a cause would hide it, or while it has only turned into another critical one, such as jail. */
+  /** It is not over while a cause would hide it, or while it has only turned into another outage, such as jail. */
   keepsOpen(incident: Incident, chainId: string): boolean {
     if (this.has(incident, chainId)) return true;
     if ([...this.#of(chainId), ...this.#of('')].some(({ hides }) => hides.includes(incident.code))) return true;
-    const isCritical = ({ severity }: Finding | Incident): boolean => severity === 'critical';
-    return chainId !== '' && isCritical(incident) && this.#of(chainId).some(isCritical);
+    return chainId !== '' && incident.severity === 'critical' && this.#of(chainId).some(isOutage);
   }
 
   /** The table cannot know all that follows from an outage: a node without its signer is a stuck RPC endpoint too. */
   #hasOutage(chainId: string): boolean {
-    const isCause = ({ severity, hides, hiddenBy }: Finding): boolean =>
-      severity === 'critical' && hides.length > 0 && hiddenBy === undefined;
+    const isCause = (each: Finding): boolean => isOutage(each) && each.hiddenBy === undefined;
     return chainId !== '' && [...this.#of(chainId), ...this.#of('')].some(isCause);
   }
 
@@ -90,7 +90,13 @@ export function urgencyOf({ severity, wakes }: Pick<Incident, 'severity' | 'wake
   return Number(severity === 'critical') + Number(wakes);
 }
 
+/** Whatever keeps votes out of the blocks hides the miss rate. One cosigner's bad entry is critical, but does not. */
+function isOutage({ severity, hides }: Finding): boolean {
+  return severity === 'critical' && hides.includes('miss-rate');
+}
+
 /** A cosigner and its peers have different codes for its one trouble. So the subject counts there. */
-function topicOf({ code, chainId, subject }: Finding): string {
+function topicOf({ code, chainId, subject, apart }: Finding): string {
+  if (apart !== undefined) return `${code} ${apart}`;
   return chainId === undefined && subject !== undefined ? `about ${subject}` : code;
 }

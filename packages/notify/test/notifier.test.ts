@@ -107,7 +107,7 @@ describe('what is sent', () => {
   it('the warnings of a chain wait for the end of its outage, and no others do', async () => {
     const warnings = ['main-1', 'side-1'].map((chainId) => finding('rpc', { severity: 'warning', chainId }));
     const chains = () => world.messages.flatMap(({ code, chainIds }) => (code === 'rpc' ? chainIds : []));
-    await world.pass(200, [...warnings, { ...silent('main-1'), hides: ['no-node'] }]);
+    await world.pass(200, [...warnings, { ...silent('main-1'), hides: ['miss-rate'] }]);
     expect(chains()).toEqual(['side-1']);
     await world.pass(100, warnings);
     expect(chains()).toEqual(['side-1', 'main-1']);
@@ -115,12 +115,13 @@ describe('what is sent', () => {
 
   it('a warning that explains an outage is sent in its place', async () => {
     const halt = finding('upgrade-halt', { severity: 'warning', chainId: 'main-1', hides: ['no-votes'] });
-    await world.pass(100, [halt, { ...silent('main-1'), hides: ['no-node'], hiddenBy: halt.code }]);
+    await world.pass(100, [halt, { ...silent('main-1'), hides: ['miss-rate'], hiddenBy: halt.code }]);
     expect(world.messages).toMatchObject([{ code: halt.code, wakes: false }]);
   });
 
   it('a near jail is not over when the validator is jailed', async () => {
-    for (const code of ['near-jail', 'jailed']) await world.pass(100, [finding(code, { chainId: 'main-1' })]);
+    for (const code of ['near-jail', 'jailed'])
+      await world.pass(100, [finding(code, { chainId: 'main-1', hides: ['miss-rate'] })]);
     expect(world.told).toEqual(['firing near-jail', 'firing jailed']);
   });
 
@@ -166,7 +167,7 @@ describe('what is sent', () => {
   it.each([
     [12, 2],
     [60, 4],
-    [300, 6],
+    [110, 4],
   ])('flapping every %i s for an hour gives %i messages', async (seconds, count) => {
     await world.pass(3600, () => (world.second % (2 * seconds) < seconds ? SILENT : []));
     await world.pass(600);
@@ -175,6 +176,24 @@ describe('what is sent', () => {
         .fill(BOTH)
         .flat(),
     );
+  });
+
+  it('a lasting outage wakes again while the end of a flapping one waits', async () => {
+    await world.pass(240, () => (world.second % 120 < 60 ? SILENT : []));
+    expect(world.told).toEqual([...BOTH, 'firing no-votes']);
+    await world.pass(1800, SILENT);
+    expect(world.messages.slice(3)).toMatchObject([{ state: 'firing', wakes: true }]);
+  });
+
+  it("one cosigner's bad entry swallows no later outage", async () => {
+    const bad = finding('bad-entry', { chainId: 'main-1', hides: ['config'] });
+    for (const more of [[], SILENT, [], SILENT]) await world.pass(60, [bad, ...more]);
+    expect(world.told).toEqual(['firing bad-entry', ...BOTH, 'firing no-votes']);
+  });
+
+  it('each full disk has its own message', async () => {
+    await world.pass(200, (name) => [finding('disk-space', { apart: name })]);
+    expect(world.told).toHaveLength(3);
   });
 
   it('an ended incident is forgotten', async () => {
@@ -207,15 +226,44 @@ describe('delivery', () => {
     expect([world.told, problems()]).toEqual([['firing no-votes'], []]);
   });
 
-  it('4xx is not retried, and a new token gets what is open', async () => {
+  it('4xx is retried rarely, and a new token gets what is open', async () => {
     world.answer = (_name, url) => answer(url === WEBHOOK.secret ? 404 : 200);
     await world.pass(600, SILENT);
-    expect(world.tries.map(({ name }) => name)).toEqual(NAMES);
+    expect(world.tries.map(({ name }) => name)).toEqual([...NAMES, ...NAMES, ...NAMES]);
     expect(problems()?.[0]?.problem).toContain('HTTP 404');
     for (const each of world.cosigners.values()) each.configure([{ ...WEBHOOK, secret: 'http://127.0.0.1/new' }]);
     await world.pass(60, SILENT);
     expect([world.told, problems()]).toEqual([['firing no-votes'], []]);
   });
+
+  it("a minute of 403 delays a page by a minute, and is then nobody's problem", async () => {
+    world.answer = () => answer(world.second < 60 ? 403 : 200);
+    await world.pass(120, SILENT);
+    expect(world.told).toEqual(['firing no-votes']);
+    expect([...world.cosigners.values()].flatMap((each) => each.problems())).toEqual([]);
+  });
+
+  it('a receiver that takes each message but answers too late gets few copies', async () => {
+    world.answer = () => ({ failure: 'late', wasSent: true });
+    await world.pass(3600, SILENT);
+    expect(world.tries).toHaveLength(12);
+  });
+
+  it.each([WEBHOOK, { service: 'webhook', problem: 'it is empty' }])(
+    'the heartbeat stops when no receiver works: %j',
+    async (broken) => {
+      const heartbeat = { service: 'heartbeat', secret: 'http://127.0.0.1/beat' };
+      const beats = () => world.tries.filter(({ url, second }) => url === heartbeat.secret && second > 60);
+      world = new World([broken, heartbeat]);
+      world.answer = (_name, url) => answer(url === WEBHOOK.secret ? 404 : 200);
+      await world.pass(600, SILENT);
+      expect(beats()).toEqual([]);
+      for (const each of world.cosigners.values())
+        each.configure([{ ...WEBHOOK, secret: 'http://127.0.0.1/new' }, heartbeat]);
+      await world.pass(30, SILENT);
+      expect(beats()).toHaveLength(1);
+    },
+  );
 
   it('a hung receiver holds one request of each cosigner, and delays no other', async () => {
     const many = Array.from({ length: 30 }, (_, at) => finding(`code-${at}`));

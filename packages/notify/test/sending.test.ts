@@ -87,7 +87,7 @@ it('a receiver that hangs loses its connection', async () => {
   const closed = new Promise((resolve) => {
     mocks.instead.slack = (response: ServerResponse) => response.on('close', resolve) && clock.skip(CALL_MS_MAX);
   });
-  expect(await send()).toEqual({ result: 'failed', problem: 'it does not answer within 10 s' });
+  expect(await send()).toEqual({ result: 'unanswered', problem: 'it does not answer within 10 s' });
   await closed;
 });
 

@@ -17,7 +17,7 @@ export function takesNotify(wanted: Wanted, { entry, status, tokens }: Seen): bo
 }
 
 export function planNotify(draft: Draft, machine: Seen): void {
-  const { wanted, steps, later } = draft;
+  const { wanted, steps, later, notes, refusals } = draft;
   const { name, entry, settings, tokens = {} } = machine;
   const getsHome = steps.some((step) => step.name === name && ['start', 'admit'].includes(step.kind));
   if (!machine.hasStore && !getsHome) return;
@@ -33,7 +33,18 @@ export function planNotify(draft: Draft, machine: Seen): void {
   const named = [notify, isHelm ? settings?.notify : undefined].flatMap(receiverEntries).map(({ file }) => file);
   const remove = SERVICES.filter((service) => service in tokens && !named.includes(tokenPath(service)));
   const write = entry.settings?.notify === undefined ? outdated(draft, tokens) : [];
-  const text = Object.entries({ copy: write, delete: remove })
+  const isReceiver = (service: Service): boolean => service !== 'heartbeat';
+  const left = SERVICES.filter(
+    (service) => write.includes(service) || (service in tokens && !remove.includes(service)),
+  );
+  if (remove.some(isReceiver) && !left.some(isReceiver) && entry.settings?.notify === undefined) {
+    if (wanted.tokens?.some(({ service }) => isReceiver(service)))
+      refusals.push(`${name} would lose its last working receiver. Fix the files that notify names`);
+    else notes.push('This TURNS OFF the messages of notify. Is the file old?');
+  }
+  if (write.length > 0) notes.push('After cluster apply, try the receivers with quorumsign notify test');
+  const replace = write.filter((service) => service in tokens);
+  const text = Object.entries({ copy: write.filter((service) => !(service in tokens)), replace, delete: remove })
     .flatMap(([verb, list]) => (list.length === 0 ? [] : `${verb} the secret of notify for ${list.join(', ')}`))
     .join('\n');
   if (text !== '') steps.push({ kind: 'tokens', name, text, write, remove });

@@ -31,6 +31,12 @@ export class RefusalRecord {
     if (this.#open.get('public-key')?.node === node) this.#open.delete('public-key');
   }
 
+  /** Whether a vote was signed after the last refusal of this kind, if there is one. */
+  hasVotedSince(kind: string): boolean {
+    const lastMs = this.#open.get(kind)?.lastMs;
+    return lastMs === undefined || (this.#signedMs.get('prevote') ?? lastMs) > lastMs;
+  }
+
   forget(): void {
     this.#open.clear();
   }

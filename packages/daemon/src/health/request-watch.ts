@@ -61,7 +61,8 @@ export class RequestWatch {
     const kind = step ?? (rawKind === 'second-extension' ? rawKind : 'raw-bytes');
     if (step === 'proposal' && signBytes) chain.proposals.ended(parseSignBytes(signBytes), outcome === 'signed', nowMs);
     // Without a code, the mark has refused a lagging or second sentry, as it should. Raw bytes are given
-    // up if only the other cosigners forbid them.
+    // up if only the other cosigners forbid them, but also without a quorum.
+    if (outcome === 'given-up' && !chain.refusals.hasVotedSince(kind)) return;
     const isFault = step === undefined ? outcome !== 'abandoned' : code !== undefined;
     if (outcome === 'signed') chain.refusals.signed(kind, node, nowMs);
     else if (isFault) chain.refusals.refused({ kind, node, reason }, nowMs);

@@ -1,6 +1,7 @@
 /** Gives the notifier this cosigner's findings and tokens. No message waits for a file, because the disk may hang. */
 
 import type { ConsoleStatus } from '@quorumsign/console';
+import type { Finding } from '@quorumsign/console/internal';
 import type { AddressBook } from '@quorumsign/dial';
 import type { Config } from '@quorumsign/home';
 import { readReceivers, receiverEntries } from '@quorumsign/home/internal';
@@ -84,7 +85,7 @@ export class NotifyWatch {
     if (epoch === 0) return;
     this.#notifier
       .look({
-        findings,
+        findings: findings.map((each) => ({ ...each, apart: this.#apart(each) })),
         low: new Set(chains.flatMap(({ chainId, priority }) => (priority === 'low' ? chainId : []))),
         // A cosigner with a hung disk stays ready while the others cannot do without it.
         canSign: ready && !chains.every(({ silence }) => silence?.cause === 'no-quorum'),
@@ -104,6 +105,11 @@ export class NotifyWatch {
     if (results.length > 0) return results;
     const problem = `${this.#cosigner} has no receiver. Set notify, and run quorumsign cluster apply or quorumsign config reload: docs/operation/alerts.md`;
     throw new DaemonError({ code: 'REFUSED', problem });
+  }
+
+  /** Each full disk and each kind of refused request needs its own repair. */
+  #apart({ code, reason }: Finding): string | undefined {
+    return { 'disk-space': this.#cosigner, 'requests-refused': reason }[code];
   }
 
   /** A reading that hangs is not begun again, or it would use up the threads that the store needs. */
