@@ -34,6 +34,13 @@ beforeEach(() => {
 afterAll(() => day.end());
 
 describe('recover --file', () => {
+  it('a rehearsal passes for homes that the operator would restore by hand', async () => {
+    const { cosigners } = lab.file;
+    lab.file.cosigners = cosigners.map((entry) => ({ ...entry, home: lab.cluster.home(entry.name) }));
+    const [{ text }] = await day.recover('--rehearse').finally(() => Object.assign(lab.file, { cosigners }));
+    expect(text).toContain('The backup of gamma opens. On the day, you restore it by hand');
+  });
+
   it('a rehearsal sends only reads, and fails on a stale backup', async () => {
     await lab.forward('keys refresh');
     for (const [flags, names] of [

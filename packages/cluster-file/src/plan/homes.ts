@@ -48,7 +48,9 @@ export function planNewCluster(draft: Draft): void {
   }
   if (absent.length > 0) refusals.push(`A new cluster needs every machine, and ${absent.join(', ')} did not take part`);
   if (seen.some(({ entry }) => serviceOf(entry) !== 'systemd'))
-    refusals.push('Only machines with systemd get their first homes from this file. Use quorumsign cluster create');
+    refusals.push(
+      'Only machines with systemd get their first homes from this file. Use quorumsign cluster create, start the cosigners, and write their file with quorumsign cluster init --local or --pod',
+    );
   const chainIds = wanted.chains.flatMap(({ chainId, key, keyOf }) => (key || keyOf ? [] : chainId));
   refusals.push(...chainIds.flatMap((chainId) => keyProblem(wanted, chainId) ?? []));
   const epoch = firstEpoch(wanted);

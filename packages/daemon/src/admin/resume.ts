@@ -178,6 +178,6 @@ async function fromChain(
   if (isResumed()) return undefined;
   if (typeof found === 'bigint') return { floor: floorMark(found, chainId, deps.now().getTime()) };
   throw new Error(
-    `${found.problem}. Nothing was changed. Make sure that the other signer is stopped, and run this again. If the chain has halted, or no endpoint works, give its --state FILE, or --floor HEIGHT`,
+    `${found.problem}. Nothing was changed. Make sure that the other signer is stopped, and run this again. If the chain has halted, or no endpoint works, give its --state FILE, or --floor HEIGHT. If no other signer has run, that is the height that pause has printed`,
   );
 }

@@ -27,7 +27,7 @@ export async function backupList(
   const cosigners = [...new Set(backups.map(({ cosigner }) => cosigner))];
   if (cosigners.length > 1)
     lines.push(
-      `!! This directory has backups of ${cosigners.join(', ')}. Enough of one epoch are the key: keep them apart`,
+      `!! This directory has backups of ${cosigners.join(', ')}. Enough of one epoch are the key: keep the keys or passphrases that open them apart`,
     );
   printAnswer(context, options, {
     json: { directory, backups },

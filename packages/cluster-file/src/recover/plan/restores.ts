@@ -2,21 +2,24 @@
 
 import { type HomeKnowledge, planRecovery, type RecoveryDeps } from '@quorumsign/cosigner';
 import { OLD_BACKUPS } from '@quorumsign/home/internal';
-import { emptyMachines, isPretended, keptHomes, restoreProblems } from './machines.js';
+import { serviceOf } from '../../file/schema.js';
+import { BY_HAND, emptyMachines, isPretended, keptHomes, restoreProblems } from './machines.js';
 import type { Backup, Findings, Survey } from './types.js';
 
 /** @param homes - undefined if one of them tells nothing */
 export function chooseBackups(
   survey: Survey,
   homes: readonly HomeKnowledge[] | undefined,
-  { faults, refusals }: Findings,
+  { faults, refusals, warnings }: Findings,
   deps: RecoveryDeps,
 ): Backup[] {
   const { observed, flags, newestEpoch } = survey;
   const usable = emptyMachines(survey).flatMap((machine) => {
     const backup = survey.backups.find(({ name }) => name === machine.name);
     if (backup === undefined) return [];
-    const problems = restoreProblems(survey, machine);
+    const isByHand = isPretended(survey) && serviceOf(machine.entry) !== 'systemd';
+    if (isByHand) warnings.push(`The backup of ${machine.name} opens. On the day, you restore it by hand: ${BY_HAND}`);
+    const problems = isByHand ? [] : restoreProblems(survey, machine);
     const address = backup.members.find(({ name }) => name === machine.name)?.address;
     if (address !== undefined && address !== machine.entry.address)
       problems.push(

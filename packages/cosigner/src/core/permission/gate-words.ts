@@ -39,7 +39,7 @@ function wayOut({ height, isStored }: { readonly height: bigint; readonly isStor
 export function warningText(chainId: string, warning: GateWarning): string {
   switch (warning) {
     case 'NO_ENDPOINT':
-      return `no RPC endpoint shows new blocks of ${chainId}, so nothing has checked that the floor is right and that the other signer has stopped. If the chain waits for this validator, a floor at its height keeps it halted`;
+      return `no RPC endpoint shows new blocks of ${chainId}, so nothing has checked that the floor is right and that the other signer has stopped. If the chain waits for this validator, a floor at its height keeps it halted, and a node that was refused needs a restart`;
     case 'NOT_IN_SET':
       return `this key is not in the active set of ${chainId}, and no recent block has its vote. Compare the address of quorumsign keys show with the validator's: a node with a remote signer makes an unrelated key file`;
     case 'FLOOR_STAYS':

@@ -49,7 +49,10 @@ export const HOLD_CHECKS: readonly RunningCheck[] = [
     stops: true,
     failsDoctor: true,
     next: NEXT,
-    run: eachChain((chain) => pauseOf(chain, (cause) => cause === 'operator')),
+    run: eachChain((chain) => {
+      const found = pauseOf(chain, (cause) => cause === 'operator');
+      return found && { ...found, ...otherSigner(chain) };
+    }),
   },
   {
     code: 'part-standby',
@@ -78,6 +81,15 @@ function pauseOf({ chainId, seen }: ChainFacts, isMeant: (cause: string) => bool
     next: endOfPause(chainId, pause),
     // Another cosigner may lie, so its word silences nothing here.
     ...(holding[0] === seen[0] ? {} : { hides: [] }),
+  };
+}
+
+/** After a hand-over, the operator looks for the new signer's votes, and must not be told to resume. */
+function otherSigner({ live, signed }: ChainFacts): Pick<Found, 'detail' | 'next'> | undefined {
+  if (!live?.height || BigInt(live.height) <= signed || !/[sn]$/.test(live.blocks)) return undefined;
+  return {
+    detail: `Another signer votes with this key, last at height ${live.height}`,
+    next: 'Do not resume while it runs. If the chain has left for good, see docs/operation/back-to-one-signer.md',
   };
 }
 
