@@ -42,7 +42,7 @@ export function printPaused(
   context: CommandContext,
 ): void {
   const state = handOverStates(mark);
-  const away = `Not stored on ${missing.join(' and ')}, but too few cosigners are left to sign. They pause when they hear of it.`;
+  const away = `Not stored on ${missing.join(' and ')}. The pause holds all the same, because a signature needs a cosigner that has stored it.`;
   printAnswer(context, options, {
     json: {
       chainId,

@@ -12,6 +12,7 @@ import { confirm } from './confirm.js';
 
 const WAITING = `Unless the cluster signs already, this waits for 2 to 20 blocks without a signature of this key.
 If the chain has halted without you, press Ctrl-C, and give the old signer's --state FILE.
+If no other signer has run, give the state that pause has printed, with --stopped-cleanly.
 `;
 
 export function riskOfResume(chainId: string): string {
