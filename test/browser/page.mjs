@@ -3,10 +3,8 @@
 // DIR` keeps pictures of a good and a bad day.
 
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
-import { Checker } from '../support/checker.mjs';
-import { Cluster, sleep } from '../support/cluster.mjs';
-import { Validator } from '../support/validator.mjs';
+import { signingCluster, stopAtEnd } from '../support/fixture.mjs';
+import { checkNone, fail, skipAllIf, suite, test } from '../support/suite.mjs';
 import { lookAtBlocks } from './blocks.mjs';
 import { Chromium, findChromium } from './chromium.mjs';
 import { lookAtTable } from './table.mjs';
@@ -16,88 +14,57 @@ const PACE_MS = 200;
 /** So far above the chain that no limit allows it. */
 const FAR_ABOVE = 100_000_000n;
 
-const { values } = parseArgs({ options: { screenshots: { type: 'string' } } });
+const LOOKS = { 'a killed leader and refused votes': look, 'blocks and the table of chains': lookWithRpc };
+
+const { flags, chosen } = suite({ parts: Object.keys(LOOKS), flags: { screenshots: undefined } });
 const { program, reason } = findChromium();
-const problems = [];
-if (program === undefined) console.log(`!! SKIPPED the page in a browser: ${reason}`);
-else {
-  await look(program);
-  await lookWithRpc(program);
-  for (const each of problems) console.log(`!! ${each}`);
-  console.log(`the page in Chromium: ${problems.length === 0 ? 'ok' : 'FAILED'}`);
-  process.exitCode = problems.length === 0 ? 0 : 1;
+await skipAllIf('the page in a browser', reason);
+for (const title of chosen)
+  await test(title, async () => {
+    const browser = stopAtEnd(await Chromium.start(program));
+    const picture = async (name) => flags.screenshots && browser.screenshot(join(flags.screenshots, `${name}.png`));
+    await LOOKS[title](browser, picture);
+  });
+
+async function lookWithRpc(browser, picture) {
+  checkNone('the blocks', await lookAtBlocks(browser, { widths: WIDTHS, picture }));
+  checkNone('the table', await lookAtTable(browser, { widths: WIDTHS, picture }));
+  checkNone('the browser has no complaint', browser.complaints);
 }
 
-async function lookWithRpc(chromium) {
-  const browser = await Chromium.start(chromium);
-  const picture = async (name) => {
-    if (values.screenshots !== undefined) await browser.screenshot(join(values.screenshots, `${name}.png`));
-  };
-  try {
-    problems.push(...(await lookAtBlocks(browser, { widths: WIDTHS, picture })));
-    problems.push(...(await lookAtTable(browser, { widths: WIDTHS, picture })));
-    problems.push(...browser.complaints.map((each) => `the browser says: ${each}`));
-  } finally {
-    await browser.stop();
-  }
-}
-
-async function look(chromium) {
-  const validator = new Validator({ chainId: 'page-1', checker: new Checker() });
-  const cluster = await Cluster.create({ chainId: 'page-1', nodes: await validator.start() });
-  const browser = await Chromium.start(chromium);
-  let isVoting = true;
-  let voting;
-  let above = 0n;
-  try {
-    await cluster.startAll();
-    voting = (async () => {
-      for (let height = 1n; isVoting; height++) {
-        await validator.vote('precommit', height + above);
-        await sleep(PACE_MS);
-      }
-    })();
-    const leader = await cluster.untilLeader();
-    const [shown] = cluster.names.filter((name) => name !== leader);
-    const url = `http://127.0.0.1:${cluster.httpPorts.get(shown)}/`;
-    const text = () => browser.wholeText();
-    const shows = (expected, what) =>
-      cluster.until(async () => expected.test(await text()), `the page to show ${what}`);
-    const picture = async (name) => {
-      if (values.screenshots !== undefined) await browser.screenshot(join(values.screenshots, `${name}.png`));
-    };
-    for (const width of WIDTHS) {
-      await browser.open(url, width);
-      await cluster.until(
-        async () => (await browser.evaluate("document.querySelectorAll('svg rect').length")) > 5,
-        'the page to show the last signatures',
-      );
-      for (const name of cluster.names)
-        if (!(await text()).includes(name)) problems.push(`${width} pixels: no ${name}`);
-      const overflow = await browser.evaluate('document.documentElement.scrollWidth - innerWidth');
-      if (overflow > 0) problems.push(`${width} pixels: the page is ${overflow} pixels too wide`);
-      await picture(`good-${width}`);
-    }
-    await browser.evaluate('window.isStillThere = true');
-    await cluster.kill(leader);
-    await shows(new RegExp(`${leader}\\s+AWAY`), `that ${leader} is away`);
-    await picture('leader-killed');
-    above = FAR_ABOVE;
-    await shows(/NO VOTES for page-1: its votes are refused[\s\S]*was refused: /, 'that the votes are refused');
+async function look(browser, picture) {
+  const { cluster, chain, keepVoting, contest } = await signingCluster({ chainId: 'page-1', mayMiss: true });
+  keepVoting(PACE_MS, ['precommit']);
+  const leader = await cluster.untilLeader();
+  const [shown] = cluster.names.filter((name) => name !== leader);
+  const url = `http://127.0.0.1:${cluster.httpPorts.get(shown)}/`;
+  const text = () => browser.wholeText();
+  const shows = (expected, what) => cluster.until(async () => expected.test(await text()), `the page to show ${what}`);
+  for (const width of WIDTHS) {
+    await browser.open(url, width);
+    await cluster.until(
+      async () => (await browser.evaluate("document.querySelectorAll('svg rect').length")) > 5,
+      'the page to show the last signatures',
+    );
+    for (const name of cluster.names) if (!(await text()).includes(name)) fail(`${width} pixels: no ${name}`);
     const overflow = await browser.evaluate('document.documentElement.scrollWidth - innerWidth');
-    if (overflow > 0) problems.push(`with a silence, the page is ${overflow} pixels too wide`);
-    await picture('all-refused');
-    if ((await browser.evaluate('window.isStillThere')) !== true) problems.push('the page was loaded again');
-    problems.push(...browser.complaints.map((each) => `the browser says: ${each}`));
-    await cluster.kill(shown);
-    await shows(/This cosigner does not answer/, 'that its own cosigner does not answer');
-    const elsewhere = browser.requested.filter((each) => !each.startsWith(url) && each !== 'about:blank');
-    problems.push(...elsewhere.map((each) => `the page wants something from ${each}`));
-  } finally {
-    isVoting = false;
-    await browser.stop();
-    await validator.stop();
-    await voting?.catch(() => {});
-    await cluster.stop();
+    if (overflow > 0) fail(`${width} pixels: the page is ${overflow} pixels too wide`);
+    await picture(`good-${width}`);
   }
+  await browser.evaluate('window.isStillThere = true');
+  await cluster.kill(leader);
+  await shows(new RegExp(`${leader}\\s+AWAY`), `that ${leader} is away`);
+  await picture('leader-killed');
+  await contest(`the kill of ${leader}`);
+  chain.height += FAR_ABOVE;
+  await shows(/NO VOTES for page-1: its votes are refused[\s\S]*was refused: /, 'that the votes are refused');
+  const overflow = await browser.evaluate('document.documentElement.scrollWidth - innerWidth');
+  if (overflow > 0) fail(`with a silence, the page is ${overflow} pixels too wide`);
+  await picture('all-refused');
+  if ((await browser.evaluate('window.isStillThere')) !== true) fail('the page was loaded again');
+  checkNone('the browser has no complaint', browser.complaints);
+  await cluster.kill(shown);
+  await shows(/This cosigner does not answer/, 'that its own cosigner does not answer');
+  const elsewhere = browser.requested.filter((each) => !each.startsWith(url) && each !== 'about:blank');
+  checkNone('the page wants nothing from elsewhere', elsewhere);
 }

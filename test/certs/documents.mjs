@@ -4,6 +4,7 @@
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { blocksOf } from '../support/pages.mjs';
+import { check } from '../support/suite.mjs';
 import { root } from './lab.mjs';
 
 const FOLDER = join(root, 'docs', 'nodes');
@@ -17,7 +18,7 @@ export function documents(lab) {
     mkdirSync(cwd);
     for (const { text: block } of blocks) {
       const { code, text: said } = lab.run('bash', ['-euo', 'pipefail', '-c', block], { cwd });
-      lab.check(block.trim().split('\n').at(-1), code === 0, `${block}\n${said}`);
+      check(block.trim().split('\n').at(-1), code === 0, `${block}\n${said}`);
     }
   }
 }

@@ -1,7 +1,8 @@
 // Tests the formats in which tools write certificates and keys, and keys with a passphrase.
 
 import { spawn } from 'node:child_process';
-import { check } from './judge.mjs';
+import { check, skip } from '../support/suite.mjs';
+import { certsCheck } from './judge.mjs';
 import { isInstalled } from './lab.mjs';
 
 const PROMPT_MS_MAX = 15_000;
@@ -16,7 +17,7 @@ export function forms(lab) {
   lab.openssl('ec', '-in', `${ec}-key.pem`, '-out', 'sec1.pem');
   lab.write('sec1-params.pem', lab.openssl('ecparam', '-name', 'prime256v1') + lab.read('sec1.pem'));
   lab.write('pkcs1-crlf.pem', lab.read('pkcs1.pem').replaceAll('\n', '\r\n'));
-  lab.check(
+  check(
     'the older forms are what they should be',
     /RSA PRIVATE KEY/.test(lab.read('pkcs1.pem')) && /EC PRIVATE KEY/.test(lab.read('sec1.pem')),
   );
@@ -27,8 +28,8 @@ export function forms(lab) {
     ['a key in SEC 1', `${ec}.pem`, 'sec1.pem'],
     ['a key behind its parameters', `${ec}.pem`, 'sec1-params.pem'],
   ]) {
-    const { code, text } = check(lab, ca, certificate, '--key', key);
-    lab.check(`${title}: accepted`, code === 0, text);
+    const { code, text } = certsCheck(lab, ca, certificate, '--key', key);
+    check(`${title}: accepted`, code === 0, text);
   }
 }
 
@@ -63,19 +64,19 @@ export async function protectedKeys(lab) {
   );
   for (const file of ['protected-pkcs1.pem', 'protected-des3.pem', 'protected-pkcs8.pem']) {
     const silent = lab.quorumsign('certs', 'show', `${name}.pem`, file);
-    lab.check(
+    check(
       `${file}: recognised without it`,
       silent.code === 0 && /under a passphrase; give --passphrase-file/.test(silent.text),
       silent.text,
     );
     const opened = lab.quorumsign('certs', 'show', `${name}.pem`, file, '--passphrase-file', 'passphrase');
-    lab.check(
+    check(
       `${file}: opened with it, and it fits`,
       opened.code === 0 && opened.text.includes(`that of ${file}`),
       opened.text,
     );
   }
-  const checked = check(
+  const checked = certsCheck(
     lab,
     'rsa-ca',
     `${name}.pem`,
@@ -84,7 +85,7 @@ export async function protectedKeys(lab) {
     '--passphrase-file',
     'passphrase',
   );
-  lab.check(
+  check(
     'certs check says that no node opens it',
     checked.code === 2 && /needs a passphrase, and a node cannot ask for one/.test(checked.text),
     checked.text,
@@ -95,7 +96,7 @@ export async function protectedKeys(lab) {
 /** Tests the passphrase prompt. `script` gives the command a terminal. */
 async function askedAtATerminal(lab, args, passphrase) {
   if (process.platform !== 'linux' || !isInstalled('script', '--version')) {
-    lab.skip('the prompt at a terminal', 'no util-linux script on this machine');
+    skip('the prompt at a terminal', 'no util-linux script on this machine');
     return;
   }
   const command = ['quorumsign', ...args].join(' ');
@@ -112,5 +113,5 @@ async function askedAtATerminal(lab, args, passphrase) {
   const code = await new Promise((resolve) => child.once('exit', resolve));
   clearTimeout(timeout);
   const good = code === 0 && answered && text.includes('that of protected-pkcs1.pem') && !text.includes(passphrase);
-  lab.check('a terminal is asked, and shows nothing of the answer', good, text);
+  check('a terminal is asked, and shows nothing of the answer', good, text);
 }

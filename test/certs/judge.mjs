@@ -1,6 +1,8 @@
 // A small OpenSSL authority. Two programs judge each certificate that it signs: `certs check` with
 // a home that trusts the authority, and `openssl verify`.
 
+import { check } from '../support/suite.mjs';
+
 export const KEYS = {
   'RSA 2048': ['-algorithm', 'RSA', '-pkeyopt', 'rsa_keygen_bits:2048'],
   'RSA 4096': ['-algorithm', 'RSA', '-pkeyopt', 'rsa_keygen_bits:4096'],
@@ -55,17 +57,17 @@ export function leaf(lab, { name, kind = 'RSA 2048', ca, extensions, sign = [] }
 }
 
 /** Runs `certs check` with a home whose clientCa is `ca`. */
-export function check(lab, ca, ...args) {
+export function certsCheck(lab, ca, ...args) {
   lab.write('home/alpha/tls/node-ca.pem', lab.read(`${ca}.pem`));
   return lab.quorumsign('certs', 'check', ...args, '--home', lab.path('home', 'alpha'));
 }
 
 export function agree(lab, title, { name, ca, expected, reason = /./, alike = true }) {
   const openssl = lab.run('openssl', ['verify', '-purpose', 'sslclient', '-CAfile', `${ca}.pem`, `${name}.pem`]);
-  const own = check(lab, ca, `${name}.pem`, '--key', `${name}-key.pem`);
+  const own = certsCheck(lab, ca, `${name}.pem`, '--key', `${name}-key.pem`);
   const good = (own.code === 0) === expected && own.code === (expected ? 0 : 2) && reason.test(own.text);
   const word = expected ? 'accepted' : 'refused';
-  lab.check(
+  check(
     `${title}: ${word}${alike ? ', as OpenSSL does' : ', which OpenSSL would not'}`,
     good && ((openssl.code === 0) === expected) === alike,
     own.text + openssl.text,

@@ -1,22 +1,17 @@
-// A folder for certificates made by our command and by OpenSSL. It also counts the checks that
-// passed, failed or were skipped.
+// A folder for certificates made by our command and by OpenSSL.
 
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { temporaryDirectory } from '../support/suite.mjs';
 
 export const root = fileURLToPath(new URL('../..', import.meta.url));
 const COMMAND_MS_MAX = 60_000;
 
 export class Lab {
-  passed = 0;
-  failed = 0;
-  skipped = [];
-
   constructor() {
-    this.directory = mkdtempSync(join(tmpdir(), 'quorumsign-certs-'));
+    this.directory = temporaryDirectory('certs');
     mkdirSync(join(this.directory, 'bin'));
     // An operator types `quorumsign`. So the commands of the documents must find it in the path.
     symlinkSync(join(root, 'packages', 'cli', 'bin', 'quorumsign.js'), join(this.directory, 'bin', 'quorumsign'));
@@ -64,23 +59,6 @@ export class Lab {
 
   quorumsign(...args) {
     return this.run('quorumsign', args);
-  }
-
-  check(title, good, detail = '') {
-    if (good) this.passed++;
-    else this.failed++;
-    console.log(
-      `${good ? '  ok  ' : 'FAILED'} ${title}${good ? '' : `\n       ${detail.trim().replaceAll('\n', '\n       ')}`}`,
-    );
-  }
-
-  skip(what, why) {
-    this.skipped.push(what);
-    console.log(`!! SKIPPED ${what}: ${why}`);
-  }
-
-  close() {
-    rmSync(this.directory, { recursive: true, force: true });
   }
 }
 

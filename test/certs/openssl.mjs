@@ -4,30 +4,24 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { skipAllIf, suite } from '../support/suite.mjs';
 import { documents } from './documents.mjs';
 import { isInstalled, Lab, root } from './lab.mjs';
 import { ours } from './ours.mjs';
 import { theirs } from './theirs.mjs';
 
-if (!existsSync(join(root, 'packages', 'cli', 'dist', 'bin.js'))) {
-  console.log('not built yet: run npm run build first');
-  process.exitCode = 1;
-} else if (!isInstalled('openssl', 'version')) {
-  console.log('!! SKIPPED the certificates of OpenSSL: no openssl on this machine');
-} else {
-  const lab = new Lab();
-  try {
-    home(lab);
-    await ours(lab);
-    await theirs(lab);
-    documents(lab);
-  } finally {
-    lab.close();
-  }
-  const skipped = lab.skipped.length === 0 ? '' : `, ${lab.skipped.length} skipped`;
-  console.log(`\n${lab.passed} passed, ${lab.failed} failed${skipped}`);
-  process.exitCode = lab.failed === 0 && lab.passed > 0 ? 0 : 1;
-}
+suite({ parts: ['certificates against OpenSSL'] });
+if (!existsSync(join(root, 'packages', 'cli', 'dist', 'bin.js')))
+  throw new Error('not built yet: run npm run build first');
+await skipAllIf(
+  'the certificates of OpenSSL',
+  isInstalled('openssl', 'version') ? undefined : 'no openssl on this machine',
+);
+const lab = new Lab();
+home(lab);
+await ours(lab);
+await theirs(lab);
+documents(lab);
 
 /** Makes a home with mutual TLS and a certificate of our own. The checks replace its clientCa. */
 function home(lab) {

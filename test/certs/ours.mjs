@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePorts } from '../support/cluster.mjs';
+import { check, skip } from '../support/suite.mjs';
 import { isInstalled, root } from './lab.mjs';
 
 const HANDSHAKE_MS_MAX = 10_000;
@@ -46,7 +47,7 @@ export async function ours(lab) {
       'ours',
     ],
   ].map((args) => lab.quorumsign(...args));
-  lab.check(
+  check(
     'authority and certificates are made',
     made.every(({ code }) => code === 0),
     made.map(({ text }) => text).join('\n'),
@@ -83,11 +84,11 @@ export async function ours(lab) {
   ];
   for (const [title, args, expected] of cases) {
     const { code, text } = verify(...args);
-    lab.check(title, (code === 0) === expected, text);
+    check(title, (code === 0) === expected, text);
   }
   for (const name of ['ours/ca/ca-key.pem', 'ours/signer-key.pem', 'ours/node-key.pem']) {
     const { code, text } = lab.run('openssl', ['pkey', '-in', name, '-noout', '-check']);
-    lab.check(`${name} is a whole key`, code === 0, text);
+    check(`${name} is a whole key`, code === 0, text);
   }
   await handshake(
     lab,
@@ -170,7 +171,7 @@ async function handshake(lab, title, certificate, key, expected) {
     ];
     const { text } = lab.run('openssl', clientArgs, { input: 'GET / HTTP/1.0\r\n\r\n' });
     const answered = /HTTP\/1\.0 200/.test(text) && /Verification: OK/.test(text) && /TLSv1\.3/.test(text);
-    lab.check(title, answered === expected, text.slice(-600));
+    check(title, answered === expected, text.slice(-600));
   } finally {
     clearTimeout(timeout);
     server.kill('SIGKILL');
@@ -180,14 +181,14 @@ async function handshake(lab, title, certificate, key, expected) {
 
 function judgedByGo(lab) {
   if (!isInstalled('go', 'version')) {
-    lab.skip('the verdict of Go, in which nodes are written', 'no go on this machine');
+    skip('the verdict of Go, in which nodes are written', 'no go on this machine');
     return;
   }
   console.log('\nours, judged by Go');
   for (const name of ['main.go', 'go.mod']) copyFileSync(join(root, 'test', 'certs', 'go', name), lab.path(name));
   // HOME is the empty folder of the lab. Go needs the real one, where its caches are.
   const built = lab.run('env', [`HOME=${process.env.HOME}`, 'go', 'build', '-o', 'judge', '.']);
-  lab.check('the judge compiles', built.code === 0, built.text);
+  check('the judge compiles', built.code === 0, built.text);
   // Puts the certificate that Go judges into the home, so that `certs check` judges the same one.
   for (const suffix of ['', '-key'])
     lab.write(`home/alpha/tls/node${suffix}.pem`, lab.read(`ours/signer${suffix}.pem`));
@@ -215,7 +216,7 @@ function judgedByGo(lab) {
         lab.path('home', 'alpha'),
       );
       const word = go.code === 0 ? 'accepted' : 'refused';
-      lab.check(
+      check(
         `${host} with ${ca}: ${word} by Go and by certs check`,
         (go.code === 0) === (own.code === 0),
         go.text + own.text,
@@ -223,5 +224,5 @@ function judgedByGo(lab) {
     }
   }
   const pair = lab.run('./judge', ['pair', 'ours/node.pem', 'ours/node-key.pem']);
-  lab.check("Go reads the node's pair", pair.code === 0, pair.text);
+  check("Go reads the node's pair", pair.code === 0, pair.text);
 }

@@ -1,8 +1,9 @@
 // `certs check` judges certificates that OpenSSL made in every common form. Its verdict is compared
 // with OpenSSL's own.
 
+import { check } from '../support/suite.mjs';
 import { forms, protectedKeys } from './forms.mjs';
-import { agree, authority, CLIENT, check, KEYS, leaf } from './judge.mjs';
+import { agree, authority, CLIENT, certsCheck, KEYS, leaf } from './judge.mjs';
 
 export async function theirs(lab) {
   console.log('\nof OpenSSL, judged by certs check');
@@ -114,7 +115,7 @@ function intermediate(lab) {
     reason: /no intermediate beside the certificate/,
   });
   lab.write('chain.pem', lab.read('below.pem') + lab.read('middle.pem'));
-  const own = check(lab, 'rsa-ca', 'chain.pem', '--key', 'below-key.pem');
+  const own = certsCheck(lab, 'rsa-ca', 'chain.pem', '--key', 'below-key.pem');
   const openssl = lab.run('openssl', [
     'verify',
     '-purpose',
@@ -125,13 +126,13 @@ function intermediate(lab) {
     'middle.pem',
     'below.pem',
   ]);
-  lab.check(
+  check(
     'a node through an intermediate: accepted, as OpenSSL does',
     own.code === 0 && openssl.code === 0,
     own.text + openssl.text,
   );
   const shown = lab.quorumsign('certs', 'show', 'chain.pem', 'rsa-ca.pem', 'below-key.pem');
-  lab.check(
+  check(
     'certs show: its chain is complete and its key fits',
     /chain\.pem#1 <- chain\.pem#2 <- rsa-ca\.pem \(complete\)/.test(shown.text) &&
       /that of below-key\.pem/.test(shown.text),
@@ -158,7 +159,7 @@ function certstrapStyle(lab) {
     alike: false,
   });
   const shown = lab.quorumsign('certs', 'show', 'sentry.pem');
-  lab.check('certs show notes it', shown.code === 0 && /NOTE .*common name only/.test(shown.text), shown.text);
+  check('certs show notes it', shown.code === 0 && /NOTE .*common name only/.test(shown.text), shown.text);
 }
 
 /**
@@ -190,12 +191,12 @@ function ourServer(lab) {
     '--out',
     'theirs',
   );
-  lab.check('cluster create takes them', made.code === 0, made.text);
+  check('cluster create takes them', made.code === 0, made.text);
   const home = lab.path('theirs', 'alpha');
   const checked = lab.quorumsign('config', 'check', '--home', home);
-  lab.check('config check finds the home good', checked.code === 0, checked.text);
+  check('config check finds the home good', checked.code === 0, checked.text);
   const good = lab.quorumsign('certs', 'check', '--host', '10.0.1.5', '--home', home);
-  lab.check('a node that dials 10.0.1.5 accepts it', good.code === 0, good.text);
+  check('a node that dials 10.0.1.5 accepts it', good.code === 0, good.text);
   const bad = lab.quorumsign('certs', 'check', '--host', '10.0.2.5', '--home', home);
-  lab.check('a node that dials 10.0.2.5 does not', bad.code === 2 && /NODE_HOST/.test(bad.text), bad.text);
+  check('a node that dials 10.0.2.5 does not', bad.code === 2 && /NODE_HOST/.test(bad.text), bad.text);
 }

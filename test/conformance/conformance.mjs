@@ -3,13 +3,13 @@
 // 0.38. Ours must pass every `must` and `should`, the reference every `must`.
 
 import { spawn, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { conforms, runSuite } from 'quorumsign-conformance';
 import { install } from '../support/chain/nodes.mjs';
 import { Cluster, freePorts } from '../support/cluster.mjs';
+import { stopAtEnd } from '../support/fixture.mjs';
 import { RelayProcess } from '../support/relay.mjs';
+import { check, onEnd, skip, suite, temporaryDirectory, test } from '../support/suite.mjs';
 
 const CHAIN = 'conformance-1';
 const WAIT_MS = 20_000;
@@ -18,51 +18,42 @@ const WAIT_MS = 20_000;
  * height jumps.
  */
 const HEIGHTS_PER_RUN = 100n;
-const tally = { passed: 0, failed: 0, skipped: 0 };
 
-await ours();
-await reference();
-console.log(`\n${tally.passed} passed, ${tally.failed} failed, ${tally.skipped} skipped`);
-process.exitCode = tally.failed === 0 ? 0 : 1;
+suite();
+await test('ours', ours);
+await test('the reference signer', reference);
 
 async function ours() {
-  const directory = mkdtempSync(join(tmpdir(), 'quorumsign-conformance-'));
+  const directory = temporaryDirectory('conformance');
   const [port, relayed] = await freePorts(2);
   const addresses = [`tcp://127.0.0.1:${port}`, `unix://${join(directory, 'privval.sock')}`];
   const node = `tcp://127.0.0.1:${relayed}`;
-  const relay = await RelayProcess.create({ home: join(directory, 'relay'), chainId: CHAIN, node });
-  const cluster = await Cluster.create({ chainId: CHAIN, nodes: [relay.address], nodesOf: { alpha: addresses } });
-  try {
-    await cluster.startAll();
-    let startHeight = 1n;
-    for (const leads of ['alpha', 'beta']) {
-      if ((await cluster.leader()) !== leads) {
-        cluster.run(await cluster.untilLeader(), 'leader', 'transfer', leads);
-        await cluster.until(async () => (await cluster.leader()) === leads, `${leads} to lead`);
-      }
-      for (const listen of addresses) {
-        const through = leads === 'alpha' ? 'the leader' : 'a follower';
-        await run(`ours through ${through}, ${listen.split(':')[0]}`, { listen, startHeight }, true);
-        startHeight += HEIGHTS_PER_RUN;
-      }
+  const relay = stopAtEnd(await RelayProcess.create({ home: join(directory, 'relay'), chainId: CHAIN, node }));
+  const cluster = stopAtEnd(
+    await Cluster.create({ chainId: CHAIN, nodes: [relay.address], nodesOf: { alpha: addresses } }),
+  );
+  await cluster.startAll();
+  let startHeight = 1n;
+  for (const leads of ['alpha', 'beta']) {
+    if ((await cluster.leader()) !== leads) {
+      cluster.run(await cluster.untilLeader(), 'leader', 'transfer', leads);
+      await cluster.until(async () => (await cluster.leader()) === leads, `${leads} to lead`);
     }
-    await relay.serve(cluster);
-    await run('ours through a relay', { listen: node, startHeight }, true);
-  } finally {
-    await relay.stop();
-    await cluster.stop();
-    rmSync(directory, { recursive: true, force: true });
+    for (const listen of addresses) {
+      const through = leads === 'alpha' ? 'the leader' : 'a follower';
+      await run(`ours through ${through}, ${listen.split(':')[0]}`, { listen, startHeight }, true);
+      startHeight += HEIGHTS_PER_RUN;
+    }
   }
+  await relay.serve(cluster);
+  await run('ours through a relay', { listen: node, startHeight }, true);
 }
 
 async function reference() {
   const [signer, node] = [install('priv_val_server 0.38.25'), install('CometBFT 0.38.25')];
-  if (signer.program === undefined || node.program === undefined) {
-    tally.skipped++;
-    console.log(`!! SKIPPED the reference signer: ${signer.reason ?? node.reason}`);
-    return;
-  }
-  const home = mkdtempSync(join(tmpdir(), 'quorumsign-reference-'));
+  if (signer.program === undefined || node.program === undefined)
+    return skip('the reference signer', signer.reason ?? node.reason);
+  const home = temporaryDirectory('reference');
   spawnSync(node.program, ['init', '--home', home]);
   const [port] = await freePorts(1);
   const listen = `tcp://127.0.0.1:${port}`;
@@ -76,16 +67,11 @@ async function reference() {
     child?.kill('SIGKILL');
     child = spawn(signer.program, args, { stdio: 'ignore' });
   };
-  try {
-    await run('reference signer', { listen, startHeight: 1n }, false, restart);
-  } finally {
-    child?.kill('SIGKILL');
-    rmSync(home, { recursive: true, force: true });
-  }
+  onEnd(() => child?.kill('SIGKILL'));
+  await run('reference signer', { listen, startHeight: 1n }, false, restart);
 }
 
 async function run(name, options, strict, restart = () => {}) {
-  console.log(`== ${name}`);
   const restarts = [];
   const results = await runSuite(
     { ...options, chainId: CHAIN, waitMs: WAIT_MS },
@@ -101,12 +87,7 @@ async function run(name, options, strict, restart = () => {}) {
     if (verdict === 'failed' || verdict === 'not run') console.log(`   ${level}: ${title}: ${detail}`);
   }
   for (const title of restarts) console.log(`   restarted: it did not come back by itself after "${title}"`);
-  const good = conforms(results, strict);
-  if (good) tally.passed++;
-  else tally.failed++;
   const count = (verdict) => results.filter((each) => each.verdict === verdict).length;
   const time = results.find(({ level }) => level === 'may')?.detail;
-  console.log(
-    `-- ${name}: ${count('passed')} of ${results.length} checks passed, ${good ? 'conforms' : 'DOES NOT CONFORM'}; ${time}`,
-  );
+  check(`${name} conforms: ${count('passed')} of ${results.length} checks passed; ${time}`, conforms(results, strict));
 }

@@ -2,9 +2,11 @@
 // and with OpenSSL's client. OpenSSL makes the certificates, RSA and EC. The cosigner must refuse
 // every wrong client, and its log must give the reason.
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { isInstalled, Lab } from '../certs/lab.mjs';
 import { Cluster, freePorts } from '../support/cluster.mjs';
+import { stopAtEnd } from '../support/fixture.mjs';
+import { check, onEnd, skipAllIf, suite, test } from '../support/suite.mjs';
+import { until } from '../support/until.mjs';
 import { NodeClient } from './client.mjs';
 
 const CHAIN = 'grpc-1';
@@ -14,24 +16,12 @@ const FAILED_PRECONDITION = 9;
 const INVALID_ARGUMENT = 3;
 const NOT_FOUND = 5;
 
-if (!isInstalled('openssl', 'version')) {
-  console.log('!! SKIPPED everything: no openssl on this machine');
-  console.log('0 passed, 0 failed, 1 skipped');
-  process.exit(0);
-}
+const MODES = { none: plainText, 'one-way': oneWay, mutual };
+const { chosen } = suite({ parts: Object.keys(MODES) });
+await skipAllIf('everything', isInstalled('openssl', 'version') ? undefined : 'no openssl on this machine');
 const lab = new Lab();
-try {
-  makeCertificates();
-  await plainText();
-  await oneWay();
-  await mutual();
-} catch (error) {
-  lab.check(`an unexpected end: ${error.stack}`, false);
-} finally {
-  lab.close();
-}
-console.log(`\n${lab.passed} passed, ${lab.failed} failed, ${lab.skipped.length} skipped`);
-process.exitCode = lab.failed === 0 ? 0 : 1;
+makeCertificates();
+for (const mode of chosen) await test(mode, MODES[mode]);
 
 function makeCertificates() {
   for (const [name, key] of [
@@ -67,13 +57,10 @@ async function withCluster(tlsArguments, use) {
   const names = ['alpha', 'beta', 'gamma'];
   const listens = names.map((name, at) => ({ name, address: `grpc://127.0.0.1:${ports[at]}` }));
   const more = [...listens.flatMap(({ name, address }) => ['--listen', `${name}=${address}`]), ...tlsArguments];
-  const cluster = await Cluster.create({ chainId: CHAIN, more });
-  try {
-    await cluster.startAll();
-    await use(cluster, Object.fromEntries(listens.map(({ name, address }) => [name, address])));
-  } finally {
-    await cluster.stop();
-  }
+  const cluster = stopAtEnd(await Cluster.create({ chainId: CHAIN, more }));
+  await cluster.startAll();
+  await use(cluster, Object.fromEntries(listens.map(({ name, address }) => [name, address])));
+  await cluster.stop();
 }
 
 function tlsOf(name) {
@@ -88,22 +75,22 @@ function tlsOf(name) {
 async function signs(mode, addresses, tls) {
   const clients = Object.values(addresses).map((address) => new NodeClient(address, CHAIN, tls));
   const keys = await Promise.all(clients.map((client) => client.publicKey()));
-  lab.check(`${mode}: every cosigner answers with the one key`, new Set(keys).size === 1);
+  check(`${mode}: every cosigner answers with the one key`, new Set(keys).size === 1);
   const signatures = await Promise.all(clients.map((client) => client.prevote(1, 1)));
-  lab.check(`${mode}: the same vote through all three gets one signature`, new Set(signatures).size === 1);
+  check(`${mode}: the same vote through all three gets one signature`, new Set(signatures).size === 1);
   const [first] = clients;
   const later = await first.prevote(1, 1, { seconds: 1_700_000_009 });
-  lab.check(`${mode}: with another timestamp the first signature comes back`, later === signatures[0]);
+  check(`${mode}: with another timestamp the first signature comes back`, later === signatures[0]);
   const conflicting = await refusal(first.prevote(1, 2));
-  lab.check(
+  check(
     `${mode}: another block is refused for good, and the last height is named`,
     conflicting.code === FAILED_PRECONDITION && conflicting.details.includes('height 1 '),
     conflicting.message,
   );
-  lab.check(`${mode}: a proposal is signed`, /^[0-9a-f]{128}$/.test(await first.proposal(2, 1)));
+  check(`${mode}: a proposal is signed`, /^[0-9a-f]{128}$/.test(await first.proposal(2, 1)));
   const stranger = new NodeClient(addresses.alpha, 'another-chain', tls);
-  lab.check(`${mode}: the key of another chain is refused`, (await refusal(stranger.publicKey())).code === NOT_FOUND);
-  lab.check(
+  check(`${mode}: the key of another chain is refused`, (await refusal(stranger.publicKey())).code === NOT_FOUND);
+  check(
     `${mode}: a vote of another chain is refused`,
     (await refusal(stranger.prevote(3, 1))).code === INVALID_ARGUMENT,
   );
@@ -131,22 +118,18 @@ async function oneWay() {
     await refused(cluster, 'one-way: plain text to TLS', addresses.alpha, undefined, /plain text to a server with TLS/);
     const foreign = { ...tlsOf(), root: lab.read('other-ca.pem') };
     const error = await refusal(new NodeClient(addresses.alpha, CHAIN, foreign).publicKey());
-    lab.check(
-      'one-way: a node with another root does not believe the signer',
-      error.code === UNAVAILABLE,
-      error.message,
-    );
+    check('one-way: a node with another root does not believe the signer', error.code === UNAVAILABLE, error.message);
     const old = probe(addresses.alpha, '-tls1_2', '-alpn', 'h2');
-    lab.check('one-way: openssl s_client gets no TLS 1.2', /protocol version/i.test(old), old);
-    lab.check('one-way: the log says that', await logged(cluster, 'alpha', /TLS below 1.3/));
+    check('one-way: openssl s_client gets no TLS 1.2', /protocol version/i.test(old), old);
+    check('one-way: the log says that', await logged(cluster, 'alpha', /TLS below 1.3/));
     const good = probe(addresses.alpha, '-tls1_3', '-alpn', 'h2', '-CAfile', 'ca.pem', '-verify_ip', '127.0.0.1');
-    lab.check('one-way: openssl s_client verifies chain and address', /Verify return code: 0 \(ok\)/.test(good), good);
+    check('one-way: openssl s_client verifies chain and address', /Verify return code: 0 \(ok\)/.test(good), good);
     await renewal(cluster, addresses.alpha);
   });
   const elsewhere = ['--tls-certificate', lab.path('elsewhere.pem'), '--tls-key', lab.path('elsewhere-key.pem')];
   await withCluster(['--tls', 'one-way', ...elsewhere], async (_cluster, addresses) => {
     const error = await refusal(new NodeClient(addresses.alpha, CHAIN, tlsOf()).publicKey());
-    lab.check('one-way: a certificate with another name is not believed', error.code === UNAVAILABLE, error.message);
+    check('one-way: a certificate with another name is not believed', error.code === UNAVAILABLE, error.message);
   });
 }
 
@@ -157,10 +140,7 @@ async function mutual() {
     async (cluster, addresses) => {
       await signs('mutual', addresses, tlsOf('node'));
       const ec = new NodeClient(addresses.beta, CHAIN, tlsOf('node-ec'));
-      lab.check(
-        'mutual: an EC certificate of the same authority is served',
-        typeof (await ec.publicKey()) === 'string',
-      );
+      check('mutual: an EC certificate of the same authority is served', typeof (await ec.publicKey()) === 'string');
       ec.close();
       await refused(cluster, 'mutual: no client certificate', addresses.alpha, tlsOf(), /no client certificate/);
       await refused(
@@ -184,6 +164,9 @@ async function renewal(cluster, address) {
   let calls = 0;
   let failures = 0;
   let done = false;
+  onEnd(() => {
+    done = true;
+  });
   const count = (promise) =>
     promise.then(
       () => calls++,
@@ -207,16 +190,16 @@ async function renewal(cluster, address) {
   await load;
   client.close();
   const shown = probe(address, '-tls1_3', '-alpn', 'h2');
-  lab.check('one-way: a renewed certificate is taken into use', again && /CN ?= ?renewed/.test(shown), shown);
-  lab.check(`one-way: no call failed meanwhile (${calls} calls)`, failures === 0 && calls > 10, `${failures} failed`);
+  check('one-way: a renewed certificate is taken into use', again && /CN ?= ?renewed/.test(shown), shown);
+  check(`one-way: no call failed meanwhile (${calls} calls)`, failures === 0 && calls > 10, `${failures} failed`);
 }
 
 async function refused(cluster, title, address, tls, pattern) {
   const client = new NodeClient(address, CHAIN, tls);
   const error = await refusal(client.publicKey());
   client.close();
-  lab.check(title, error.code === UNAVAILABLE, error.message);
-  lab.check(`${title}: the log says so`, await logged(cluster, 'alpha', pattern), cluster.log('alpha').slice(-2000));
+  check(title, error.code === UNAVAILABLE, error.message);
+  check(`${title}: the log says so`, await logged(cluster, 'alpha', pattern), cluster.log('alpha').slice(-2000));
 }
 
 async function refusal(promise) {
@@ -228,13 +211,11 @@ async function refusal(promise) {
   }
 }
 
-async function logged(cluster, name, pattern, withinMs = 2000) {
-  const endMs = performance.now() + withinMs;
-  while (performance.now() < endMs) {
-    if (pattern.test(cluster.log(name))) return true;
-    await sleep(20);
-  }
-  return false;
+function logged(cluster, name, pattern, withinMs = 2000) {
+  return until(`${pattern}`, () => pattern.test(cluster.log(name)), withinMs).then(
+    () => true,
+    () => false,
+  );
 }
 
 function probe(address, ...options) {

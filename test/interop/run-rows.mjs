@@ -3,73 +3,46 @@
 // row with that name, or all rows whose names contain it. `--list`: prints the names. `--keep`:
 // leaves the nodes' homes. `--limit SECONDS`: time limit of each row.
 
-import { parseArgs } from 'node:util';
 import { install } from '../support/chain/nodes.mjs';
+import { check, fail, skip, suite, test } from '../support/suite.mjs';
 import { table } from './table.mjs';
 
 export async function runRows(rows) {
-  const { values } = parseArgs({
-    options: {
-      only: { type: 'string', multiple: true, default: [] },
-      list: { type: 'boolean', default: false },
-      keep: { type: 'boolean', default: false },
-      limit: { type: 'string' },
-    },
-  });
-  const chosen = rows.filter(
-    ({ name }) => values.only.length === 0 || values.only.some((text) => isMeant(rows, name, text)),
-  );
-  if (chosen.length === 0) {
-    console.log(`expected --only with a part of one of these, found ${values.only.join(', ')}`);
-    for (const { name } of rows) console.log(`  ${name}`);
-    process.exitCode = 2;
-  } else if (values.list) {
-    for (const { name } of chosen) console.log(name);
-  } else {
-    const results = [];
-    for (const row of chosen) results.push(await runRow(row, values));
-    console.log(`\n${table(results)}`);
-    process.exitCode = results.some(({ verdict }) => verdict === 'FAILED') ? 1 : 0;
+  const { flags, chosen } = suite({ parts: rows.map(({ name }) => name), flags: { keep: false, limit: 0 } });
+  const results = [];
+  for (const row of rows.filter(({ name }) => chosen.includes(name))) {
+    const startMs = performance.now();
+    let outcome;
+    const verdict = await test(row.name, async () => {
+      outcome = await attempt(row, flags);
+    });
+    results.push({ row, outcome, verdict, seconds: Math.round((performance.now() - startMs) / 1000) });
   }
+  console.log(`\n${table(results)}`);
 }
 
-/** A complete name selects that row only. A part of a name selects all rows that contain it. */
-function isMeant(rows, name, text) {
-  return rows.some((row) => row.name === text) ? name === text : name.includes(text);
-}
-
-async function runRow(row, values) {
-  console.log(`== ${row.name}`);
-  const startMs = performance.now();
-  const result = await attempt(row, values);
-  const seconds = Math.round((performance.now() - startMs) / 1000);
-  if (result.verdict === 'SKIPPED') console.log(`!! SKIPPED ${row.name}: ${result.reason}`);
-  else console.log(`-- ${row.name}: ${result.verdict} in ${seconds} s`);
-  for (const problem of result.outcome?.problems ?? []) console.log(`   ${problem}`);
-  return { row, seconds, ...result };
-}
-
-async function attempt(row, values) {
+async function attempt(row, { keep, limit }) {
   const { program, reason } = install(row.program);
-  if (program === undefined) return { verdict: 'SKIPPED', reason };
+  if (program === undefined) return skip(row.name, reason);
   const lacking = await row.lacking?.();
-  if (lacking !== undefined) return { verdict: 'SKIPPED', reason: lacking };
-  const limitMs = values.limit === undefined ? row.limitMs : Number(values.limit) * 1000;
+  if (lacking !== undefined) return skip(row.name, lacking);
+  const limitMs = limit * 1000 || row.limitMs;
   let timer;
   const late = new Promise((_resolve, reject) => {
     const say = () => reject(new Error(`expected the row to end within ${limitMs} ms, it did not`));
     timer = setTimeout(say, limitMs);
   });
-  const running = row.run({ program, keep: values.keep });
+  const running = row.run({ program, keep });
   try {
     const outcome = await Promise.race([running, late]);
-    return { verdict: outcome.good ? 'passed' : 'FAILED', outcome };
+    check('the row is good', outcome.good, outcome.problems?.join('\n'));
+    return outcome;
   } catch (error) {
-    console.log(`   ${error.message}`);
+    fail(error.message, error.cause);
     // Waits for the end of the row, so that the next one does not start beside its processes. All
     // waits in a row have a limit.
     await Promise.allSettled([running]);
-    return { verdict: 'FAILED' };
+    return undefined;
   } finally {
     clearTimeout(timer);
   }

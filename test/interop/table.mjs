@@ -1,4 +1,4 @@
-// The table of all rows, and the closing line.
+// The table of all rows.
 
 const COLUMNS = ['version', 'transport', 'heights', 'missed', 'evidence', 'longest gap', 'kill gap', 'time', 'verdict'];
 
@@ -11,8 +11,7 @@ export function table(results) {
       .join('  ')
       .trimEnd(),
   );
-  const count = (verdict) => results.filter((result) => result.verdict === verdict).length;
-  return `${text.join('\n')}\n\n${count('passed')} passed, ${count('FAILED')} failed, ${count('SKIPPED')} skipped`;
+  return text.join('\n');
 }
 
 function cells({ row, outcome, seconds, verdict }) {

@@ -3,20 +3,16 @@
 //
 // `npm run test:manual`. `--only NAME`: one procedure of `procedures.mjs`.
 
-import { ok } from 'node:assert/strict';
-import { parseArgs } from 'node:util';
 import { isolated, noIsolation } from '../interop/isolated.mjs';
 import { install } from '../support/chain/nodes.mjs';
+import { pass, skipAllIf, suite, test } from '../support/suite.mjs';
 import { PROCEDURES } from './procedures.mjs';
 
-const { only } = parseArgs({ options: { only: { type: 'string' } } }).values;
-const chosen = Object.entries(PROCEDURES).filter(([name, { suite }]) => suite === 'manual' && name === (only ?? name));
-ok(chosen.length > 0, `this suite has no procedure ${only}`);
+const { chosen } = suite({ parts: Object.keys(PROCEDURES).filter((name) => PROCEDURES[name].suite === 'manual') });
 const { program, reason = noIsolation() } = install('CometBFT 0.38.25');
-
-if (reason !== undefined) console.log(`!! SKIPPED all of it: ${reason}`);
-else
-  for (const [name, { page, section }] of chosen) {
+await skipAllIf('all of it', reason);
+for (const name of chosen)
+  await test(name, async () => {
     const seconds = await isolated(import.meta.resolve('./walks.mjs'), 'walk', { name, program });
-    console.log(`\nok  ${page}, "${section}", in ${seconds} s\n`);
-  }
+    pass(`${PROCEDURES[name].page}, "${PROCEDURES[name].section}", in ${seconds} s`);
+  });

@@ -4,19 +4,12 @@
 import { ok } from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { untilWithin } from '../support/until.mjs';
 
 const WAIT_MS_MAX = 90_000;
 const PROMPT = '<the block has ended>\n';
 
-/** @param {string} what @param {() => unknown} holds */
-export async function until(what, holds) {
-  const endMs = performance.now() + WAIT_MS_MAX;
-  while (!(await holds())) {
-    ok(performance.now() < endMs, `waited in vain for ${what}`);
-    await sleep(100);
-  }
-}
+export const until = untilWithin(WAIT_MS_MAX);
 
 export class Terminal {
   #shell;

@@ -3,39 +3,29 @@
 // each core. A mutant that survives is a rule without a test.
 
 import { spawn } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { availableParallelism, tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { copyTree } from '../support/copy-tree.mjs';
+import { check, onEnd, suite, temporaryDirectory, test } from '../support/suite.mjs';
 import { MUTANTS } from './list.mjs';
 
 const TREE = ['packages', 'test', 'package.json', 'tsconfig.json', 'tsconfig.base.json', 'vitest.config.ts'];
 const SECONDS_MAX = 180;
-const only = process.argv[2];
-const waiting = MUTANTS.filter(({ rule }) => only === undefined || rule.includes(only));
-const count = waiting.length;
-const survivors = [];
-const copies = [];
+const { chosen } = suite({ parts: MUTANTS.map(({ rule }) => rule) });
+const waiting = MUTANTS.filter(({ rule }) => chosen.includes(rule));
 /** By test file: its run without a mutant. */
 const unchanged = new Map();
 
-try {
-  await Promise.all(Array.from({ length: Math.min(availableParallelism(), count) }, work));
-} finally {
-  for (const copy of copies) rmSync(copy, { recursive: true, force: true });
-}
-console.log(
-  `\n${count - survivors.length} mutants found, ${survivors.length} survived${survivors.map((rule) => `\n  ${rule}`).join('')}`,
-);
-process.exitCode = survivors.length === 0 && count > 0 ? 0 : 1;
+await Promise.all(Array.from({ length: Math.min(availableParallelism(), waiting.length) }, work));
 
 /** Takes one mutant after the other, in a copy of its own. */
 async function work() {
-  const copy = mkdtempSync(join(tmpdir(), 'quorumsign-mutants-'));
-  copies.push(copy);
+  const copy = temporaryDirectory('mutants');
   // Built packages are out of date once a source is changed.
   copyTree(copy, TREE, (path) => !(path[0] === 'packages' && path[2] === 'dist'));
-  for (let mutant = waiting.shift(); mutant !== undefined; mutant = waiting.shift()) await plant(copy, mutant);
+  for (let mutant = waiting.shift(); mutant !== undefined; mutant = waiting.shift())
+    await test(mutant.rule, () => plant(copy, mutant));
 }
 
 async function plant(copy, { rule, file, from, to, tests }) {
@@ -43,18 +33,18 @@ async function plant(copy, { rule, file, from, to, tests }) {
   const original = readFileSync(path, 'utf8');
   const found = original.split(from).length - 1;
   if (found !== 1) throw new Error(`${rule}: expected its line once in ${file}, found it ${found} times`);
-  for (const test of tests) await assertPasses(copy, test);
+  for (const each of tests) await assertPasses(copy, each);
+  onEnd(() => writeFileSync(path, original));
   writeFileSync(
     path,
     original.replace(from, () => to),
   );
   const { status, output } = await runTests(copy, tests);
-  writeFileSync(path, original);
   const failing = /FAIL\s+(.+)/.exec(output)?.[1];
-  const isFound = status !== 0 && failing !== undefined;
-  if (!isFound) survivors.push(rule);
-  console.log(
-    `${isFound ? 'found   ' : 'SURVIVED'} ${rule}\n           ${failing ?? output.trim().split('\n').at(-1)}`,
+  check(
+    `a test finds it: ${failing ?? 'none'}`,
+    status !== 0 && failing !== undefined,
+    output.trim().split('\n').at(-1),
   );
 }
 

@@ -6,21 +6,19 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { generateHomeKey } from '../../packages/keystore/dist/home-key.js';
-import { Cluster } from '../support/cluster.mjs';
-import { ContestingChecker } from '../support/contest.mjs';
-import { Validator } from '../support/validator.mjs';
+import { signingCluster } from '../support/fixture.mjs';
+import { fail, suite } from '../support/suite.mjs';
 
 const BY_HAND = ['gamma', 'delta'];
 const ALL = ['alpha', 'beta', ...BY_HAND];
 
-const checker = new ContestingChecker();
-const validator = new Validator({ chainId: 'backup-1', checker });
-const cluster = await Cluster.create({ chainId: 'backup-1', names: ALL, threshold: 3, nodes: await validator.start() });
-const problems = [];
-let height = 0n;
-const vote = async (count) => {
-  for (let left = count; left > 0; left--) await validator.vote('precommit', ++height);
-};
+suite({ parts: ['a refresh waits for backups, and they give the key back'] });
+const { cluster, validator, chain, vote, contest } = await signingCluster({
+  chainId: 'backup-1',
+  names: ALL,
+  threshold: 3,
+  start: false,
+});
 const disk = (name) => join(cluster.directory, `${name}-disk`);
 const keyFile = (name) => join(cluster.directory, `${name}.key`);
 const backupOf = (name, epoch) =>
@@ -35,55 +33,50 @@ async function untilHeldBack(epoch) {
     await vote(1);
     return ALL.some((name) => cluster.log(name).includes(words));
   }, words);
-  await checker.contest(validator.nodes, `the start of epoch ${epoch}`);
+  await contest(`the start of epoch ${epoch}`);
   await vote(10);
   for (const name of ALL) {
     const status = await cluster.status(name);
-    if (status.epoch !== epoch) problems.push(`${name} is in epoch ${status.epoch} without backups of ${epoch}`);
+    if (status.epoch !== epoch) fail(`${name} is in epoch ${status.epoch} without backups of ${epoch}`);
     const metrics = await (await fetch(`http://127.0.0.1:${cluster.httpPorts.get(name)}/metrics`)).text();
     const line = `quorumsign_backup_missing{required="true"} ${Number(BY_HAND.includes(name))}`;
-    if (!metrics.includes(line)) problems.push(`the metrics of ${name} do not have ${line}`);
+    if (!metrics.includes(line)) fail(`the metrics of ${name} do not have ${line}`);
   }
   console.log(`epoch ${epoch} signs, and its refresh waits for ${BY_HAND.join(' and ')}`);
 }
 
-try {
-  for (const name of ALL) {
-    const { identity, recipient } = await generateHomeKey();
-    writeFileSync(keyFile(name), identity, { mode: 0o600 });
-    mkdirSync(disk(name));
-    const backup = BY_HAND.includes(name) ? { required: true } : { directory: disk(name) };
-    const lines = `keys: { backup: [${recipient}], refresh: 10s }\nbackup: ${JSON.stringify(backup)}`;
-    const file = join(cluster.home(name), 'quorumsign.yaml');
-    writeFileSync(file, readFileSync(file, 'utf8').replace(/^keys:.*$/m, lines));
-  }
-  await cluster.startAll();
-  await untilHeldBack(1);
-  for (const name of BY_HAND) await cluster.must(name, 'backup', '--out', disk(name));
-  await untilHeldBack(2);
-  if (!backupOf('alpha', 2) || !backupOf('beta', 2)) problems.push('alpha or beta has no backup of epoch 2');
-  // A sentry that still waits would ask again after the recovery, below the floor.
-  await validator.pending;
-
-  // The survivors' homes go too, so that no machine of epoch 2 can sign beside the recovered ones.
-  for (const name of ALL) await cluster.kill(name);
-  height += 2n;
-  const flags = ['--floor', `${height}`, '--yes', ...ALL.flatMap((name) => ['--restored', name, '--destroyed', name])];
-  for (const name of ALL) {
-    rmSync(cluster.home(name), { recursive: true });
-    await cluster.must(name, 'backup', 'restore', backupOf(name, 1), '--identity', keyFile(name));
-    await cluster.must(name, 'members', 'recover', ...flags);
-  }
-  await cluster.startAll();
-  await checker.contest(validator.nodes, 'the recovery from backups');
-  await vote(10);
-  console.log('the backups of epoch 1 sign again');
-} finally {
-  await validator.stop();
-  await cluster.stop();
+for (const name of ALL) {
+  const { identity, recipient } = await generateHomeKey();
+  writeFileSync(keyFile(name), identity, { mode: 0o600 });
+  mkdirSync(disk(name));
+  const backup = BY_HAND.includes(name) ? { required: true } : { directory: disk(name) };
+  const lines = `keys: { backup: [${recipient}], refresh: 10s }\nbackup: ${JSON.stringify(backup)}`;
+  const file = join(cluster.home(name), 'quorumsign.yaml');
+  writeFileSync(file, readFileSync(file, 'utf8').replace(/^keys:.*$/m, lines));
 }
-const { asked, missed, refused } = validator;
-console.log(`${asked} votes, ${missed.length} missed, ${refused.length} refused, ${checker.summary()}`);
-problems.push(...missed, ...refused, ...checker.problems());
-for (const each of problems) console.log(`!! ${each}`);
-process.exitCode = problems.length === 0 ? 0 : 1;
+await cluster.startAll();
+await untilHeldBack(1);
+for (const name of BY_HAND) await cluster.must(name, 'backup', '--out', disk(name));
+await untilHeldBack(2);
+if (!backupOf('alpha', 2) || !backupOf('beta', 2)) fail('alpha or beta has no backup of epoch 2');
+// A sentry that still waits would ask again after the recovery, below the floor.
+await validator.pending;
+
+// The survivors' homes go too, so that no machine of epoch 2 can sign beside the recovered ones.
+for (const name of ALL) await cluster.kill(name);
+chain.height += 2n;
+const flags = [
+  '--floor',
+  `${chain.height}`,
+  '--yes',
+  ...ALL.flatMap((name) => ['--restored', name, '--destroyed', name]),
+];
+for (const name of ALL) {
+  rmSync(cluster.home(name), { recursive: true });
+  await cluster.must(name, 'backup', 'restore', backupOf(name, 1), '--identity', keyFile(name));
+  await cluster.must(name, 'members', 'recover', ...flags);
+}
+await cluster.startAll();
+await contest('the recovery from backups');
+await vote(10);
+console.log('the backups of epoch 1 sign again');

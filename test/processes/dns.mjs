@@ -1,17 +1,18 @@
 // Real cosigners and the system's resolver, while DNS is slow or down. The script runs itself again
 // in a network and a mount namespace of its own. There, resolv.conf names two mock name servers on
-// loopback, and nothing else can be reached.
+// loopback, and nothing else can be reached. `--inside` is only for that second run.
 
 import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { TestNode } from '@quorumsign/privval';
 import { systemClock } from '@quorumsign/runtime';
 import { Cluster } from '../support/cluster.mjs';
+import { stopAtEnd } from '../support/fixture.mjs';
 import { startNameServer } from '../support/name-server.mjs';
+import { checkProgram, onEnd, pass, skip, suite, temporaryDirectory } from '../support/suite.mjs';
 
 const [FIRST, SECOND] = ['127.0.0.53', '127.0.0.54'];
 const ETC = {
@@ -27,24 +28,22 @@ const NODE_PORT = 26659;
 const DEAD = ['dead-1', 'dead-2', 'dead-3'];
 const LOG_LINES_SHOWN = 15;
 
-if (process.argv[2] === 'inside') await story();
-else process.exitCode = inNamespaces();
+const { flags } = suite({ parts: ['the cluster signs while DNS is slow or down'], flags: { inside: false } });
+await (flags.inside ? story() : inNamespaces());
 
-function inNamespaces() {
-  const etc = mkdtempSync(join(tmpdir(), 'quorumsign-dns-'));
-  try {
-    for (const [file, text] of Object.entries(ETC)) writeFileSync(join(etc, file), text);
-    const args = ['--map-root-user', '--net', '--mount', 'sh', '-c', SET_UP, etc];
-    if (spawnSync('unshare', [...args, 'true']).status === 0)
-      return (
-        spawnSync('unshare', [...args, process.execPath, import.meta.filename, 'inside'], { stdio: 'inherit' })
-          .status ?? 1
-      );
-    console.log('!! SKIPPED dns: it needs Linux with user namespaces, unshare, mount and ip');
-    return 0;
-  } finally {
-    rmSync(etc, { recursive: true });
-  }
+async function inNamespaces() {
+  const etc = temporaryDirectory('dns');
+  for (const [file, text] of Object.entries(ETC)) writeFileSync(join(etc, file), text);
+  const args = ['--map-root-user', '--net', '--mount', 'sh', '-c', SET_UP, etc];
+  if (spawnSync('unshare', [...args, 'true']).status !== 0)
+    return skip('dns', 'it needs Linux with user namespaces, unshare, mount and ip');
+  await checkProgram('the story in its namespaces', [
+    'unshare',
+    ...args,
+    process.execPath,
+    import.meta.filename,
+    '--inside',
+  ]);
 }
 
 async function story() {
@@ -62,7 +61,7 @@ async function story() {
   let closers = await startServers();
   const closeServers = () => closers.splice(0).map((close) => close());
   const nodes = [...DEAD, 'sentry'].map((host) => `tcp://${host}:${NODE_PORT}`);
-  const cluster = await Cluster.create({ chainId: CHAIN_ID, nodes });
+  const cluster = stopAtEnd(await Cluster.create({ chainId: CHAIN_ID, nodes }));
   dialPeersByName(cluster);
   let node;
   let height = 0n;
@@ -99,48 +98,42 @@ async function story() {
       await cluster.until(tried, `${name} to learn the address of sentry`);
     }
   };
-  try {
-    await step('with a dead first name server and three names without an answer, the cluster signs', async () => {
-      await cluster.startAll();
-      await allPeersConnect();
-      await allKnowSentry();
-      await restartNodeAndVote('127.0.0.2');
-    });
-    silent = [FIRST, SECOND];
-    await step('with silent name servers, a restarted node gets a signature', () => restartNodeAndVote('127.0.0.2'));
-    await step('with silent name servers, a restarted cosigner is reached', async () => {
-      await cluster.kill('gamma');
-      cluster.start('gamma');
-      await allPeersConnect();
-    });
-    await step('the status names DNS for the names without an answer', async () => {
-      const isDns = (each) => each.failures.timeout === 0 && /^DNS_FAILED/.test(each.lastFailure?.error);
-      const named = async () => (await cluster.status('alpha'))?.chains[0].nodes.filter(isDns).length >= DEAD.length;
-      await cluster.until(named, 'DNS_FAILED in the status of alpha');
-    });
-    closeServers();
-    await step('with closed name servers, a restarted node gets a signature', async () => {
-      await node.stop();
-      const failed = async () => JSON.stringify(await cluster.status('alpha')).includes('lookup of sentry fails');
-      await cluster.until(failed, 'a lookup that fails');
-      await restartNodeAndVote('127.0.0.2');
-    });
-    silent = [];
-    records.set('sentry.lab.test', ['127.0.0.3']);
-    closers = await startServers();
-    await step('a node that moved gets a signature, beside the names without an answer', () =>
-      restartNodeAndVote('127.0.0.3'),
-    );
-    await step('a cosigner stops while lookups hang, and leaves no process', () => ends(cluster, 'alpha', 'SIGTERM'));
-    await step('a killed cosigner leaves no process', () => ends(cluster, 'beta', 'SIGKILL'));
-  } catch (error) {
-    await describe(cluster);
-    throw error;
-  } finally {
-    closeServers();
-    await node?.stop();
-    await cluster.stop();
-  }
+  onEnd(closeServers);
+  onEnd(() => node?.stop());
+  onEnd((hasFailed) => hasFailed && describe(cluster));
+  await step('with a dead first name server and three names without an answer, the cluster signs', async () => {
+    await cluster.startAll();
+    await allPeersConnect();
+    await allKnowSentry();
+    await restartNodeAndVote('127.0.0.2');
+  });
+  silent = [FIRST, SECOND];
+  await step('with silent name servers, a restarted node gets a signature', () => restartNodeAndVote('127.0.0.2'));
+  await step('with silent name servers, a restarted cosigner is reached', async () => {
+    await cluster.kill('gamma');
+    cluster.start('gamma');
+    await allPeersConnect();
+  });
+  await step('the status names DNS for the names without an answer', async () => {
+    const isDns = (each) => each.failures.timeout === 0 && /^DNS_FAILED/.test(each.lastFailure?.error);
+    const named = async () => (await cluster.status('alpha'))?.chains[0].nodes.filter(isDns).length >= DEAD.length;
+    await cluster.until(named, 'DNS_FAILED in the status of alpha');
+  });
+  closeServers();
+  await step('with closed name servers, a restarted node gets a signature', async () => {
+    await node.stop();
+    const failed = async () => JSON.stringify(await cluster.status('alpha')).includes('lookup of sentry fails');
+    await cluster.until(failed, 'a lookup that fails');
+    await restartNodeAndVote('127.0.0.2');
+  });
+  silent = [];
+  records.set('sentry.lab.test', ['127.0.0.3']);
+  closers = await startServers();
+  await step('a node that moved gets a signature, beside the names without an answer', () =>
+    restartNodeAndVote('127.0.0.3'),
+  );
+  await step('a cosigner stops while lookups hang, and leaves no process', () => ends(cluster, 'alpha', 'SIGTERM'));
+  await step('a killed cosigner leaves no process', () => ends(cluster, 'beta', 'SIGKILL'));
 }
 
 /** Why a node has no signer is known only to the cosigners. */
@@ -185,5 +178,5 @@ function parentOf(pid) {
 async function step(title, run) {
   const startMs = performance.now();
   await run();
-  console.log(`ok   ${title} (${((performance.now() - startMs) / 1000).toFixed(1)} s)`);
+  pass(`${title} (${((performance.now() - startMs) / 1000).toFixed(1)} s)`);
 }

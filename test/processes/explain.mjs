@@ -2,9 +2,10 @@
 // that want different blocks, a height that nobody asked for. `quorumsign explain` must name each
 // cause.
 
-import { Checker } from '../support/checker.mjs';
-import { Cluster, sleep } from '../support/cluster.mjs';
-import { blockOf, Validator } from '../support/validator.mjs';
+import { sleep } from '../support/cluster.mjs';
+import { signingCluster } from '../support/fixture.mjs';
+import { check, suite } from '../support/suite.mjs';
+import { blockOf } from '../support/validator.mjs';
 
 const CHAIN = 'explain-1';
 /** Longer than a cosigner holds a request. */
@@ -17,10 +18,8 @@ const EXPECTED = {
   14: /no node asked for height 14, but tcp:/,
 };
 
-const checker = new Checker();
-const validator = new Validator({ chainId: CHAIN, checker });
-const cluster = await Cluster.create({ chainId: CHAIN, nodes: await validator.start() });
-const problems = [];
+suite({ parts: ['explain names each cause'] });
+const { cluster, validator, vote, contest } = await signingCluster({ chainId: CHAIN, mayMiss: true });
 
 /** Events go to the disk within a moment. @returns the last answer */
 async function untilNamed(height, expected) {
@@ -31,37 +30,29 @@ async function untilNamed(height, expected) {
   }
 }
 
-try {
-  await cluster.startAll();
-  for (let height = 1n; height <= 10n; height++) await validator.vote('precommit', height);
-  // The leader may lose its last events with its process.
-  await untilNamed(10, EXPECTED[10]);
-  const leader = await cluster.untilLeader();
-  await cluster.kill(leader);
-  await validator.vote('precommit', 11n);
-  // Only one is left.
-  const another = cluster.names.find((name) => name !== leader);
-  await cluster.kill(another);
-  const vote = validator.vote('precommit', 12n);
-  await sleep(OUTAGE_MS);
-  for (const name of [leader, another]) cluster.start(name);
-  await cluster.untilReady(...cluster.names);
-  await vote;
-  await validator.pending;
-  await validator.proposeAt(0, 13n, blockOf('one'));
-  await validator.proposeAt(1, 13n, blockOf('another'));
-  await validator.vote('precommit', 15n);
-  await validator.pending;
-  for (const [height, expected] of Object.entries(EXPECTED)) {
-    const text = await untilNamed(height, expected);
-    if (!expected.test(text)) problems.push(`height ${height}: expected ${expected}`);
-    console.log(`${text}\n`);
-  }
-  for (const name of cluster.names) console.log(`${name}: ${(await cluster.must(name, 'audit', 'verify')).trim()}`);
-} finally {
-  await validator.stop();
-  await cluster.stop();
+await vote(10);
+// The leader may lose its last events with its process.
+await untilNamed(10, EXPECTED[10]);
+const leader = await cluster.untilLeader();
+await cluster.kill(leader);
+await validator.vote('precommit', 11n);
+// Only one is left.
+const another = cluster.names.find((name) => name !== leader);
+await cluster.kill(another);
+const held = validator.vote('precommit', 12n);
+await sleep(OUTAGE_MS);
+for (const name of [leader, another]) cluster.start(name);
+await cluster.untilReady(...cluster.names);
+await held;
+await validator.pending;
+await validator.proposeAt(0, 13n, blockOf('one'));
+await validator.proposeAt(1, 13n, blockOf('another'));
+await validator.vote('precommit', 15n);
+await validator.pending;
+for (const [height, expected] of Object.entries(EXPECTED)) {
+  const text = await untilNamed(height, expected);
+  check(`height ${height} has ${expected}`, expected.test(text));
+  console.log(`${text}\n`);
 }
-problems.push(...checker.doubled);
-for (const each of problems) console.log(`!! ${each}`);
-process.exitCode = problems.length === 0 ? 0 : 1;
+for (const name of cluster.names) console.log(`${name}: ${(await cluster.must(name, 'audit', 'verify')).trim()}`);
+await contest('the outage');

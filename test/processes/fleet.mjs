@@ -8,12 +8,13 @@
 
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { createHomeKey, lockShare } from '../../packages/keystore/dist/home-key.js';
 import { createFleet } from '../bench/fleet-cluster.mjs';
 import { cpuMs, residentMiB } from '../bench/usage.mjs';
 import { sleep } from '../support/cluster.mjs';
+import { stopAtEnd } from '../support/fixture.mjs';
 import { changeMembers, refreshShares } from '../support/members.mjs';
+import { checkNone, onEnd, pass, refuse, suite } from '../support/suite.mjs';
 import { blockOf, testNode } from '../support/validator.mjs';
 
 /** So many chains ask at once. This is no test of load. */
@@ -25,17 +26,13 @@ const PACE_MS = 100;
 const PASSPHRASE = 'a passphrase for a test';
 const TIMESTAMP = { seconds: BigInt(Math.floor(Date.now() / 1000)), nanos: 0 };
 
-const { values } = parseArgs({
-  options: {
-    chains: { type: 'string', default: '256' },
-    members: { type: 'string', default: '3' },
-    encrypted: { type: 'boolean', default: false },
-    'start-only': { type: 'boolean', default: false },
-  },
+const { flags } = suite({
+  parts: ['the life of a cluster with many chains'],
+  flags: { chains: 256, members: 3, encrypted: false, 'start-only': false },
 });
-const [count, size] = [values.chains, values.members].map(Number);
+const { chains: count, members: size } = flags;
 if (!(Number.isInteger(count) && count > 0 && Number.isInteger(size) && size >= 3))
-  throw new Error('expected a number after --chains, and one of 3 or more after --members');
+  refuse('expected a number after --chains, and one of 3 or more after --members');
 const names = Array.from({ length: size }, (_, at) => `cosigner${at + 1}`);
 
 const chains = Array.from({ length: count }, (_, number) => {
@@ -43,31 +40,24 @@ const chains = Array.from({ length: count }, (_, number) => {
   const chainId = `fleet-${number}-`.padEnd(50, 'x');
   return { chainId, number, node: testNode(chainId, { retries: 5 }), height: 0n, addresses: [] };
 });
+/** The first ones end the run. */
 const problems = [];
-let cluster;
-try {
-  for (const chain of chains) {
-    await chain.node.start();
-    chain.addresses.push(chain.node.address);
-  }
-  // The last machine is lost later, so the nodes are at the first two.
-  const dialledBy = (number) => names[number % 2];
-  cluster = await createFleet(chains, { names, threshold: Math.floor(size / 2) + 1, dialledBy });
-  // A status of many chains is work, which would count as that of a start or a change.
-  const until = cluster.until.bind(cluster);
-  cluster.until = (condition, what) => until(condition, what, LOOK_MS);
-  const lock = values.encrypted ? await encryptShares() : ['--plaintext-shares'];
-  await start('start');
-  await voteOnAll();
-  if (!values['start-only']) await live(lock);
-} catch (error) {
-  problems.push(`${error.stack}\n${error.cause ?? ''}`);
-} finally {
-  for (const { node } of chains) await node.stop();
-  await cluster?.stop({ keep: problems.length > 0 });
+for (const chain of chains) {
+  await stopAtEnd(chain.node).start();
+  chain.addresses.push(chain.node.address);
 }
-for (const each of problems.slice(0, 10)) console.log(`!! ${each}`);
-process.exitCode = problems.length === 0 ? 0 : 1;
+// The last machine is lost later, so the nodes are at the first two.
+const dialledBy = (number) => names[number % 2];
+const cluster = await createFleet(chains, { names, threshold: Math.floor(size / 2) + 1, dialledBy });
+onEnd((keep) => cluster.stop({ keep }));
+// A status of many chains is work, which would count as that of a start or a change.
+const until = cluster.until.bind(cluster);
+cluster.until = (condition, what) => until(condition, what, LOOK_MS);
+const lock = flags.encrypted ? await encryptShares() : ['--plaintext-shares'];
+await start('start');
+await voteOnAll();
+onEnd(() => checkNone('each answer was the right one', problems));
+if (!flags['start-only']) await live(lock);
 
 async function live(lock) {
   await during('refresh', () => refreshShares(cluster));
@@ -144,7 +134,7 @@ async function backUp() {
   const [out, lock] = [join(cluster.directory, 'backups'), ['--passphrase-file', passphraseFile()]];
   await cluster.must(names[0], 'backup', 'create', '--out', out, ...lock);
   await cluster.must(names[0], 'backup', 'verify', join(out, readdirSync(out)[0]), ...lock);
-  console.log('a backup is made and verified');
+  pass('a backup is made and verified');
 }
 
 /** Only the first machine keeps its store. It is given all heights as flags, and no machine asks anything. */
@@ -175,13 +165,13 @@ async function onAll(run, atOnce = AT_ONCE) {
     while (left.length > 0 && problems.length === 0) await run(left.shift());
   };
   await Promise.all(Array.from({ length: atOnce }, work));
-  if (problems.length > 0) throw new Error('the steps after this one are left out');
+  if (problems.length > 0) throw new Error(problems.slice(0, 10).join('\n'));
 }
 
 async function voteOnAll() {
   const startMs = performance.now();
   await onAll(vote);
-  console.log(`  ${count} chains have signed, in ${seconds(performance.now() - startMs)}`);
+  pass(`${count} chains have signed, in ${seconds(performance.now() - startMs)}`);
 }
 
 async function vote(chain) {
@@ -195,7 +185,7 @@ async function refuseConflicts() {
     const { kind } = await ask(chain, blockOf('another'));
     if (kind !== 'refused') problems.push(`${chain.chainId}, another block at ${chain.height}: ${kind}`);
   }, count);
-  console.log(`  ${count} chains are refused a conflict`);
+  pass(`${count} chains are refused a conflict`);
 }
 
 /** The node verifies the signature. */

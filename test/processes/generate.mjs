@@ -7,49 +7,47 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { heldShareFolder } from '@quorumsign/keystore';
 import { Cluster } from '../support/cluster.mjs';
+import { stopAtEnd } from '../support/fixture.mjs';
+import { pass, suite } from '../support/suite.mjs';
 import { blockOf, testNode } from '../support/validator.mjs';
 
 const CHAIN = 'new-1';
 /** Each try takes some seconds at most. */
 const TRIES_MAX = 10;
 
-const node = testNode(CHAIN);
+suite({ parts: ['cosigners make a key while one is killed'] });
+const node = stopAtEnd(testNode(CHAIN));
 await node.start();
-const cluster = await Cluster.create({ chainId: CHAIN, nodes: [node.address], more: ['--no-key'] });
+const cluster = stopAtEnd(await Cluster.create({ chainId: CHAIN, nodes: [node.address], more: ['--no-key'] }));
 const { names } = cluster;
-try {
-  await cluster.startAll();
-  const [alpha, beta, gamma] = names;
-  const first = cluster.runBeside(alpha, 'keys', 'generate', '--chain-id', CHAIN);
-  // It has its share on its disk, and nobody may use one yet.
-  const isHeld = () => names.some((name) => existsSync(heldShareFolder(join(cluster.home(name), 'shares'), CHAIN)));
-  await cluster.until(isHeld, 'a share that is held', 1);
-  await cluster.kill(gamma);
-  const { status, stderr } = await first;
-  console.log(`${gamma} killed in the middle: ${status === 0 ? 'the key was made before' : stderr.trim()}`);
-  cluster.start(gamma);
-  await cluster.untilReady(...names);
+await cluster.startAll();
+const [alpha, beta, gamma] = names;
+const first = cluster.runBeside(alpha, 'keys', 'generate', '--chain-id', CHAIN);
+// It has its share on its disk, and nobody may use one yet.
+const isHeld = () => names.some((name) => existsSync(heldShareFolder(join(cluster.home(name), 'shares'), CHAIN)));
+await cluster.until(isHeld, 'a share that is held', 1);
+await cluster.kill(gamma);
+const { status, stderr } = await first;
+console.log(`${gamma} killed in the middle: ${status === 0 ? 'the key was made before' : stderr.trim()}`);
+cluster.start(gamma);
+await cluster.untilReady(...names);
 
-  let made;
-  for (let tries = 1; made === undefined && tries <= TRIES_MAX; tries++) {
-    const again = await cluster.runBeside(gamma, 'keys', 'generate', '--chain-id', CHAIN, '-o', 'json');
-    if (again.status === 0) made = JSON.parse(again.stdout);
-    else console.log(`again: ${again.stderr.trim()}`);
-  }
-  if (made === undefined) throw new Error(`expected a key after ${TRIES_MAX} tries, found none`);
-  // Two sign, and the third learns of it with the next vote. Otherwise it would leave out its first
-  // height.
-  for (const height of [1n, 2n, 3n]) await vote(height, made.publicKey);
-
-  for (const name of [alpha, beta]) await cluster.kill(name);
-  cluster.start(alpha);
-  await cluster.untilReady(alpha, gamma);
-  await vote(4n, made.publicKey);
-  console.log(`${made.address}: all have their shares, and two sign without the third, also after a start`);
-} finally {
-  await node.stop();
-  await cluster.stop();
+let made;
+for (let tries = 1; made === undefined && tries <= TRIES_MAX; tries++) {
+  const again = await cluster.runBeside(gamma, 'keys', 'generate', '--chain-id', CHAIN, '-o', 'json');
+  if (again.status === 0) made = JSON.parse(again.stdout);
+  else console.log(`again: ${again.stderr.trim()}`);
 }
+if (made === undefined) throw new Error(`expected a key after ${TRIES_MAX} tries, found none`);
+// Two sign, and the third learns of it with the next vote. Otherwise it would leave out its first
+// height.
+for (const height of [1n, 2n, 3n]) await vote(height, made.publicKey);
+
+for (const name of [alpha, beta]) await cluster.kill(name);
+cluster.start(alpha);
+await cluster.untilReady(alpha, gamma);
+await vote(4n, made.publicKey);
+pass(`${made.address}: all have their shares, and two sign without the third, also after a start`);
 
 /** The test node verifies the signature with node:crypto, and throws if it is wrong. */
 async function vote(height, publicKey) {

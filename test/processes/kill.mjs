@@ -4,71 +4,41 @@
 // `--seconds S`: the length.
 
 import { parseTraceEvent, TraceChecker } from 'raft-ts/trace-check';
-import { percentile } from '../support/checker.mjs';
-import { Cluster, sleep } from '../support/cluster.mjs';
-import { ContestingChecker } from '../support/contest.mjs';
+import { sleep } from '../support/cluster.mjs';
+import { signingCluster } from '../support/fixture.mjs';
 import { prng } from '../support/prng.mjs';
-import { Validator } from '../support/validator.mjs';
+import { fail, pass, suite } from '../support/suite.mjs';
 
-const option = (name, fallback) => Number(process.argv[process.argv.indexOf(`--${name}`) + 1] ?? fallback) || fallback;
-const seed = option('seed', Date.now() % 1_000_000);
-const seconds = option('seconds', 60);
+const { flags } = suite({
+  parts: ['cosigners are killed under load'],
+  flags: { seed: Date.now() % 1_000_000, seconds: 60 },
+});
+const { seed, seconds } = flags;
 const numbers = prng(seed);
 /** From 0 to below the bound. */
 const random = (bound) => Math.floor(numbers() * bound);
 
 console.log(`seed ${seed}, ${seconds} s`);
-const checker = new ContestingChecker();
-const validator = new Validator({ chainId: 'kill-1', checker });
-const cluster = await Cluster.create({ chainId: 'kill-1', nodes: await validator.start() });
+const { cluster, validator, checker, chain, keepVoting, contest } = await signingCluster({
+  chainId: 'kill-1',
+  start: false,
+});
 cluster.isTraced = true;
 const marks = new Map();
-let trace = [];
-const problems = [];
 let kills = 0;
-let heights = 0n;
-try {
-  await cluster.startAll();
-  const endMs = performance.now() + seconds * 1000;
-  await Promise.all([load(endMs), chaos(endMs)]);
-  // No vote is asked for until all cosigners are back. This pause does not count as a gap.
-  validator.lastSignedMs = undefined;
-  await cluster.untilReady(...cluster.names);
-  await checker.contest(validator.nodes, 'the last restart');
-  if ((await validator.vote('prevote', ++heights)) === undefined) problems.push('no signature after the last restart');
-  await readMarks();
-  for (const name of cluster.names) await cluster.kill(name);
-  trace = cluster.raftTrace();
-} finally {
-  await validator.stop();
-  await cluster.stop();
-}
-
-const { latencies, missed, delayed, refused, late, asked, longestGapMs } = validator;
-console.log(
-  `${asked} votes asked, ${kills} kills, ${missed.length} missed, ${delayed.length} late on a busy machine, ${refused.length} refused, ${late.length} asked again too late by the other sentry`,
-);
-console.log(
-  `latency p50 ${percentile(latencies, 0.5).toFixed(1)} p99 ${percentile(latencies, 0.99).toFixed(1)} ms, longest gap ${longestGapMs.toFixed(0)} ms`,
-);
-console.log(
-  `${checker.signatures} signatures checked, ${checker.summary()}, ${checker.resigned} signed again over equal bytes`,
-);
-checkTrace();
-problems.push(...checker.problems());
-problems.push(...refused.map((each) => `refused: ${each}`));
-problems.push(...missed.map((each) => `missed: ${each}`));
-for (const each of problems) console.log(`!! ${each}`);
-process.exitCode = problems.length === 0 ? 0 : 1;
-
-async function load(endMs) {
-  while (performance.now() < endMs) {
-    heights++;
-    await validator.vote('prevote', heights);
-    await validator.vote('precommit', heights);
-    await sleep(100);
-  }
-}
+await cluster.startAll();
+const endMs = performance.now() + seconds * 1000;
+const stopVoting = keepVoting(100);
+await Promise.all([sleep(seconds * 1000).then(stopVoting), chaos(endMs)]);
+// No vote is asked for until all cosigners are back. This pause does not count as a gap.
+validator.lastSignedMs = undefined;
+await cluster.untilReady(...cluster.names);
+await contest('the last restart');
+if ((await validator.vote('prevote', ++chain.height)) === undefined) fail('no signature after the last restart');
+await readMarks();
+for (const name of cluster.names) await cluster.kill(name);
+console.log(`${kills} kills`);
+checkTrace(cluster.raftTrace());
 
 /** Kills one cosigner at a time. With two of three down, nothing can be signed. */
 async function chaos(endMs) {
@@ -79,10 +49,10 @@ async function chaos(endMs) {
     const name = cluster.names[random(cluster.names.length)];
     await cluster.kill(name);
     kills++;
-    await Promise.all([sleep(random(1000)), checker.contest(validator.nodes, `the kill of ${name}`)]);
+    await Promise.all([sleep(random(1000)), contest(`the kill of ${name}`)]);
     cluster.start(name);
     await cluster.untilReady(name);
-    await checker.contest(validator.nodes, `the restart of ${name}`);
+    await contest(`the restart of ${name}`);
   }
 }
 
@@ -92,17 +62,16 @@ async function readMarks() {
     const chain = (await cluster.status(name))?.chains[0];
     if (chain === undefined) continue;
     const height = BigInt(chain.height ?? 0);
-    if (height < (marks.get(name) ?? 0n))
-      problems.push(`the mark of ${name} fell from ${marks.get(name)} to ${height}`);
+    if (height < (marks.get(name) ?? 0n)) fail(`the mark of ${name} fell from ${marks.get(name)} to ${height}`);
     marks.set(name, height);
   }
 }
 
 /** The checker must accept the trace as it is, and refuse it after one commit index is changed. */
-function checkTrace() {
+function checkTrace(trace) {
   const accepted = readTrace(trace);
   if (accepted.violation !== undefined) {
-    problems.push(`Raft: ${accepted.violation}`);
+    fail(`Raft: ${accepted.violation}`);
     return;
   }
   const { lines, leaders, committed } = accepted.summary;
@@ -113,8 +82,8 @@ function checkTrace() {
     trace[at].replace(/"index":"(\d+)"/, (_, index) => `"index":"${BigInt(index) + BigInt(trace.length)}"`),
   );
   const { violation } = readTrace(edited);
-  if (violation === undefined) problems.push('a trace with another commit index was accepted');
-  console.log(`Raft: ${lines} changes, ${leaders} leaders, ${committed} entries committed, all within its rules`);
+  if (violation === undefined) fail('a trace with another commit index was accepted');
+  pass(`Raft: ${lines} changes, ${leaders} leaders, ${committed} entries committed, all within its rules`);
   console.log(`   and with a commit index changed: ${violation}`);
 }
 

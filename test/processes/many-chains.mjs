@@ -6,19 +6,23 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
-import { Cluster, program, sleep } from '../support/cluster.mjs';
-import { ContestingChecker } from '../support/contest.mjs';
+import { Cluster, program } from '../support/cluster.mjs';
+import { signingCluster } from '../support/fixture.mjs';
 import { files } from '../support/horcrux.mjs';
 import { refreshShares } from '../support/members.mjs';
-import { Validator } from '../support/validator.mjs';
+import { suite } from '../support/suite.mjs';
 
 const CHAINS = 33;
 const BLOCK_MS = 250;
 
-const checker = new ContestingChecker();
-const validator = new Validator({ chainId: 'chain-0', checker });
-const nodes = await validator.start();
-const cluster = new Cluster({ names: ['alpha', 'beta', 'gamma'], command: [program] });
+suite({ parts: ['life with 33 chains and encrypted shares'] });
+// Its homes are made below, from a list of chains.
+const create = () => new Cluster({ names: ['alpha', 'beta', 'gamma'], command: [program] });
+const { cluster, validator, checker, keepVoting, contest } = await signingCluster({
+  chainId: 'chain-0',
+  create,
+  start: false,
+});
 const write = (name, text) => {
   writeFileSync(join(cluster.directory, name), text, { mode: 0o600 });
   return join(cluster.directory, name);
@@ -36,15 +40,6 @@ const hasOneEpoch = (name) =>
   readdirSync(join(cluster.home(name), 'shares')).filter((entry) => !/^(home\.key|sealed-seed-)/.test(entry)).length ===
   1;
 
-let isVoting = true;
-async function vote() {
-  for (let height = 1n; isVoting && height < 10_000n; height++) {
-    await validator.vote('prevote', height);
-    await validator.vote('precommit', height);
-    await sleep(BLOCK_MS);
-  }
-}
-
 async function startBesideDamage() {
   const [file] = filesOf('gamma', /chain-7\.age$/);
   const content = readFileSync(file);
@@ -52,7 +47,7 @@ async function startBesideDamage() {
   writeFileSync(file, 'damaged');
   cluster.start('gamma');
   await cluster.untilReady('gamma');
-  await checker.contest(validator.nodes, 'a start beside a damaged share');
+  await contest('a start beside a damaged share');
   const { chains, badChains } = await cluster.status('gamma');
   assert.deepEqual([chains.length, badChains.map(({ chainId }) => chainId)], [CHAINS - 1, ['chain-7']]);
   const doctor = await cluster.runBeside('gamma', 'doctor');
@@ -60,7 +55,7 @@ async function startBesideDamage() {
   assert.match(doctor.stdout, /ERROR +chain-7 +chain-7 IS NOT SERVED/);
   writeFileSync(file, content);
   assert.match(await cluster.must('gamma', 'config', 'reload'), /chain chain-7 added/);
-  await checker.contest(validator.nodes, 'the repair of the share');
+  await contest('the repair of the share');
 }
 
 async function removeForGood() {
@@ -68,15 +63,15 @@ async function removeForGood() {
   for (const name of new Set([leader, ...cluster.names])) {
     configure(name, (text) => text.replace('  - chainId: "chain-9"\n    nodes: []\n', ''));
     assert.equal((await cluster.must(name, 'config', 'reload')).trim(), 'chain chain-9 removed');
-    await checker.contest(validator.nodes, `the removal of a chain on ${name}`);
+    await contest(`the removal of a chain on ${name}`);
   }
   for (const name of cluster.names) {
     for (const file of filesOf(name, /chain-9\./)) rmSync(file);
     assert.match(await cluster.must(name, 'config', 'reload'), /chain-9 is forgotten/);
-    await checker.contest(validator.nodes, `the removal of its shares on ${name}`);
+    await contest(`the removal of its shares on ${name}`);
   }
   await refreshShares(cluster);
-  await checker.contest(validator.nodes, 'the refresh');
+  await contest('the refresh');
   for (const name of cluster.names) {
     await cluster.until(() => hasOneEpoch(name), `the shares of ${name}`);
     assert.equal(filesOf(name, /\.age$/).length, CHAINS - 1);
@@ -84,39 +79,25 @@ async function removeForGood() {
   }
 }
 
-try {
-  const key = write('key.json', JSON.stringify(files['priv_validator_key.json']));
-  const list = Array.from({ length: CHAINS }, (_, at) => ({
-    chainId: `chain-${at}`,
-    key,
-    neverSigned: true,
-    nodes: at === 0 ? nodes : [],
-  }));
-  const lock = ['--passphrase-file', write('pass', 'correct horse battery')];
-  const chains = ['--chains', write('chains.yaml', JSON.stringify(list))];
-  await cluster.createHomes(['--cluster', 'fleet', '--threshold', '2', ...chains, ...lock]);
-  // With a backup key, a start also encrypts anew each share that seems to lack it.
-  const backup = await identityToRecipient(await generateX25519Identity());
-  for (const name of cluster.names) configure(name, (text) => text.replace('backup: []', `backup: [${backup}]`));
-  cluster.startFlags = lock;
-  await cluster.startAll();
-  await refreshShares(cluster);
-  await cluster.until(() => cluster.names.every(hasOneEpoch), 'the old shares to go');
-  const voting = vote();
-  try {
-    await cluster.until(() => checker.signatures > 0, 'a vote to contest');
-    await startBesideDamage();
-    await removeForGood();
-  } finally {
-    isVoting = false;
-    await voting;
-  }
-} finally {
-  await validator.stop();
-  await cluster.stop();
-}
-const { asked, missed, refused } = validator;
-console.log(`many chains: ${asked} votes, ${missed.length} missed, ${refused.length} refused, ${checker.summary()}`);
-const problems = [...missed, ...refused, ...checker.problems()];
-for (const each of problems) console.log(`!! ${each}`);
-process.exitCode = problems.length === 0 ? 0 : 1;
+const key = write('key.json', JSON.stringify(files['priv_validator_key.json']));
+const list = Array.from({ length: CHAINS }, (_, at) => ({
+  chainId: `chain-${at}`,
+  key,
+  neverSigned: true,
+  nodes: at === 0 ? validator.nodes.map(({ address }) => address) : [],
+}));
+const lock = ['--passphrase-file', write('pass', 'correct horse battery')];
+const chains = ['--chains', write('chains.yaml', JSON.stringify(list))];
+await cluster.createHomes(['--cluster', 'fleet', '--threshold', '2', ...chains, ...lock]);
+// With a backup key, a start also encrypts anew each share that seems to lack it.
+const backup = await identityToRecipient(await generateX25519Identity());
+for (const name of cluster.names) configure(name, (text) => text.replace('backup: []', `backup: [${backup}]`));
+cluster.startFlags = lock;
+await cluster.startAll();
+await refreshShares(cluster);
+await cluster.until(() => cluster.names.every(hasOneEpoch), 'the old shares to go');
+const stopVoting = keepVoting(BLOCK_MS);
+await cluster.until(() => checker.signatures > 0, 'a vote to contest');
+await startBesideDamage();
+await removeForGood();
+await stopVoting();

@@ -5,90 +5,61 @@
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster, sleep } from '../support/cluster.mjs';
-import { ContestingChecker } from '../support/contest.mjs';
+import { signingCluster, stopAtEnd } from '../support/fixture.mjs';
 import { changeMembers, refreshShares } from '../support/members.mjs';
-import { blockOf, testNode, untilNextVote, Validator } from '../support/validator.mjs';
+import { fail, suite } from '../support/suite.mjs';
+import { blockOf, testNode, untilNextVote } from '../support/validator.mjs';
 
 const PACE_MS = 150;
 
-const checker = new ContestingChecker();
-const validator = new Validator({ chainId: 'replace-1', checker });
-const cluster = await Cluster.create({ chainId: 'replace-1', nodes: await validator.start() });
-const problems = [];
-let height = 0n;
-let isVoting = true;
-const second = testNode('second-1');
+suite({ parts: ['members change while the validator votes'] });
+const { cluster, validator, chain, keepVoting, contest } = await signingCluster({ chainId: 'replace-1' });
+const second = stopAtEnd(testNode('second-1'));
 await second.start();
 
-try {
-  await cluster.startAll();
-  const voting = vote();
-  await untilNextVote(cluster, [validator]);
-  await cluster.lose('gamma');
-  await checker.contest(validator.nodes, 'the loss of gamma');
-  await during('gamma is gone, delta takes its place', () =>
-    changeMembers(cluster, { flags: ['--remove', 'gamma'], added: ['delta'] }),
-  );
-  await during('new shares for the same cosigners', () => refreshShares(cluster));
-  await during('new shares by schedule', refreshBySchedule);
-  await addChain();
-  await during('from 2-of-3 to 3-of-5', () =>
-    changeMembers(cluster, { flags: ['--threshold', '3'], added: ['epsilon', 'zeta'] }),
-  );
-  const checked = await cluster.must('beta', 'config', 'check', '-o', 'json');
-  if (!checked.includes('margin is 0: with 3 of 5')) problems.push(`config check at 3-of-5: ${checked}`);
-  await cluster.lose('epsilon');
-  await checker.contest(validator.nodes, 'the loss of epsilon');
-  await during('epsilon has lost its disk', () => changeMembers(cluster, { renewed: ['epsilon'] }));
-  await during('back to 2-of-3', () =>
-    changeMembers(cluster, { flags: ['--threshold', '2', '--remove', 'epsilon', '--remove', 'alpha'] }),
-  );
-  await cluster.kill('beta');
-  cluster.start('beta');
-  await cluster.untilReady('beta');
-  await checker.contest(validator.nodes, 'the restart of beta');
-  await cluster.until(
-    () => oldShares().length === 0,
-    () => `${oldShares().join(', ')} to be destroyed`,
-  );
-  await cluster.kill('delta');
-  await checker.contest(validator.nodes, 'the kill of delta');
-  const before = height;
-  await cluster.until(async () => height > before + 5n, 'votes without delta');
-  isVoting = false;
-  await voting;
-  const timestamp = { seconds: 1n, nanos: 0 };
-  const answer = await second.signVote({ type: 'prevote', height: 2n, round: 0, blockId: blockOf(2n), timestamp });
-  if (answer.kind !== 'signed') problems.push(`the second chain: ${JSON.stringify(answer)}`);
-} finally {
-  isVoting = false;
-  await validator.stop();
-  await second.stop();
-  await cluster.stop();
-}
-const { asked, missed, refused, longestGapMs } = validator;
-console.log(
-  `${asked} votes, ${missed.length} missed, ${refused.length} refused, ${checker.summary()}, longest gap ${longestGapMs.toFixed(0)} ms`,
+const stopVoting = keepVoting(PACE_MS);
+await untilNextVote(cluster, [validator]);
+await cluster.lose('gamma');
+await contest('the loss of gamma');
+await during('gamma is gone, delta takes its place', () =>
+  changeMembers(cluster, { flags: ['--remove', 'gamma'], added: ['delta'] }),
 );
-problems.push(...missed, ...refused, ...checker.problems());
-for (const each of problems) console.log(`!! ${each}`);
-process.exitCode = problems.length === 0 ? 0 : 1;
-
-async function vote() {
-  while (isVoting) {
-    height++;
-    await validator.vote('prevote', height);
-    await validator.vote('precommit', height);
-    await sleep(PACE_MS);
-  }
-}
+await during('new shares for the same cosigners', () => refreshShares(cluster));
+await during('new shares by schedule', refreshBySchedule);
+await addChain();
+await during('from 2-of-3 to 3-of-5', () =>
+  changeMembers(cluster, { flags: ['--threshold', '3'], added: ['epsilon', 'zeta'] }),
+);
+const checked = await cluster.must('beta', 'config', 'check', '-o', 'json');
+if (!checked.includes('margin is 0: with 3 of 5')) fail(`config check at 3-of-5: ${checked}`);
+await cluster.lose('epsilon');
+await contest('the loss of epsilon');
+await during('epsilon has lost its disk', () => changeMembers(cluster, { renewed: ['epsilon'] }));
+await during('back to 2-of-3', () =>
+  changeMembers(cluster, { flags: ['--threshold', '2', '--remove', 'epsilon', '--remove', 'alpha'] }),
+);
+await cluster.kill('beta');
+cluster.start('beta');
+await cluster.untilReady('beta');
+await contest('the restart of beta');
+await cluster.until(
+  () => oldShares().length === 0,
+  () => `${oldShares().join(', ')} to be destroyed`,
+);
+await cluster.kill('delta');
+await contest('the kill of delta');
+const before = chain.height;
+await cluster.until(async () => chain.height > before + 5n, 'votes without delta');
+await stopVoting();
+const timestamp = { seconds: 1n, nanos: 0 };
+const answer = await second.signVote({ type: 'prevote', height: 2n, round: 0, blockId: blockOf(2n), timestamp });
+if (answer.kind !== 'signed') fail(`the second chain: ${JSON.stringify(answer)}`);
 
 /** Changes the members, or only the shares, and reports the longest time without a vote. */
 async function during(what, change) {
   validator.longestGapMs = 0;
   const epoch = await change();
-  await checker.contest(validator.nodes, `"${what}"`);
+  await contest(`"${what}"`);
   await untilNextVote(cluster, [validator]);
   const gap = validator.longestGapMs.toFixed(0);
   console.log(`${what}: epoch ${epoch}, ${cluster.names.join(', ')}; longest gap ${gap} ms`);

@@ -3,13 +3,13 @@
 // order. `--only TEXT`: the checks whose name has this text, as `valkey with Sentinels`.
 
 import { connect, createServer } from 'node:net';
-import { parseArgs } from 'node:util';
 import { connectRedis } from '../../packages/redis/dist/connection.js';
+import { skip, suite } from '../support/suite.mjs';
+import { until } from '../support/until.mjs';
 import { Lab, MASTER } from './lab.mjs';
 import { checkModes } from './modes.mjs';
-import { install, until } from './server.mjs';
+import { install } from './server.mjs';
 
-const { values: flags } = parseArgs({ options: { only: { type: 'string', default: '' } } });
 /** Each check mostly waits. */
 const AT_ONCE = 4;
 
@@ -143,22 +143,21 @@ const FAILOVERS = {
   'as a Cluster: the master hangs': (lab) => asCluster(lab, hang),
 };
 
-const problems = [];
-for (const product of ['redis', 'valkey']) {
+const namesOf = (product) => Object.keys(FAILOVERS).map((what) => `${product} ${what}`);
+// `npm run test:redis` has the modes of Redis.
+const { chosen } = suite({ parts: [...namesOf('redis'), 'valkey modes', ...namesOf('valkey')] });
+for (const product of new Set(chosen.map((name) => name.split(' ')[0]))) {
   const { reason } = install(product);
   if (reason !== undefined) {
-    console.log(`!! SKIPPED ${product}: ${reason}`);
+    skip(product, reason);
     continue;
   }
-  // `npm run test:redis` has these for Redis.
-  if (product !== 'redis' && `${product} modes`.includes(flags.only)) problems.push(...(await checkModes(product)));
+  if (chosen.includes(`${product} modes`)) await checkModes(product);
   const checks = Object.entries(FAILOVERS)
-    .filter(([what]) => `${product} ${what}`.includes(flags.only))
+    .filter(([what]) => chosen.includes(`${product} ${what}`))
     .values();
   const work = async () => {
-    for (const [what, check] of checks) problems.push(...(await Lab.run(product, what, check)));
+    for (const [what, check] of checks) await Lab.run(product, what, check);
   };
   await Promise.all(Array.from({ length: AT_ONCE }, work));
 }
-for (const each of problems) console.log(`!! ${each}`);
-process.exitCode = problems.length === 0 ? 0 : 1;

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { HistoryWriter } from '@quorumsign/history';
 import { RedisThread } from '@quorumsign/redis';
 import { silentLogger, systemClock } from '@quorumsign/runtime';
-import { until } from './server.mjs';
+import { until } from '../support/until.mjs';
 
 const SEND_MS_MAX = 60_000;
 const SIGNER = { chain: 'one-1', key: Buffer.alloc(32).toString('base64') };

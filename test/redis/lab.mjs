@@ -2,12 +2,13 @@
 
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePorts } from '../support/cluster.mjs';
+import { onEnd, pass, temporaryDirectory, test } from '../support/suite.mjs';
+import { until } from '../support/until.mjs';
 import { Feed } from './feed.mjs';
-import { RedisServer, until, userOfTheManual } from './server.mjs';
+import { RedisServer, userOfTheManual } from './server.mjs';
 
 export const PASSWORD = 'a-password-of-this-test';
 export const MASTER = 'the-master';
@@ -17,26 +18,15 @@ const SLOTS = 16384;
 const DOWN_MS = 3000;
 
 export class Lab {
-  folder = mkdtempSync(join(tmpdir(), 'quorumsign-redis-lab-'));
+  folder = temporaryDirectory('redis-lab');
   bySentinel = { sentinel: MASTER, sentinelPassword: SENTINEL_PASSWORD };
   login = { username: 'quorumsign', password: PASSWORD, name: 'test', cluster: false };
-  #ends = [];
   #optionsOf = new Map();
   #admins = new Map();
 
-  /** @param {string} product @param {(lab: Lab) => Promise<string | void>} check @returns the problems */
-  static async run(product, what, check) {
-    const lab = new Lab(product);
-    try {
-      const said = await check(lab);
-      console.log(`ok: ${product} ${what}${said ? `; ${said}` : ''}`);
-      return [];
-    } catch (error) {
-      return [`${product} ${what}: ${error.message}`];
-    } finally {
-      for (const end of lab.#ends.reverse()) await end();
-      rmSync(lab.folder, { recursive: true });
-    }
+  /** @param {string} product @param {(lab: Lab) => Promise<string | void>} body - throws if it fails */
+  static run(product, what, body) {
+    return test(`${product} ${what}`, async () => pass((await body(new Lab(product))) || what));
   }
 
   constructor(product) {
@@ -56,7 +46,7 @@ export class Lab {
 
   async #start(args, { tls, file = undefined, password = undefined }) {
     const server = await RedisServer.start([...args, ...(tls ? this.tlsArgs : [])], { product: this.product, file });
-    this.#ends.push(() => server.stop());
+    onEnd(() => server.stop());
     const { ca, certificate: cert, key } = this.pem;
     this.#optionsOf.set(server, { password, tls: tls ? { ca, cert, key } : undefined, commandTimeout: 30_000 });
     await this.admin(server).ping();
@@ -125,7 +115,7 @@ export class Lab {
     if (!this.#admins.has(key)) {
       const client = server.client({ ...this.#optionsOf.get(server), db });
       this.#admins.set(key, client);
-      this.#ends.push(() => client.disconnect());
+      onEnd(() => client.disconnect());
     }
     return this.#admins.get(key);
   }
@@ -140,7 +130,7 @@ export class Lab {
     server.on('connection', (socket) => sockets.push(socket.on('error', () => {})));
     const [port] = await freePorts(1);
     await once(server.listen(port, '127.0.0.1'), 'listening');
-    this.#ends.push(() => {
+    onEnd(() => {
       server.close();
       for (const socket of sockets) socket.destroy();
     });
@@ -149,7 +139,7 @@ export class Lab {
 
   async feed(settings) {
     const feed = await Feed.start(this, { ...this.login, ...settings });
-    this.#ends.push(() => feed.close());
+    onEnd(() => feed.close());
     return feed;
   }
 

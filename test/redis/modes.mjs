@@ -3,8 +3,8 @@
 
 import { createServer } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
+import { until } from '../support/until.mjs';
 import { Lab, PASSWORD } from './lab.mjs';
-import { until } from './server.mjs';
 
 const SEND_MS_MAX = 30_000;
 const MEMORY_BYTES_MAX = 100e6;
@@ -132,17 +132,13 @@ async function survives(lab, send) {
   must(process.memoryUsage().rss - before < MEMORY_BYTES_MAX, 'it takes too much memory');
 }
 
-/** @param {string} product @returns what does not work */
+/** @param {string} product */
 export async function checkModes(product) {
   // Each mostly waits, so they run at once.
-  const found = await Promise.all(Object.entries(MODES).map(([what, check]) => Lab.run(product, what, check)));
-  return found.flat();
+  await Promise.all(Object.entries(MODES).map(([what, check]) => Lab.run(product, what, check)));
 }
 
-/** @returns what does not work */
 export async function checkHostileServers() {
-  const problems = [];
   for (const [what, send] of Object.entries(HOSTILE))
-    problems.push(...(await Lab.run('redis', `that sends ${what} does no harm`, (lab) => survives(lab, send))));
-  return problems;
+    await Lab.run('redis', `that sends ${what} does no harm`, (lab) => survives(lab, send));
 }

@@ -8,36 +8,32 @@
 import { spawn } from 'node:child_process';
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
-import { Checker } from '../support/checker.mjs';
-import { Cluster, root, sleep } from '../support/cluster.mjs';
+import { root, sleep } from '../support/cluster.mjs';
+import { signingCluster, stopAtEnd } from '../support/fixture.mjs';
 import { blocksOf } from '../support/pages.mjs';
-import { blockOf, Validator } from '../support/validator.mjs';
+import { fail, onEnd, pass, skipAllIf, suite } from '../support/suite.mjs';
+import { until } from '../support/until.mjs';
+import { blockOf } from '../support/validator.mjs';
 import { checkHostileServers, checkModes } from './modes.mjs';
-import { install, RedisServer, until, userOfTheManual } from './server.mjs';
+import { install, RedisServer, userOfTheManual } from './server.mjs';
 
-const { values: flags } = parseArgs({
-  options: { pause: { type: 'string', default: '6' }, doctor: { type: 'boolean' } },
+const { flags } = suite({
+  parts: ['the stream has every event once, whatever Redis does'],
+  flags: { pause: 6, doctor: false },
 });
 const CHAIN = 'redis-1';
 /** Time between two votes. */
 const PACE_MS = 50;
 const PASSWORD = 'a-password-of-this-test';
 
-const { reason: missing } = install('redis');
-if (missing !== undefined) {
-  console.log(`!! SKIPPED redis: ${missing}`);
-  process.exit(0);
-}
-
-const problems = await checkHostileServers();
+await skipAllIf('redis', install('redis').reason);
+await checkHostileServers();
 // Beside the start of the cosigners, to save time.
 const modes = checkModes('redis');
-const checker = new Checker();
-const validator = new Validator({ chainId: CHAIN, checker });
-const server = await RedisServer.start(['--requirepass', PASSWORD, ...userOfTheManual(PASSWORD)]);
+const server = stopAtEnd(await RedisServer.start(['--requirepass', PASSWORD, ...userOfTheManual(PASSWORD)]));
 const redis = server.client({ password: PASSWORD });
-const cluster = await Cluster.create({ chainId: CHAIN, nodes: await validator.start() });
+onEnd(() => redis.disconnect());
+const { cluster, validator, contest } = await signingCluster({ chainId: CHAIN, start: false });
 let height = 0n;
 
 /** Votes for some seconds. @returns the middle of the latencies, ms */
@@ -81,11 +77,11 @@ async function checkStream(what) {
     return cluster.names.every((name) => found.get(name).join('\n') === written(name).join('\n'));
   };
   await until(`every event once in the stream after this: ${what}`, areSame).then(
-    async () => console.log(`ok: ${what}; ${await redis.xlen('quorumsign')} events in the stream`),
+    async () => pass(`${what}; ${await redis.xlen('quorumsign')} events in the stream`),
     async (error) => {
       const found = await streamed();
       const counts = cluster.names.map((name) => `${name} ${found.get(name).length} of ${written(name).length}`);
-      problems.push(`${error.message}: ${counts.join(', ')}`);
+      fail(`${error.message}: ${counts.join(', ')}`);
     },
   );
 }
@@ -107,7 +103,7 @@ async function checkConsumer() {
       await validator.proposeAt(1, height, blockOf('another'));
       return /wants another block of redis-1/.test(said);
     });
-    console.log(`ok: the program of the page says: ${said.split('\n')[0]}`);
+    pass(`the program of the page says: ${said.split('\n')[0]}`);
   } finally {
     child.kill();
     rmSync(file);
@@ -122,116 +118,102 @@ async function checkReset() {
   await redis.acl('SETUSER', 'quorumsign', '-hdel');
   const refused = await reset();
   if (refused.status === 0 || !/Redis may still have.*NOPERM/.test(refused.stderr) || (await remembered()) !== 1)
-    problems.push(`state reset does not say that Redis refused the deletion: ${refused.stderr}`);
+    fail(`state reset does not say that Redis refused the deletion: ${refused.stderr}`);
   await redis.acl('SETUSER', 'quorumsign', '+hdel');
   const { status, stderr } = await reset();
-  if (status !== 0 || (await remembered()) !== 0) problems.push(`state reset left the signature in Redis: ${stderr}`);
-  else console.log('ok: state reset deletes the last signature in Redis');
+  if (status !== 0 || (await remembered()) !== 0) fail(`state reset left the signature in Redis: ${stderr}`);
+  else pass('state reset deletes the last signature in Redis');
 }
 
 /** Waits for a log line of a cosigner. One that has no events to send says nothing. */
 const untilSaid = (text) =>
   until(`a cosigner to say: ${text}`, () => cluster.names.some((name) => cluster.log(name).includes(text)));
 
-try {
-  configure((text) =>
-    text.replace(
-      'redis: null',
-      `redis: { url: "redis://127.0.0.1:${server.port}", username: quorumsign, passwordFile: redis.password, maxLength: 1000000 }`,
-    ),
-  );
-  for (const name of cluster.names)
-    writeFileSync(join(cluster.home(name), 'redis.password'), `${PASSWORD}\n`, { mode: 0o600 });
-  await cluster.startAll();
-  problems.push(...(await modes));
-  const usualMs = await vote(2);
-  await checkStream('votes');
-
-  await checkConsumer();
-
-  server.child.kill('SIGSTOP');
-  const pausedMs = await vote(Number(flags.pause));
-  server.child.kill('SIGCONT');
-  console.log(
-    `while Redis hangs, half of the votes take up to ${(pausedMs / usualMs).toFixed(2)} times as long as before`,
-  );
-  await checkStream(`Redis hung for ${flags.pause} s`);
-
-  await server.kill();
-  await vote(2);
-  await untilSaid('ECONNREFUSED');
-  server.run();
-  await checkStream('Redis was killed, and came back empty');
-
-  await redis.flushall();
-  await vote(1);
-  await checkStream('FLUSHALL');
-
-  await redis.config('SET', 'maxmemory', '1');
-  await vote(2);
-  await redis.config('SET', 'maxmemory', '0');
-  await checkStream('Redis was full');
-
-  await server.kill();
-  const { args } = server;
-  server.args = args.map((each) => each.replace(PASSWORD, 'another'));
-  server.run();
-  server.args = args;
-  await vote(2);
-  await untilSaid('WRONGPASS');
-  const warned = cluster.names.find((name) => cluster.log(name).includes('WRONGPASS'));
-  if (flags.doctor)
-    await until('doctor to name the cause', async () =>
-      /WRONGPASS/.test((await cluster.runBeside(warned, 'doctor')).stdout),
-    );
-  await server.kill();
-  server.run();
-  await checkStream('Redis had another password for a while');
-
-  // All machines get their old disks back.
-  const image = join(cluster.directory, 'image');
-  await Promise.all(cluster.names.map((name) => cluster.kill(name)));
-  for (const name of cluster.names) cpSync(join(cluster.home(name), 'store'), join(image, name), { recursive: true });
-  const old = height + 1n;
-  await cluster.startAll();
-  await vote(2);
-  await checkStream('a restart');
-  await Promise.all(cluster.names.map((name) => cluster.kill(name)));
-  const putBack = () => {
-    for (const name of cluster.names) {
-      rmSync(join(cluster.home(name), 'store'), { recursive: true });
-      cpSync(join(image, name), join(cluster.home(name), 'store'), { recursive: true });
-    }
-  };
-  putBack();
-  await cluster.startAll();
-  const again = await validator.proposeAt(0, old, blockOf('another'));
-  if (again.kind !== 'refused')
-    problems.push(`height ${old}: expected a refusal of another block, found ${again.kind}`);
-  else console.log(`ok: all disks were put back, and another block is refused: ${again.description}`);
-  await vote(1);
-
-  await checkReset();
-
-  // The same must fail without Redis, or the check above says nothing.
-  putBack();
-  configure((text) => text.replace(/redis: \{.*\} \}/, 'redis: null }'));
-  await cluster.startAll();
-  const control = await validator.nodes[0].signProposal({
-    ...{ height: old, round: 0, polRound: -1, blockId: blockOf('another'), timestamp: { seconds: 1n, nanos: 0 } },
-  });
-  if (control.kind !== 'signed') problems.push(`expected a double signature without Redis, found ${control.kind}`);
-  else console.log('ok: without Redis it would have been signed');
-} finally {
-  redis.disconnect();
-  await validator.stop();
-  await cluster.stop();
-  await server.stop();
-}
-const { asked, missed, delayed, refused } = validator;
-console.log(
-  `${asked} votes, ${missed.length} missed, ${delayed.length} late on a busy machine, ${refused.length} refused, ${checker.doubled.length} doubled`,
+configure((text) =>
+  text.replace(
+    'redis: null',
+    `redis: { url: "redis://127.0.0.1:${server.port}", username: quorumsign, passwordFile: redis.password, maxLength: 1000000 }`,
+  ),
 );
-problems.push(...missed, ...refused, ...checker.doubled);
-for (const each of problems) console.log(`!! ${each}`);
-process.exitCode = problems.length === 0 ? 0 : 1;
+for (const name of cluster.names)
+  writeFileSync(join(cluster.home(name), 'redis.password'), `${PASSWORD}\n`, { mode: 0o600 });
+await cluster.startAll();
+await modes;
+const usualMs = await vote(2);
+await checkStream('votes');
+
+await checkConsumer();
+
+server.child.kill('SIGSTOP');
+const pausedMs = await vote(flags.pause);
+server.child.kill('SIGCONT');
+console.log(
+  `while Redis hangs, half of the votes take up to ${(pausedMs / usualMs).toFixed(2)} times as long as before`,
+);
+await checkStream(`Redis hung for ${flags.pause} s`);
+
+await server.kill();
+await vote(2);
+await untilSaid('ECONNREFUSED');
+server.run();
+await checkStream('Redis was killed, and came back empty');
+
+await redis.flushall();
+await vote(1);
+await contest('FLUSHALL');
+await checkStream('FLUSHALL');
+
+await redis.config('SET', 'maxmemory', '1');
+await vote(2);
+await redis.config('SET', 'maxmemory', '0');
+await checkStream('Redis was full');
+
+await server.kill();
+const { args } = server;
+server.args = args.map((each) => each.replace(PASSWORD, 'another'));
+server.run();
+server.args = args;
+await vote(2);
+await untilSaid('WRONGPASS');
+const warned = cluster.names.find((name) => cluster.log(name).includes('WRONGPASS'));
+if (flags.doctor)
+  await until('doctor to name the cause', async () =>
+    /WRONGPASS/.test((await cluster.runBeside(warned, 'doctor')).stdout),
+  );
+await server.kill();
+server.run();
+await checkStream('Redis had another password for a while');
+
+// All machines get their old disks back.
+const image = join(cluster.directory, 'image');
+await Promise.all(cluster.names.map((name) => cluster.kill(name)));
+for (const name of cluster.names) cpSync(join(cluster.home(name), 'store'), join(image, name), { recursive: true });
+const old = height + 1n;
+await cluster.startAll();
+await vote(2);
+await checkStream('a restart');
+await Promise.all(cluster.names.map((name) => cluster.kill(name)));
+const putBack = () => {
+  for (const name of cluster.names) {
+    rmSync(join(cluster.home(name), 'store'), { recursive: true });
+    cpSync(join(image, name), join(cluster.home(name), 'store'), { recursive: true });
+  }
+};
+putBack();
+await cluster.startAll();
+const again = await validator.proposeAt(0, old, blockOf('another'));
+if (again.kind !== 'refused') fail(`height ${old}: expected a refusal of another block, found ${again.kind}`);
+else pass(`all disks were put back, and another block is refused: ${again.description}`);
+await vote(1);
+
+await checkReset();
+
+// The same must fail without Redis, or the check above says nothing.
+putBack();
+configure((text) => text.replace(/redis: \{.*\} \}/, 'redis: null }'));
+await cluster.startAll();
+const control = await validator.nodes[0].signProposal({
+  ...{ height: old, round: 0, polRound: -1, blockId: blockOf('another'), timestamp: { seconds: 1n, nanos: 0 } },
+});
+if (control.kind !== 'signed') fail(`expected a double signature without Redis, found ${control.kind}`);
+else pass('without Redis it would have been signed');

@@ -5,11 +5,10 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
-import { freePorts, root, sleep } from '../support/cluster.mjs';
+import { freePorts, root } from '../support/cluster.mjs';
 import { fromConda, installOnce } from '../support/programs.mjs';
 
 const VERSIONS = { redis: '8.8.0', valkey: '9.1.0' };
-const START_MS_MAX = 30_000;
 
 /** @param {string} product @returns its folder, or the reason why it could not be installed */
 export function install(product) {
@@ -72,14 +71,5 @@ export class RedisServer {
   async stop() {
     if (this.child.exitCode === null && this.child.signalCode === null) await this.kill();
     rmSync(this.directory, { recursive: true, force: true });
-  }
-}
-
-/** Waits for a condition. */
-export async function until(what, holds, msMax = START_MS_MAX) {
-  const endMs = performance.now() + msMax;
-  while (!(await holds())) {
-    if (performance.now() > endMs) throw new Error(`expected ${what} within ${msMax / 1000} s`);
-    await sleep(100);
   }
 }

@@ -5,13 +5,12 @@
 // alpha has its passphrase in the store, and 2 of 2 sign. So each signature needs alpha's share.
 
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
-import { Checker } from '../support/checker.mjs';
-import { Cluster, root } from '../support/cluster.mjs';
+import { root } from '../support/cluster.mjs';
+import { signingCluster } from '../support/fixture.mjs';
 import { blocksOf } from '../support/pages.mjs';
-import { Validator } from '../support/validator.mjs';
+import { onEnd, pass, skip, suite, temporaryDirectory, test } from '../support/suite.mjs';
 import { run, STORES } from './stores.mjs';
 
 const page = readFileSync(join(root, 'docs', 'operation', 'secret-stores.md'), 'utf8');
@@ -25,30 +24,22 @@ const find = (program) =>
     .find((file) => existsSync(file));
 const shell = (script, cwd, env) => run('bash', ['-euo', 'pipefail', '-c', script], { cwd, env });
 
+suite();
 const recipes = [...page.matchAll(/^### (.*)/gm)].map(([, heading]) => heading);
 assert.deepEqual(recipes, Object.keys(STORES), 'every recipe of the page is run');
 
-for (const [heading, { programs, open }] of Object.entries(STORES)) {
-  const missing = programs.filter((program) => find(program) === undefined);
-  if (missing.length > 0) {
-    console.log(`!! SKIPPED ${heading}: ${missing.join(', ')} not found`);
-    continue;
-  }
-  const folder = mkdtempSync(join(tmpdir(), 'quorumsign-secrets-'));
-  // Nothing else is inherited, so no program finds a real store or real credentials.
-  const lab = { folder, servers: [], env: { PATH, HOME: folder, AWS_EC2_METADATA_DISABLED: 'true' } };
-  try {
+for (const [heading, { programs, open }] of Object.entries(STORES))
+  await test(heading, async () => {
+    const missing = programs.filter((program) => find(program) === undefined);
+    if (missing.length > 0) return skip(heading, `${missing.join(', ')} not found`);
+    const folder = temporaryDirectory('secrets');
+    // Nothing else is inherited, so no program finds a real store or real credentials.
+    const lab = { folder, servers: [], env: { PATH, HOME: folder, AWS_EC2_METADATA_DISABLED: 'true' } };
+    onEnd(() => lab.servers.map((server) => server.kill('SIGKILL')));
     const store = await open(lab);
     if (store.skipped === undefined) await follow(heading, store, lab);
-    else console.log(`!! SKIPPED ${heading}: ${store.skipped}`);
-  } catch (error) {
-    console.log(`!! FAILED ${heading}:`, error);
-    process.exitCode = 1;
-  } finally {
-    for (const server of lab.servers) server.kill('SIGKILL');
-    rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
-  }
-}
+    else skip(heading, store.skipped);
+  });
 
 async function follow(heading, store, { folder, env }) {
   const names = ['alpha', 'beta'];
@@ -56,31 +47,26 @@ async function follow(heading, store, { folder, env }) {
     mkdirSync(join(folder, name));
     await shell(makeSecret.replaceAll('alpha', name), join(folder, name), env);
   }
-  const validator = new Validator({ chainId: 'secret-1', checker: new Checker() });
   const keyFlags = names.flatMap((name) => ['--home-key', `${name}=${join(folder, name, `${name}.json`)}`]);
-  const cluster = await Cluster.create({ chainId: 'secret-1', names, nodes: await validator.start(), keyFlags });
-  try {
-    const home = cluster.home('alpha');
-    const setUp = block(heading, 'sh').replaceAll('/var/lib/quorumsign', home);
-    await shell(setUp, join(folder, 'alpha'), { ...env, ...(store.operator ?? store.service) });
-    const line = block(heading, 'yaml').replace(/\/usr\/bin\/([\w-]+)/, (_, program) => find(program));
-    const file = join(home, 'quorumsign.yaml');
-    writeFileSync(file, readFileSync(file, 'utf8').replace(/^keys:.*\n/m, `keys:\n${line.replace(/^(?=.)/gm, '  ')}`));
-    const secret = readFileSync(join(folder, 'alpha', 'pass'), 'utf8').trim();
-    rmSync(join(folder, 'alpha'), { recursive: true });
+  const { cluster, validator, contest } = await signingCluster({ chainId: 'secret-1', names, keyFlags, start: false });
+  const home = cluster.home('alpha');
+  const setUp = block(heading, 'sh').replaceAll('/var/lib/quorumsign', home);
+  await shell(setUp, join(folder, 'alpha'), { ...env, ...(store.operator ?? store.service) });
+  const line = block(heading, 'yaml').replace(/\/usr\/bin\/([\w-]+)/, (_, program) => find(program));
+  const file = join(home, 'quorumsign.yaml');
+  writeFileSync(file, readFileSync(file, 'utf8').replace(/^keys:.*\n/m, `keys:\n${line.replace(/^(?=.)/gm, '  ')}`));
+  const secret = readFileSync(join(folder, 'alpha', 'pass'), 'utf8').trim();
+  rmSync(join(folder, 'alpha'), { recursive: true });
 
-    const service = Object.entries({ ...env, ...store.service, HOME: home }).map((pair) => pair.join('='));
-    cluster.programs.set('alpha', ['env', '-i', ...service, cluster.program]);
-    cluster.startFlags = ['--passphrase-file', join(folder, 'beta', 'pass')];
-    cluster.start('beta');
-    cluster.startFlags = [];
-    await restart(cluster, store, validator);
-    assert.ok(!cluster.log('alpha').includes(secret), 'the log has no secret');
-    console.log(`${heading}: signed; signed with the store away; exit 1 at a restart; signed when it was back`);
-  } finally {
-    await validator.stop();
-    await cluster.stop();
-  }
+  const service = Object.entries({ ...env, ...store.service, HOME: home }).map((pair) => pair.join('='));
+  cluster.programs.set('alpha', ['env', '-i', ...service, cluster.program]);
+  cluster.startFlags = ['--passphrase-file', join(folder, 'beta', 'pass')];
+  cluster.start('beta');
+  cluster.startFlags = [];
+  await restart(cluster, store, validator);
+  await contest('the restart');
+  assert.ok(!cluster.log('alpha').includes(secret), 'the log has no secret');
+  pass('signed; signed with the store away; exit 1 at a restart; signed when it was back');
 }
 
 async function restart(cluster, store, validator) {

@@ -3,55 +3,42 @@
 // `-- TEXT...` runs those whose name contains one of the texts.
 
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { availableParallelism, tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { copyTree } from '../support/copy-tree.mjs';
+import { stopAtEnd } from '../support/fixture.mjs';
+import { fail, onEnd, pass, suite, temporaryDirectory, test } from '../support/suite.mjs';
 import { MUTANTS } from './mutant-list.mjs';
 import { WorkerProcess } from './worker-process.mjs';
 
 const SCHEDULES_MAX = 4000;
 /** Few, because most bugs are found in the first schedules. */
 const SLICE = 2;
-const copy = mkdtempSync(join(tmpdir(), 'quorumsign-simulate-mutants-'));
-const only = process.argv.slice(2);
-const mutants = MUTANTS.filter(({ bug }) => only.length === 0 || only.some((text) => bug.includes(text)));
-const survivors = [];
+const { chosen } = suite({ parts: MUTANTS.map(({ bug }) => bug) });
+const copy = temporaryDirectory('simulate-mutants');
 /** The original text of each patched file, by path. */
 const originals = new Map();
-/** A worker with the code as it is. */
-let sound;
 
-try {
-  copyTree(copy, ['packages', 'test/simulate', 'package.json', 'tsconfig.json', 'tsconfig.base.json']);
-  build();
-  sound = newWorker();
-  // Now it loads the code, before any bug is planted.
-  await assertSound(1, {});
-  for (const mutant of mutants) {
+copyTree(copy, ['packages', 'test/simulate', 'package.json', 'tsconfig.json', 'tsconfig.base.json']);
+build();
+/** A worker with the code as it is. */
+const sound = stopAtEnd(newWorker());
+// Now it loads the code, before any bug is planted.
+await assertSound(1, {});
+for (const mutant of MUTANTS.filter(({ bug }) => chosen.includes(bug)))
+  await test(mutant.bug, async () => {
+    onEnd(() => {
+      for (const [path, original] of originals) writeFileSync(path, original);
+    });
     mutant.patches.forEach(patch);
     build();
-    const startedMs = performance.now();
     const found = await search(mutant, SCHEDULES_MAX);
-    for (const [path, original] of originals) writeFileSync(path, original);
-    const seconds = ((performance.now() - startedMs) / 1000).toFixed(0);
-    if (found === undefined) survivors.push(mutant.bug);
-    else await assertSound(found.seed, mutant.options);
-    const result =
-      found === undefined ? `SURVIVED ${SCHEDULES_MAX}` : `found after ${String(found.schedules).padStart(5)}`;
-    console.log(
-      `${result} schedules, ${seconds.padStart(3)} s: ${mutant.bug}${found ? `\n     ${found.text.split('\n')[0].slice(0, 160)}` : ''}`,
-    );
-  }
-} finally {
-  sound?.stop();
-  rmSync(copy, { recursive: true, force: true });
-}
-console.log(
-  `\n${mutants.length - survivors.length} passed, ${survivors.length} failed${survivors.map((bug) => `\n  ${bug}`).join('')}`,
-);
-process.exitCode = survivors.length === 0 && mutants.length > 0 ? 0 : 1;
+    if (found === undefined) return fail(`it has survived ${SCHEDULES_MAX} schedules`);
+    await assertSound(found.seed, mutant.options);
+    pass(`found after ${found.schedules} schedules: ${found.text.split('\n')[0].slice(0, 160)}`);
+  });
 
 function newWorker() {
   return new WorkerProcess(pathToFileURL(join(copy, 'test/simulate/worker.mjs')));

@@ -6,12 +6,13 @@
 // Exit code 0 only if nothing was signed twice, every chain signs at the end, and memory has settled.
 // Missed votes depend on the machine, so they are printed, not checked.
 
-import { parseArgs } from 'node:util';
+import { spawnSync } from 'node:child_process';
 import { commonReasons, summary, votesOf, withNodesProgram } from '../bench/nodes.mjs';
 import { withRig } from '../bench/rig.mjs';
 import { residentMiB } from '../bench/usage.mjs';
 import { sleep } from '../support/cluster.mjs';
 import { refreshShares } from '../support/members.mjs';
+import { check, onEnd, refuse, skip, skipAllIf, suite, test } from '../support/suite.mjs';
 
 const CONFLICT_EVERY = 50;
 /** Often, so that the verification of signatures takes the CPU only briefly. */
@@ -22,21 +23,19 @@ const GROWTH_MAX = 0.05;
 /** In a shorter run V8 still compiles and the heap still grows. */
 const SETTLES_IN_MINUTES = 10;
 
-const { values } = parseArgs({
-  options: {
-    minutes: { type: 'string', default: '30' },
-    chains: { type: 'string', default: '200' },
-    'block-ms': { type: 'string', default: '1000' },
-  },
+const { flags } = suite({
+  parts: ['many chains are signed for a long time'],
+  flags: { minutes: 30, chains: 200, 'block-ms': 1000 },
 });
-const [minutes, count, blockMs] = [values.minutes, values.chains, values['block-ms']].map(Number);
+const { minutes, chains: count, 'block-ms': blockMs } = flags;
 if (!(minutes >= 1 && Number.isInteger(count) && count > 0 && blockMs >= 1))
-  throw new Error('expected a number from 1 on after --minutes, --chains and --block-ms');
+  refuse('expected a number from 1 on after --minutes, --chains and --block-ms');
 const lastsMs = minutes * 60_000;
 /** Missed votes in so much time before and after an event are shown beside it. */
 const aroundMs = Math.max(10_000, 2 * blockMs);
 
-await withNodesProgram('the fleet', (program) => withRig(program, soak));
+await skipAllIf('the fleet', spawnSync('go', ['version']).error && 'no go on this machine');
+await withNodesProgram('the fleet', (program) => withRig(program, (rig) => test(`${count} chains`, () => soak(rig))));
 
 async function soak(rig) {
   const chains = await rig.nodes.listen(count, { nodes: 2 });
@@ -44,23 +43,20 @@ async function soak(rig) {
   const startMs = await rig.nodes.start(votesOf(chains, blockMs, { conflictEvery: CONFLICT_EVERY }));
   const seen = { samples: [], reasons: [], contests: 0, resident: [] };
   const over = new AbortController();
-  try {
-    const [events] = await Promise.all([
-      disturb(cluster, startMs, over.signal),
-      watch(rig.nodes, cluster, startMs, seen, over.signal),
-    ]);
-    await rig.nodes.stop();
-    await collect(rig.nodes, seen);
-    report(seen, events);
-    judge(seen, cluster, startMs + lastsMs);
-  } catch (error) {
-    process.exitCode = 1;
-    throw error;
-  } finally {
+  onEnd(async (hasFailed) => {
     over.abort();
-    // The logs are kept.
-    if (process.exitCode) cluster.hasFailed = true;
-  }
+    // The rig stops the cluster again, and keeps the logs by this.
+    cluster.hasFailed ||= hasFailed;
+    await cluster.stop();
+  });
+  const [events] = await Promise.all([
+    disturb(cluster, startMs, over.signal),
+    watch(rig.nodes, cluster, startMs, seen, over.signal),
+  ]);
+  await rig.nodes.stop();
+  await collect(rig.nodes, seen);
+  report(seen, events);
+  judge(seen, cluster, startMs + lastsMs);
 }
 
 /** Both events are in the first third, so that the other two compare the same processes. */
@@ -141,16 +137,8 @@ function judge({ samples, contests, resident }, cluster, endMs) {
     const found = `${middle.toFixed(0)} MiB in the middle third, ${last.toFixed(0)} in the last`;
     if (minutes >= SETTLES_IN_MINUTES)
       check(`the memory of ${name} has settled: ${found}`, last <= middle * (1 + GROWTH_MAX));
-    else
-      console.log(
-        `!! SKIPPED whether the memory of ${name} settles, which needs ${SETTLES_IN_MINUTES} minutes: ${found}`,
-      );
+    else skip(`whether the memory of ${name} settles, which needs ${SETTLES_IN_MINUTES} minutes`, found);
   }
-}
-
-function check(what, holds) {
-  if (!holds) process.exitCode = 1;
-  console.log(`${holds ? 'ok    ' : 'FAILED'} ${what}`);
 }
 
 function line(samples) {

@@ -1,13 +1,17 @@
 // On an overloaded machine a late vote says nothing about the signer. But a signer that burns CPU
 // supplies that excuse itself. So a run that has needed it is skipped, and never passed.
 
+import { skip } from './suite.mjs';
+
 const told = new Set();
 
-/** Prints the line that `test/suites/run-steps.mjs` counts, once. @param {string} what - is not judged */
+/** Skips it, once. @param {string} what - is not judged */
 export function excuseByLoad(what) {
-  // The line counts only at the start of a line, and other output may not have ended its own.
-  if (!told.has(what)) console.log(`\n!! SKIPPED ${what}: some were late or missed while this machine was overloaded`);
+  if (told.has(what)) return;
   told.add(what);
+  // A skip counts only at the start of a line, and other output may not have ended its own.
+  console.log();
+  skip(what, 'some were late or missed while this machine was overloaded');
 }
 
 /** `quorumsign demo` excuses late votes in its summary, and ends with 0. This skips such a run. */

@@ -7,12 +7,11 @@
 // add to one file. A generator runs in an empty directory, where its library may write files.
 
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { parseArgs } from 'node:util';
 import { cacheFolder } from '../support/programs.mjs';
+import { check, pass, suite, temporaryDirectory } from '../support/suite.mjs';
 
 /** The first build also downloads and compiles the libraries. */
 const STEP_MS_MAX = 1_200_000;
@@ -35,22 +34,16 @@ const PACKAGES = {
   'sign-bytes': 'sign-state',
 };
 
-const work = mkdtempSync(join(tmpdir(), 'quorumsign-vectors-'));
-try {
-  const { check } = parseArgs({ options: { check: { type: 'boolean' } } }).values;
-  const files = generate();
-  const differing = [...files].filter(([path, text]) => committed(path) !== text);
-  for (const [path, text] of differing) {
-    if (check) console.error(`${path} is not what the libraries make. Run npm run vectors, and read the difference.`);
-    else writeFileSync(join(root, path), text);
+const { flags } = suite({ parts: ['our test vectors'], flags: { check: false } });
+const work = temporaryDirectory('vectors');
+for (const [path, text] of generate()) {
+  const isSame = committed(path) === text;
+  if (flags.check || isSame)
+    check(`${path} is what the libraries make`, isSame, 'Run npm run vectors, and read the difference.');
+  else {
+    writeFileSync(join(root, path), text);
+    pass(`${path} is written anew`);
   }
-  console.log(`${files.size} files of vectors, ${differing.length} ${check ? 'differ' : 'changed'}`);
-  if (check && differing.length > 0) process.exitCode = 1;
-} catch (error) {
-  console.error(error.message);
-  process.exitCode = 1;
-} finally {
-  rmSync(work, { recursive: true, force: true });
 }
 
 /** @returns {Map<string, string>} the text of each file, by its path from the root */

@@ -2,37 +2,30 @@
 // of the tree: `npm run test:stryker [-- TARGET...]`. Each must fail a test, or be in `explained.mjs`.
 
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, relative } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { copyTree } from '../../support/copy-tree.mjs';
+import { check, fail, onEnd, suite, temporaryDirectory, test } from '../../support/suite.mjs';
 import { optionsOf, TARGETS } from './config.mjs';
 import { EXPLAINED } from './explained.mjs';
 
 const TREE = ['packages', 'test/support', 'package.json', 'tsconfig.base.json', 'vitest.config.ts'];
 const here = fileURLToPath(new URL('.', import.meta.url));
-const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(TARGETS);
-if (!names.every((name) => Object.hasOwn(TARGETS, name))) {
-  console.error(`the targets are: ${Object.keys(TARGETS).join(', ')}`);
-  process.exit(2);
-}
+const { chosen } = suite({ parts: Object.keys(TARGETS) });
 
 install();
 const { Stryker } = await import('@stryker-mutator/core');
 const mutated = Object.values(TARGETS).flatMap(({ mutate }) => mutate);
 for (const file of Object.keys(EXPLAINED)) if (!mutated.includes(file)) fail(`stale: ${file} is in no target`);
-for (const name of names) {
-  const copy = mkdtempSync(join(tmpdir(), 'quorumsign-stryker-'));
-  try {
+for (const name of chosen)
+  await test(name, async () => {
+    const copy = temporaryDirectory('stryker');
+    onEnd(() => process.chdir(here));
     copyTree(copy, TREE, (path) => !path.includes('dist'));
     process.chdir(copy);
-    await check(name);
-  } finally {
-    process.chdir(here);
-    rmSync(copy, { recursive: true, force: true });
-  }
-}
+    await judge(name);
+  });
 
 function install() {
   try {
@@ -42,8 +35,7 @@ function install() {
   }
 }
 
-async function check(name) {
-  const beganMs = Date.now();
+async function judge(name) {
   const target = TARGETS[name];
   const sources = target.mutate.map((file) => [file, readFileSync(file, 'utf8').split('\n')]);
   const mutants = (await new Stryker(optionsOf(target)).runMutationTest()).filter(({ status }) => status !== 'Ignored');
@@ -63,16 +55,11 @@ async function check(name) {
   const timeouts = mutants.filter(({ status }) => status === 'Timeout').length;
   const found = `${mutants.length - left.length} found (${timeouts} by a timeout)`;
   const rest = `${explained} explained, ${left.length - explained} unexplained`;
-  console.log(`${name}: ${mutants.length} mutants, ${found}, ${rest}, ${Math.round((Date.now() - beganMs) / 1000)} s`);
+  check(`${mutants.length} mutants, ${found}, ${rest}`, left.length === explained);
 }
 
 /** Lines and columns count from 1. */
 function textAt(lines, { start, end }) {
   const last = lines[end.line - 1].slice(0, end.column - 1);
   return [...lines.slice(start.line - 1, end.line - 1), last].join('\n').slice(start.column - 1);
-}
-
-function fail(problem) {
-  console.log(problem);
-  process.exitCode = 1;
 }

@@ -1,0 +1,70 @@
+// What a harness starts and must end: real cosigners, and the validator that they sign for.
+// Each lasts until the end of the test, or else of the run.
+
+import { percentile } from './checker.mjs';
+import { Cluster, sleep } from './cluster.mjs';
+import { ContestingChecker } from './contest.mjs';
+import { checkNone, onEnd } from './suite.mjs';
+import { Validator } from './validator.mjs';
+
+/**
+ * A running cluster, and a validator with two sentries. At the end no vote may have been missed, refused
+ * or doubled, and `contest` must have asked for a conflicting one.
+ *
+ * @param options those of `Cluster.create`. `create`: makes the cluster in its place. `start: false`: the
+ *   test starts the cosigners. `mayMiss`: the test causes missed or refused votes on purpose
+ */
+export async function signingCluster({ create = Cluster.create, start = true, mayMiss = false, ...options }) {
+  const checker = new ContestingChecker();
+  const validator = new Validator({ chainId: options.chainId, checker });
+  /** `height`: the last one that was asked for. */
+  const chain = { height: 0n };
+  const cluster = stopAtEnd(await create({ ...options, nodes: await validator.start() }));
+  let isVoting = false;
+  onEnd(async () => {
+    isVoting = false;
+    await validator.stop();
+    judgeVotes(validator, checker, mayMiss);
+  });
+  if (start) await cluster.startAll();
+
+  const vote = async (heights = 1, steps = ['precommit']) => {
+    for (let left = heights; left > 0; left--) {
+      const height = ++chain.height;
+      for (const step of steps) await validator.vote(step, height);
+    }
+  };
+  /** @returns {() => Promise<void>} ends the voting */
+  const keepVoting = (paceMs, steps = ['prevote', 'precommit']) => {
+    isVoting = true;
+    const voting = (async () => {
+      while (isVoting) await vote(1, steps).then(() => paceMs > 0 && sleep(paceMs));
+    })();
+    return () => {
+      isVoting = false;
+      return voting;
+    };
+  };
+  const contest = (fault) => checker.contest(validator.nodes, fault);
+  return { cluster, validator, checker, chain, vote, keepVoting, contest };
+}
+
+/** @template {{ stop(): unknown }} T @param {T} running @returns {T} */
+export function stopAtEnd(running) {
+  onEnd(() => running.stop());
+  // An interrupted test goes on during its clean-up, and may start a cosigner again.
+  if (running instanceof Cluster) process.once('exit', () => running.destroy({ keep: true }));
+  return running;
+}
+
+function judgeVotes({ asked, missed, delayed, refused, late, latencies, longestGapMs }, checker, mayMiss) {
+  const [p50, p99] = [0.5, 0.99].map((part) => percentile(latencies, part).toFixed(1));
+  console.log(
+    `${asked} votes, ${missed.length} missed, ${delayed.length} late on a busy machine, ${refused.length} refused, ` +
+      `${late.length} asked again too late by the other sentry\n` +
+      `latency p50 ${p50} ms, p99 ${p99} ms, longest gap ${longestGapMs.toFixed(0)} ms\n` +
+      `${checker.signatures} signatures, ${checker.summary()}, ${checker.resigned} signed again over equal bytes`,
+  );
+  if (!mayMiss) checkNone('no vote was missed or refused', [...missed, ...refused]);
+  checkNone('no vote was doubled', checker.problems());
+}
