@@ -16,7 +16,12 @@ import { Validator } from './validator.mjs';
  */
 export async function signingCluster({ create = Cluster.create, start = true, mayMiss = false, ...options }) {
   const checker = new ContestingChecker();
-  const validator = new Validator({ chainId: options.chainId, checker });
+  // A vote that may be missed needs no excuse.
+  const validator = new Validator({
+    chainId: options.chainId,
+    checker,
+    ...(mayMiss && { isMachineBusy: () => false }),
+  });
   /** `height`: the last one that was asked for. */
   const chain = { height: 0n };
   const cluster = stopAtEnd(await create({ ...options, nodes: await validator.start() }));
