@@ -1,9 +1,10 @@
 /** The README.txt of an archive. `node`: the version of the Node in it. */
-export function readme({ name, version, commit, node }) {
+export function readme({ name, version, commit, node, nodeOrigin }) {
   return `Quorumsign ${version}, commit ${commit.hash}
 A threshold remote signer for Tendermint and CometBFT validators
 
 This directory runs where it is. It has its own Node.js ${node}. So the machine needs nothing but a Linux with glibc.
+That Node is ${nodeOrigin}.
 
     bin/quorumsign --help
 
@@ -11,6 +12,9 @@ To install it for all users, unpack it in /opt as root. Then make two links:
 
     ln -sfn /opt/${name} /opt/quorumsign
     ln -sfn /opt/quorumsign/bin/quorumsign /usr/bin/quorumsign
+
+monitoring/ has alert rules for Prometheus, and a dashboard for Grafana. The cosigners can also
+notify you by themselves: docs/operation/alerts.md.
 
 quorumsign.service is the unit for systemd. How to use it is in the repository:
 docs/operation/installing-as-a-service.md. quorumsign-relay.service is that of a relay:

@@ -82,6 +82,11 @@ export const SUITES = [
     shows: 'jail, upgrades, a rotation and a tombstone on a Cosmos SDK chain, and the alerts for each',
     long: [3600, 'npm run test:sdk'],
   },
+  {
+    name: 'notify',
+    shows: 'one message for each incident on a Cosmos SDK chain, and none for planned work, at mock receivers',
+    long: [3600, 'node test/sdk/notify/notify.mjs'],
+  },
   { name: 'browser', shows: 'the page in Chromium', both: [400, 'npm run test:browser'] },
   {
     name: 'chaos',
@@ -108,7 +113,11 @@ export const SUITES = [
   {
     name: 'fuzz',
     shows: '[bad input at every port, in RPC answers and in backups](fuzz/README.md)',
-    short: [300, 'npm run fuzz -- --minutes 0.4 --seed 1 --only tcp --only grpc-none --only rpc --only backup'],
+    // The other targets would go on for as long as the lying cosigner's two clusters take.
+    short: [
+      600,
+      'npm run fuzz -- --minutes 0.4 --seed 1 --only tcp --only grpc-none --only rpc --only backup --only peer && npm run fuzz -- --minutes 0.4 --seed 1 --only cosigner',
+    ],
     long: [1200, 'npm run fuzz -- --minutes 10'],
   },
   { name: 'installs', shows: 'each way to install, until it signs', both: [600, 'npm run test:installs'] },
