@@ -2,11 +2,10 @@
 // `--only TARGET` (repeatable). Meanwhile an honest node asks for a vote every 200 ms. Exit code 0
 // only if nothing crashed, hung or grew, and no forbidden signature left.
 
-import { randomBytes } from 'node:crypto';
-import { parseArgs } from 'node:util';
-import { TestNode } from '@quorumsign/privval';
-import { systemClock } from '@quorumsign/runtime';
 import { sleep } from '../support/cluster.mjs';
+import { stopAtEnd } from '../support/fixture.mjs';
+import { checkNone, onEnd, refuse, suite } from '../support/suite.mjs';
+import { testNode } from '../support/validator.mjs';
 import { runBackup } from './backup-target.mjs';
 import { CANARY, createFuzzedCluster, publicKeyOf } from './cluster.mjs';
 import { runCosigner } from './cosigner-target.mjs';
@@ -22,14 +21,6 @@ import { Sizes } from './sizes.mjs';
 import { Target } from './target.mjs';
 import { ANSWER_MS_MAX, Canary, ownFaults } from './watch.mjs';
 
-const { values } = parseArgs({
-  options: {
-    minutes: { type: 'string', default: '1' },
-    seed: { type: 'string', default: String(Date.now() % 1_000_000) },
-    only: { type: 'string', multiple: true, default: [] },
-    keep: { type: 'boolean', default: false },
-  },
-});
 /** For each target: `plan` runs before the cluster is made, and `run` attacks the cluster. */
 const TARGETS = {
   ...Object.fromEntries(RAW_TARGETS.map((name) => [name, { plan: planRaw, run: runRaw, signs: true }])),
@@ -41,22 +32,15 @@ const TARGETS = {
   backup: { run: (target, _plan, _chainId, goesOn) => runBackup(target, cluster, goesOn), reads: true },
   http: { plan: planHttp, run: (target, _plan, _chainId, goesOn) => runHttp(target, cluster, goesOn) },
 };
-const NAMES = Object.keys(TARGETS);
-const seed = Number(values.seed);
-const minutes = Number(values.minutes);
-const names = values.only.length === 0 ? NAMES : values.only;
-if (!(minutes > 0) || !Number.isInteger(seed) || names.some((each) => !NAMES.includes(each))) {
-  console.log(`expected --minutes M above 0, --seed N, --only one of ${NAMES.join(', ')}`);
-  process.exit(2);
-}
+const { flags, chosen: names } = suite({
+  parts: Object.keys(TARGETS),
+  flags: { minutes: 1, seed: Date.now() % 1_000_000, keep: false },
+});
+const { minutes, seed } = flags;
+if (!(minutes > 0) || !Number.isInteger(seed)) refuse('expected --minutes above 0, and a whole number after --seed');
 
-let passed = 0;
-let failed = 0;
-check('the oracle finds every planted fault, and no other', unfoundFaults());
-const canaryNode = new TestNode(
-  { listen: 'tcp://127.0.0.1:0', chainId: CANARY, retries: 50 },
-  { clock: systemClock, randomBytes: (length) => Uint8Array.from(randomBytes(length)) },
-);
+checkNone('the oracle finds every planted fault, and no other', unfoundFaults());
+const canaryNode = testNode(CANARY);
 await canaryNode.start();
 const plans = Object.fromEntries(
   await Promise.all(names.map(async (name) => [name, await TARGETS[name].plan?.(name)])),
@@ -64,20 +48,13 @@ const plans = Object.fromEntries(
 const nodes = Object.fromEntries(
   names.filter((name) => TARGETS[name].signs).map((name) => [`fuzz-${name}`, plans[name].nodes]),
 );
+for (const plan of Object.values(plans)) onEnd(() => plan?.close());
 const cluster = await createFuzzedCluster(canaryNode.address, nodes);
-const canary = new Canary(canaryNode);
+onEnd((hasFailed) => cluster.stop({ keep: flags.keep || hasFailed }));
+const canary = stopAtEnd(new Canary(stopAtEnd(canaryNode)));
 console.log(`seed ${seed}, ${minutes} minutes: ${names.join(', ')}`);
-try {
-  await cluster.startAll();
-  await run();
-} finally {
-  await canary.stop();
-  await canaryNode.stop();
-  await cluster.stop({ keep: values.keep || failed > 0 });
-  for (const plan of Object.values(plans)) plan?.close();
-}
-console.log(`\n${passed} passed, ${failed} failed`);
-process.exitCode = failed === 0 ? 0 : 1;
+await cluster.startAll();
+await run();
 
 /**
  * Runs a target. If its port is gone, the target reports the error, and the logs of the processes
@@ -112,12 +89,12 @@ async function run() {
 
   for (const target of targets) report(target);
   console.log(`canary   ${canary.summary()}`);
-  check(`every vote of the honest node is signed within ${ANSWER_MS_MAX} ms`, canary.wrong);
-  check('all processes live', sizes.alive ? [] : cluster.names.map((name) => cluster.log(name).slice(-1000)));
+  checkNone(`every vote of the honest node is signed within ${ANSWER_MS_MAX} ms`, canary.wrong);
+  checkNone('all processes live', sizes.alive ? [] : cluster.names.map((name) => cluster.log(name).slice(-1000)));
   for (const { name, line, wrong } of sizes.report(minutes)) {
     console.log(`${name.padEnd(8)} ${line}; ${(cluster.log(name).length / 1024).toFixed(0)} KiB of log`);
-    check(`${name} is as large as before`, wrong);
-    check(`${name} logs no fault of its own`, ownFaults(cluster.log(name)));
+    checkNone(`${name} is as large as before`, wrong);
+    checkNone(`${name} logs no fault of its own`, ownFaults(cluster.log(name)));
   }
 }
 
@@ -127,19 +104,13 @@ function report(target) {
   console.log(
     `${name.padEnd(8)} ${cases} cases: ${refusal} refused, ${closed} ended, ${answer} answered, ${signature} signed and verified, ${waited} waited`,
   );
-  check(`${name}: nothing wrong`, wrong);
-  check(`${name}: had cases`, cases > 0 ? [] : ['none; its set-up may need more --minutes']);
+  checkNone(
+    `${name}: nothing wrong`,
+    wrong.map((each) => each.slice(0, 2000)),
+  );
+  checkNone(`${name}: had cases`, cases > 0 ? [] : ['none; its set-up may need more --minutes']);
   if (TARGETS[name].reads)
-    check(`${name}: some were read, and some refused`, answer > 0 && refusal > 0 ? [] : ['not both']);
+    checkNone(`${name}: some were read, and some refused`, answer > 0 && refusal > 0 ? [] : ['not both']);
   if (oracle !== undefined)
-    check(`${name}: some were signed, so that the rest says something`, signature > 0 ? [] : ['none']);
-}
-
-function check(what, problems) {
-  if (problems.length === 0) passed++;
-  else failed++;
-  if (problems.length === 0) return;
-  console.log(`FAILED ${what}`);
-  for (const each of problems.slice(0, 10)) console.log(`       ${each.slice(0, 2000)}`);
-  if (problems.length > 10) console.log(`       and ${problems.length - 10} more`);
+    checkNone(`${name}: some were signed, so that the rest says something`, signature > 0 ? [] : ['none']);
 }

@@ -3,12 +3,12 @@
 
 import { deepEqual, equal, match, ok } from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseConfig } from '@quorumsign/home';
 import { parse, parseAllDocuments } from 'yaml';
 import { program, root } from '../support/cluster.mjs';
+import { pass, skipAllIf, suite, temporaryDirectory } from '../support/suite.mjs';
 import { installPrograms } from './programs.mjs';
 
 const RENDERINGS = 30;
@@ -16,17 +16,14 @@ const RENDERINGS = 30;
 const NAMES = ['no', 'null', 'on'];
 const LABEL = /^(?:[A-Za-z0-9](?:[\w.-]{0,61}[A-Za-z0-9])?)?$/;
 
+suite({ parts: ['the renderings of the chart'] });
 const programs = installPrograms();
-const folder = mkdtempSync(join(tmpdir(), 'quorumsign-chart-'));
+await skipAllIf('the renderings of the chart', programs.reason);
+const folder = temporaryDirectory('chart');
 const chart = join(folder, 'chart');
-try {
-  if (programs.folder === undefined) console.log(`!! SKIPPED the renderings of the chart: ${programs.reason}`);
-  else check();
-} finally {
-  rmSync(folder, { recursive: true });
-}
+checkRenderings();
 
-function check() {
+function checkRenderings() {
   cpSync(join(root, 'deploy', 'helm', 'quorumsign'), chart, { recursive: true, dereference: true });
   const about = join(chart, 'Chart.yaml');
   // As Flux does.
@@ -48,26 +45,26 @@ function check() {
   const { stdout, stderr } = render(more);
   ok(stdout !== '', stderr);
   for (let count = 1; count < RENDERINGS; count++) equal(render(more).stdout, stdout);
-  console.log(`ok   ${RENDERINGS} renderings are the same`);
+  pass(`${RENDERINGS} renderings are the same`);
   checkObjects(documents(stdout));
 
   const sets = (text) => documents(text).filter(({ kind }) => kind === 'StatefulSet');
   more.config.chains.push({ chainId: 'further-1', floor: '0', nodes: [] });
   deepEqual(sets(render(more).stdout), sets(stdout));
-  console.log('ok   a further chain replaces no pod');
+  pass('a further chain replaces no pod');
 
   const notify = { slack: '/run/notify/slack', telegram: { file: '/run/notify/telegram', chat: -1001234567890 } };
   const notifying = render({ ...more, config: { ...more.config, notify } }).stdout;
   deepEqual(sets(notifying), sets(stdout));
   const { data } = documents(notifying).find(({ kind }) => kind === 'ConfigMap');
   deepEqual(parse(data['quorumsign.yaml']).notify, notify);
-  console.log('ok   notify replaces no pod');
+  pass('notify replaces no pod');
 
   more.config.audit.redis.passwordFile = '/run/secrets/redis';
   match(render(more).stdout, /\/run\/secrets\/redis/);
   more.config.audit.redis.passwordFile = 'redis.password';
   match(render(more).stderr, /Write tls\/redis.password, and put that key into the Secret/);
-  console.log('ok   a file that no pod would get is refused');
+  pass('a file that no pod would get is refused');
 }
 
 /** Values that name every kind of file. */
@@ -93,19 +90,19 @@ function checkObjects(objects) {
   const text = ofKind('ConfigMap')[0].data['quorumsign.yaml'];
   const config = parseConfig(text, 'the ConfigMap');
   deepEqual([config.cosigner, config.cluster, config.chains[0].chainId], ['no', 'yes" # {{ .Values }}', '1e3']);
-  console.log('ok   names stay text, and are valid labels');
+  pass('names stay text, and are valid labels');
 
   const { sources } = ofKind('StatefulSet')[0].spec.template.spec.volumes.find(
     ({ name }) => name === 'files',
   ).projected;
   const paths = sources.flatMap(({ secret }) => secret?.items?.map(({ path }) => path) ?? []);
   for (const named of text.match(/tls\/[\w.-]+/g)) ok(paths.includes(named), `${named} is not mounted`);
-  console.log('ok   every file that the configuration names is mounted');
+  pass('every file that the configuration names is mounted');
 
   deepEqual([config.peer.listen, config.http.listen], ['[::]:7070', '[::]:7080']);
   const [job] = ofKind('Job');
   deepEqual([job.metadata.annotations['argocd.argoproj.io/hook'], job.spec.activeDeadlineSeconds], ['Sync', 1200]);
-  console.log('ok   the pods listen on IPv6 too, and the Job neither waits for health nor runs for ever');
+  pass('the pods listen on IPv6 too, and the Job neither waits for health nor runs for ever');
 }
 
 /** As Kubernetes reads them. */

@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { sleep } from '../support/cluster.mjs';
+import { untilWithin } from '../support/until.mjs';
 
 const { STATE, PROGRAMS } = process.env;
 const machine = fileURLToPath(new URL('machine', import.meta.url));
@@ -130,15 +130,7 @@ export async function leader() {
   return (await pods()).find(({ cosigner }) => cosigner === found);
 }
 
-/** Waits for a condition. @returns ms that it took */
-export async function until(what, holds, msMax = WAIT_MS_MAX) {
-  const startMs = performance.now();
-  while (!(await holds())) {
-    if (performance.now() - startMs > msMax) throw new Error(`expected ${what} within ${msMax / 1000} s`);
-    await sleep(250);
-  }
-  return Math.round(performance.now() - startMs);
-}
+export const until = untilWithin(WAIT_MS_MAX, 250);
 
 /** What to look at after a failure. */
 export async function describeFailure() {

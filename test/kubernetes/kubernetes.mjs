@@ -2,12 +2,12 @@
 // signed for. They are in a machine of their own, made of namespaces (`machine/`).
 //
 // `npm run test:kubernetes`. `--only TEXT`: only the events with this text, after the installation.
+// `--only 'no event'`: only the installation.
 // `--keep`: leaves the folder with all logs. `--by-hand`: only the nodes and the chain, to try the
 // documentation (docs/operation/kubernetes.md) there.
 
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { packImage } from '../../deploy/release/image.mjs';
@@ -15,48 +15,33 @@ import { libraries } from '../../deploy/release/system.mjs';
 import { entriesIn, tar } from '../../deploy/release/tar.mjs';
 import { install } from '../support/chain/nodes.mjs';
 import { root } from '../support/cluster.mjs';
+import { cacheFolder } from '../support/programs.mjs';
+import { checkProgram, onEnd, skipAllIf, suite } from '../support/suite.mjs';
 import { installPrograms, missingHere } from './programs.mjs';
 
 const here = fileURLToPath(new URL('.', import.meta.url));
-const isKept = process.argv.includes('--keep');
+const story = join(here, 'story.mjs');
 
-const reason = missingHere() ?? (await run());
-if (reason !== undefined) console.log(`!! SKIPPED all of it: ${reason}`);
+// With `--list` the story touches nothing, so any directory will do.
+const listed = execFileSync(process.execPath, [story, '--list'], { env: { ...process.env, STATE: here } });
+const { flags, chosen } = suite({ parts: `${listed}`.trim().split('\n'), flags: { keep: false, 'by-hand': false } });
+await skipAllIf('all of it', missingHere());
+const [programs, node] = [installPrograms(), install('CometBFT 0.38.25')];
+await skipAllIf('all of it', programs.reason ?? node.reason);
 
-/** @returns why it could not run; undefined if it ran */
-async function run() {
-  const programs = installPrograms();
-  if (programs.folder === undefined) return programs.reason;
-  const node = install('CometBFT 0.38.25');
-  if (node.program === undefined) return node.reason;
-  // Not in the temporary folder: containerd cannot put its layers into every file system.
-  const cache = join(homedir(), '.cache', 'quorumsign');
-  mkdirSync(cache, { recursive: true });
-  const state = mkdtempSync(join(cache, 'kubernetes-test-'));
-  const environment = { ...process.env, STATE: state, PROGRAMS: programs.folder, COMETBFT: node.program };
-  const machine = (...args) => ({ file: join(here, 'machine', 'machine.sh'), args });
-  try {
-    const image = prepare(state, programs.folder);
-    packNode(state, node.program);
-    const written = join(state, 'tmp');
-    const env = { ...environment, IMAGE: image, TMPDIR: written, HOME: written };
-    const call = async ({ file, args }) => {
-      const child = spawn(file, args, { env, stdio: ['ignore', 'inherit', 'inherit'] });
-      return await new Promise((resolve) => child.once('exit', (code) => resolve(code ?? 1)));
-    };
-    const forwarded = process.argv.slice(2).filter((each) => each !== '--keep');
-    try {
-      if ((await call(machine('up'))) !== 0) throw new Error('expected a machine for the cluster');
-      process.exitCode = await call(machine('in', process.execPath, join(here, 'story.mjs'), ...forwarded));
-    } finally {
-      await call(machine('down'));
-    }
-  } finally {
-    if (isKept) console.log(`kept: ${state}`);
-    else rmSync(state, { recursive: true, force: true });
-  }
-  return undefined;
-}
+// Not in the temporary folder: containerd cannot put its layers into every file system.
+const state = mkdtempSync(cacheFolder('kubernetes-test-'));
+onEnd(() => (flags.keep ? console.log(`kept: ${state}`) : rmSync(state, { recursive: true, force: true })));
+const IMAGE = prepare(state, programs.folder);
+packNode(state, node.program);
+const written = { TMPDIR: join(state, 'tmp'), HOME: join(state, 'tmp') };
+const env = { ...process.env, ...written, STATE: state, PROGRAMS: programs.folder, COMETBFT: node.program, IMAGE };
+const machine = join(here, 'machine', 'machine.sh');
+const call = (verb) => spawnSync(machine, [verb], { env, stdio: ['ignore', 'inherit', 'inherit'] }).status;
+onEnd(() => call('down'));
+if (call('up') !== 0) throw new Error('expected a machine for the cluster');
+const args = flags['by-hand'] ? ['--by-hand'] : chosen.map((name) => `--only=${name}`);
+await checkProgram('the story in the machine', [machine, 'in', process.execPath, story, ...args], { env });
 
 /** The image that deploy/kubernetes/sentries.yaml names for its node. */
 function packNode(state, program) {

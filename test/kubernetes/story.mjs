@@ -4,14 +4,15 @@
 
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { generateHomeKey } from '../../packages/keystore/dist/home-key.js';
 import { unsealFile } from '../../packages/keystore/dist/index.js';
 import { Net, SENTRIES } from '../support/chain/net.mjs';
 import { faultsOf, isVoting, judge } from '../support/chain/outcome.mjs';
 import { root, sleep } from '../support/cluster.mjs';
 import { excuseByLoad } from '../support/excuse.mjs';
+import { stopAtEnd } from '../support/fixture.mjs';
 import { isBusy } from '../support/patience.mjs';
+import { checkNone, pass, suite } from '../support/suite.mjs';
 import { eventsFromOneFile } from './from-one-file.mjs';
 import {
   allReady,
@@ -36,9 +37,6 @@ import {
 } from './kube.mjs';
 import { sidecarEvents } from './sidecar.mjs';
 
-const { values: flags } = parseArgs({
-  options: { only: { type: 'string', multiple: true }, 'by-hand': { type: 'boolean' } },
-});
 const { STATE, PROGRAMS, IMAGE, COMETBFT } = process.env;
 /** The address of this machine that the pods can reach. */
 const OWN_ADDRESS = '10.200.0.1';
@@ -342,9 +340,7 @@ async function judged(net, { what, happens, mayMiss = false }) {
   if (isExcused) excuseByLoad(`the votes during "${what}" (${late.join(', ')})`);
   const problems = [...faultsOf({ ...outcome, failedByOurs: [] }, net), ...(mayMiss || wasBusy ? [] : late)];
   rows.push({ what, seconds, heights: last - from + 1, missed: outcome.missed.length, gap: outcome.longestGapMs });
-  const verdict = problems.length > 0 ? '!!' : isExcused ? 'skipped' : 'ok';
-  console.log(`${verdict}: ${what}, ${seconds.toFixed(1)} s ${problems.join('; ')}`);
-  return verdict;
+  if (problems.length > 0 || !isExcused) checkNone(`${what}, ${seconds.toFixed(1)} s`, problems);
 }
 
 function tell() {
@@ -377,32 +373,25 @@ function usage() {
   console.log(`\na cosigner used up to ${memory} MiB, and ${(1000 * processor).toFixed(0)}m of a processor`);
 }
 
-let failed = 0;
-let passed = 0;
-let skipped = 0;
-
 async function checkEvents(net) {
   const installMs = performance.now();
   await install(net);
   console.log(`installed, all cosigners ready after ${((performance.now() - installMs) / 1000).toFixed(1)} s`);
   await checkChart();
-  console.log('ok: the chart is valid, a wrong key is refused, and its pods are restricted ones');
-  passed++;
+  pass('the chart is valid, a wrong key is refused, and its pods are restricted ones');
   await net.untilHeight(5, WARM_UP_MS_MAX);
   // The chain has begun without the sentries. A vote that they miss while they catch up is no event's fault.
   await until('votes in the blocks', () => isVoting(net), WARM_UP_MS_MAX);
-  for (const event of EVENTS) {
-    if (flags.only !== undefined && !flags.only.some((text) => event.what.includes(text))) continue;
-    const verdict = await judged(net, event);
-    if (verdict === 'ok') passed++;
-    else if (verdict === 'skipped') skipped++;
-    else failed++;
-  }
+  for (const event of EVENTS.filter(({ what }) => chosen.includes(what))) await judged(net, event);
   usage();
   tell();
 }
 
-const net = Net.create({ program: COMETBFT, commit: '1s', ports: await Net.freePorts() });
+const { flags, chosen } = suite({
+  parts: ['no event', ...EVENTS.map(({ what }) => what)],
+  flags: { 'by-hand': false },
+});
+const net = stopAtEnd(Net.create({ program: COMETBFT, commit: '1s', ports: await Net.freePorts() }));
 try {
   const startMs = performance.now();
   await startControlPlane();
@@ -410,14 +399,10 @@ try {
   const count = async () => (await run('kubectl', ['get', 'nodes'])).stdout.split(' Ready ').length - 1;
   await until('three nodes', async () => (await count()) === 3);
   await prepareVolumes();
-  console.log(`three nodes after ${((performance.now() - startMs) / 1000).toFixed(1)} s`);
+  pass(`three nodes after ${((performance.now() - startMs) / 1000).toFixed(1)} s`);
   await (flags['by-hand'] ? byHand(net) : checkEvents(net));
 } catch (error) {
-  failed++;
-  // CI shows the end of a long output.
-  console.log(`!! ${error.stack}\n${await describeFailure()}\n!! ${error.message}`);
-} finally {
-  await net.stop();
+  // CI shows the end of a long output, so the error comes last.
+  console.log(await describeFailure());
+  throw error;
 }
-console.log(`\n${passed} passed, ${failed} failed, ${skipped} skipped`);
-process.exit(failed === 0 ? 0 : 1);

@@ -3,7 +3,7 @@
 
 import { Checker } from '../support/checker.mjs';
 import { Cluster, sleep } from '../support/cluster.mjs';
-import { patiently } from '../support/patience.mjs';
+import { untilWithin } from '../support/until.mjs';
 import { Validator } from '../support/validator.mjs';
 import { Prometheus, SCRAPE_SECONDS } from './prometheus.mjs';
 
@@ -15,6 +15,7 @@ const FAR_ABOVE = 100_000_000n;
 const THREE = ['alpha', 'beta', 'gamma'];
 /** Where the third cosigner adds nothing, it only takes the machine's time. */
 const TWO = ['alpha', 'beta'];
+const until = untilWithin(180_000, 500);
 
 /** A cluster, and a node that asks for a vote each second. */
 class Voting {
@@ -135,7 +136,7 @@ export async function runScenarios(program) {
     const cosigners = all.flatMap(({ cluster }) => cluster.names).length;
     const scraped = () => prometheus.query('quorumsign_ready == 1').catch(() => []);
     await Promise.all([
-      until(async () => (await scraped()).length === cosigners, 'every cosigner to be scraped'),
+      until('every cosigner to be scraped', async () => (await scraped()).length === cosigners),
       sleep(HEALTHY_MS),
     ]);
     const problems = await fired(prometheus, 'a healthy stretch', ['']);
@@ -151,8 +152,8 @@ export async function runScenarios(program) {
       faulty[at].above = 0n;
     }
     await until(
-      async () => (await prometheus.query(alertOf(faulty[0], 'refused'))).length === 0,
       'the alert to end with the refusals',
+      async () => (await prometheus.query(alertOf(faulty[0], 'refused'))).length === 0,
     );
     problems.push(
       ...(await fired(prometheus, 'a rolling restart', [`validator="${healthy.address}"`, 'job=~"healthy-.*"'])),
@@ -164,10 +165,6 @@ export async function runScenarios(program) {
   } finally {
     await Promise.all([prometheus.stop(), ...all.map((voting) => voting.stop())]);
   }
-}
-
-function until(holds, what) {
-  return patiently(holds, { what: () => what, progress: () => 0, pauseMs: 500, quietMsMax: 180_000 });
 }
 
 function alertOf({ chainId, address }, cause) {
@@ -201,7 +198,7 @@ async function untilAlert({ name, cause, fault }, voting, prometheus) {
   const startMs = performance.now();
   await fault(voting, prometheus);
   try {
-    await until(async () => (await prometheus.query(alertOf(voting, cause))).length > 0, `a critical alert (${cause})`);
+    await until(`a critical alert (${cause})`, async () => (await prometheus.query(alertOf(voting, cause))).length > 0);
   } catch (error) {
     return [`${name}: ${error.message}`];
   }

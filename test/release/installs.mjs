@@ -3,28 +3,28 @@
 // the `node` and the `npm` of the PATH, and needs Linux.
 
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Procedure } from '../manual/procedures.mjs';
 import { freePorts, root } from '../support/cluster.mjs';
 import { fromDebian, installOnce } from '../support/programs.mjs';
+import { checkNone, skip, suite, temporaryDirectory } from '../support/suite.mjs';
 import { execute, must, unlessSaid } from './execute.mjs';
-import { differs, fact } from './facts.mjs';
+import { differs } from './facts.mjs';
 import { FIRST_LINE_MAX, firstLineOf } from './launch.mjs';
 import { askedProblems, contentProblems, exportProblems } from './npm-package.mjs';
 import { checkPlatforms } from './platforms.mjs';
 import { signsVotes } from './signs.mjs';
 
+suite({ parts: ['each way to install'] });
 const readme = new Procedure('install');
 const [PACK, INSTALL, FROM_GIT] = [...readme.next('npm pack').split(' && '), readme.next('git+file')];
 readme.end();
 /** A command of the README, with further flags. @param {string} command @param {string[]} flags */
 const typed = (command, ...flags) => ['sh', '-c', `exec ${command} "$@"`, 'sh', ...flags];
 
-const work = mkdtempSync(join(tmpdir(), 'quorumsign-installs-'));
+const work = temporaryDirectory('installs');
 const clone = join(work, 'clone');
 const head = (await must(['git', 'rev-parse', 'HEAD'], { cwd: root })).stdout.trim();
 const turboCalls = join(work, 'turbo-calls');
@@ -43,28 +43,24 @@ const watched = {
 /** @type {string[]} */
 const figures = [];
 
-try {
-  if ((await must(['git', 'status', '--porcelain'], { cwd: root })).stdout !== '')
-    console.log(`!! The installs are made from ${head}: what is not committed is not in them`);
-  console.log(`Node ${process.version}, npm ${(await must(['npm', '--version'])).stdout.trim()}`);
-  writeFileSync(watched.TURBO_BINARY_PATH, TURBO, { mode: 0o755 });
-  await must(['git', 'clone', '--quiet', root, clone]);
-  // Two at a time, to keep this short. Neither may outlive the directory.
-  const both = /** @type {const} */ ([fromPackage().then(andArchive), fromGit()]);
-  await Promise.allSettled(both);
-  const [{ packed, archive }, git] = await Promise.all(both);
-  const commands = [packed.command, git, ...(archive === undefined ? [] : [join(archive, 'bin', 'quorumsign')])];
-  const demos = [];
-  for (const command of commands) demos.push(...(await demoProblems(command)));
-  fact(`quorumsign demo runs from the package, the git install${archive ? ' and the archive' : ''}`, demos);
-  await checkLauncher(packed.command);
-  const hasNode = archive !== undefined && existsSync(join(archive, 'node'));
-  await checkPlatforms({ ...packed, archive: hasNode ? archive : undefined, work });
-  await checkBuild();
-  console.log(figures.join('\n'));
-} finally {
-  await rm(work, { recursive: true, force: true });
-}
+if ((await must(['git', 'status', '--porcelain'], { cwd: root })).stdout !== '')
+  console.log(`!! The installs are made from ${head}: what is not committed is not in them`);
+console.log(`Node ${process.version}, npm ${(await must(['npm', '--version'])).stdout.trim()}`);
+writeFileSync(watched.TURBO_BINARY_PATH, TURBO, { mode: 0o755 });
+await must(['git', 'clone', '--quiet', root, clone]);
+// Two at a time, to keep this short. Neither may outlive the directory.
+const both = /** @type {const} */ ([fromPackage().then(andArchive), fromGit()]);
+await Promise.allSettled(both);
+const [{ packed, archive }, git] = await Promise.all(both);
+const commands = [packed.command, git, ...(archive === undefined ? [] : [join(archive, 'bin', 'quorumsign')])];
+const demos = [];
+for (const command of commands) demos.push(...(await demoProblems(command)));
+checkNone(`quorumsign demo runs from the package, the git install${archive ? ' and the archive' : ''}`, demos);
+await checkLauncher(packed.command);
+const hasNode = archive !== undefined && existsSync(join(archive, 'node'));
+await checkPlatforms({ ...packed, archive: hasNode ? archive : undefined, work });
+await checkBuild();
+console.log(figures.join('\n'));
 
 async function fromPackage() {
   const logs = join(work, 'logs of pack');
@@ -72,7 +68,7 @@ async function fromPackage() {
   const pack = await must(typed(PACK, '--pack-destination', work), { cwd: clone, env });
   const file = join(work, pack.stdout.trim().split('\n').at(-1));
   const status = await must(['git', 'status', '--porcelain'], { cwd: clone });
-  fact('npm pack works in a fresh clone, asks for none of our names, and leaves the clone clean', [
+  checkNone('npm pack works in a fresh clone, asks for none of our names, and leaves the clone clean', [
     ...askedProblems(logs),
     differs(status.stdout, ''),
     existsSync(join(clone, 'packages/cli/node_modules')) ? 'the bundle is still there' : undefined,
@@ -88,13 +84,13 @@ async function fromPackage() {
   );
   const installed = join(prefix, 'lib', 'node_modules', 'quorumsign');
   const command = join(prefix, 'bin', 'quorumsign');
-  fact('the package of npm pack -w packages/cli installs with npm install -g', [
+  checkNone('the package of npm pack -w packages/cli installs with npm install -g', [
     ...contentProblems(installed, clone),
     unlessSaid(await execute(['npm', 'ls', '-g', '--all', '--prefix', prefix]), 0, /raft-ts/),
     ...(await commandProblems(command)),
   ]);
-  fact('its install asks no registry for anything', differs(registry.connections(), 0));
-  fact("import { run } from 'quorumsign' works, with types", await exportProblems(file, join(work, 'a program')));
+  checkNone('its install asks no registry for anything', differs(registry.connections(), 0));
+  checkNone("import { run } from 'quorumsign' works, with types", await exportProblems(file, join(work, 'a program')));
   await measured('package', { file, made: pack, install, prefix });
   return { command, installed };
 }
@@ -109,13 +105,13 @@ async function fromGit() {
     env,
   });
   const command = join(prefix, 'bin', 'quorumsign');
-  fact('npm install -g git+file://... gives the command, with --install-links', [
+  checkNone('npm install -g git+file://... gives the command, with --install-links', [
     ...contentProblems(join(prefix, 'lib', 'node_modules', 'quorumsign-workspace'), clone),
     ...askedProblems(logs),
     ...(await commandProblems(command)),
   ]);
   const without = await execute(['npm', 'install', '-g', '--prefix', join(work, 'no flag'), url], { cwd: work, env });
-  fact('without that flag it fails, and names the flag', unlessSaid(without, 1, /npm install -g --install-links/));
+  checkNone('without that flag it fails, and names the flag', unlessSaid(without, 1, /npm install -g --install-links/));
   await measured('git', { install, prefix });
   return command;
 }
@@ -123,14 +119,14 @@ async function fromGit() {
 /** The clone is installed by now, as a release needs it. */
 async function andArchive(packed) {
   if (!existsSync('/etc/debian_version')) {
-    console.log('!! SKIPPED the archive: a release is made on Debian');
+    skip('the archive', 'a release is made on Debian');
     return { packed };
   }
   const [out, prefix] = [join(work, 'release'), join(work, 'from the archive')];
   const made = await execute(['npm', 'run', 'release', '--', '--out', out], { cwd: clone, env: watched });
   // A release takes its Node from the machine, with the libraries that Debian has for it.
   if (/expected (a Debian package|the LICENSE of Node)/.test(made.stderr)) {
-    console.log(`!! SKIPPED the archive: ${made.stderr.trim().split('!! ').at(-1)}`);
+    skip('the archive', made.stderr.trim().split('!! ').at(-1));
     return { packed };
   }
   if (made.status !== 0) throw new Error(made.stderr);
@@ -141,7 +137,7 @@ async function andArchive(packed) {
   mkdirSync(prefix);
   const install = await must(['tar', '-C', prefix, '-xzf', file]);
   const archive = join(prefix, readdirSync(prefix)[0]);
-  fact('the archive gives the command', await commandProblems(join(archive, 'bin', 'quorumsign')));
+  checkNone('the archive gives the command', await commandProblems(join(archive, 'bin', 'quorumsign')));
   await measured('archive', { file, made, install, prefix });
   return { packed, archive };
 }
@@ -183,19 +179,16 @@ async function demoProblems(command) {
 /** @param {string} command - a link, on a path with spaces */
 async function checkLauncher(command) {
   const line = firstLineOf(command);
-  fact('the first line of the launcher is short, and needs no env -S', [
+  checkNone('the first line of the launcher is short, and needs no env -S', [
     line.length <= FIRST_LINE_MAX ? undefined : `${line.length} characters`,
     differs(line, '#!/bin/sh'),
     unlessSaid(await execute([process.execPath, command, 'version']), 0, /commit/),
   ]);
   const { folder, reason } = installOnce('busybox', (made) => fromDebian(made, 'busybox'));
-  if (folder === undefined) {
-    console.log(`!! SKIPPED BusyBox: ${reason}`);
-    return;
-  }
+  if (folder === undefined) return skip('BusyBox', reason);
   const busybox = ['bin/busybox', 'usr/bin/busybox'].map((path) => join(folder, path)).find(existsSync);
   // This is what the kernel makes of the first line where /bin/sh is BusyBox.
-  fact(
+  checkNone(
     'with the shell of BusyBox, it makes a cluster that signs',
     await signsVotes({ command: [busybox, 'sh', command] }),
   );
@@ -209,13 +202,13 @@ async function checkBuild() {
   await must(['npm', 'run', 'prepack', '-w', 'packages/cli'], { cwd: clone });
   const afterHalfPack = hasBundle();
   await must(['npm', 'run', 'build'], { cwd: clone, env: watched });
-  fact(
+  checkNone(
     'an install in a clone makes no bundle, and a build removes that of a pack that did not end',
     differs([afterInstall, afterHalfPack, hasBundle()], [false, true, false]),
   );
   await must(['npm', 'test', '--', 'test/unit/release-version.test.ts'], { cwd: clone, env: watched });
   const said = readFileSync(turboCalls, 'utf8').match(/Status: \S+/g);
-  fact('building sends no telemetry', differs(said, ['Status: Disabled', 'Status: Disabled']));
+  checkNone('building sends no telemetry', differs(said, ['Status: Disabled', 'Status: Disabled']));
 }
 
 /** A port on loopback that counts its connections, and closes them. */

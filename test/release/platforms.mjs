@@ -4,8 +4,9 @@
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '../support/cluster.mjs';
+import { stopAtEnd } from '../support/fixture.mjs';
+import { checkNone, skip } from '../support/suite.mjs';
 import { execute, must, unlessSaid } from './execute.mjs';
-import { fact } from './facts.mjs';
 
 /** The loader of the lock knows a machine with musl by this file. */
 const ALPINE = 'mount -t tmpfs none /etc && : > /etc/alpine-release && exec "$@"';
@@ -29,23 +30,21 @@ int statfs(const char *path, struct statfs *found) { return statfs64(path, (stru
  *   command and the directory of the npm package, and an unpacked archive, which is spoiled here
  */
 export async function checkPlatforms({ command, installed, archive, work }) {
-  const cluster = await Cluster.create({ chainId: 'platform-1', command: [command] });
-  try {
-    const refusals = (first, platform) => refusalProblems([...first, command], cluster, platform);
-    const title = 'an unsupported platform gets a clear refusal';
-    const builds = join(installed, 'node_modules', 'fs-native-extensions', 'prebuilds');
-    renameSync(builds, `${builds}.away`);
-    fact(`${title}: one without a build of the lock`, await refusals([], `linux-${process.arch}`));
-    renameSync(`${builds}.away`, builds);
+  const cluster = stopAtEnd(await Cluster.create({ chainId: 'platform-1', command: [command] }));
+  const refusals = (first, platform) => refusalProblems([...first, command], cluster, platform);
+  const title = 'an unsupported platform gets a clear refusal';
+  const builds = join(installed, 'node_modules', 'fs-native-extensions', 'prebuilds');
+  renameSync(builds, `${builds}.away`);
+  checkNone(`${title}: one without a build of the lock`, await refusals([], `linux-${process.arch}`));
+  renameSync(`${builds}.away`, builds);
 
-    if ((await execute([...ON_ALPINE, 'true'])).status !== 0) console.log('!! SKIPPED musl: no right to mount');
-    else fact(`${title}: musl`, await refusals(ON_ALPINE, `linux-${process.arch}-musl`));
+  if ((await execute([...ON_ALPINE, 'true'])).status !== 0) skip('musl', 'no right to mount');
+  else checkNone(`${title}: musl`, await refusals(ON_ALPINE, `linux-${process.arch}-musl`));
 
-    if (archive !== undefined) fact(`${title}: one where the archive's Node does not run`, await foreignNode(archive));
-    await checkNfs(cluster, work);
-  } finally {
-    await cluster.stop();
-  }
+  if (archive !== undefined)
+    checkNone(`${title}: one where the archive's Node does not run`, await foreignNode(archive));
+  await checkNfs(cluster, work);
+  await cluster.stop();
 }
 
 /** @param {string[]} command @param {Cluster} cluster @param {string} platform */
@@ -74,10 +73,7 @@ async function foreignNode(archive) {
 
 /** @param {Cluster} cluster @param {string} work */
 async function checkNfs(cluster, work) {
-  if ((await execute(['sh', '-c', 'command -v cc'])).status !== 0) {
-    console.log('!! SKIPPED a home on NFS: no C compiler');
-    return;
-  }
+  if ((await execute(['sh', '-c', 'command -v cc'])).status !== 0) return skip('a home on NFS', 'no C compiler');
   const library = join(work, 'nfs.so');
   writeFileSync(join(work, 'nfs.c'), NFS);
   await must(['cc', '-shared', '-fPIC', '-o', library, join(work, 'nfs.c'), '-ldl']);
@@ -91,5 +87,5 @@ async function checkNfs(cluster, work) {
   await cluster.startAll();
   if (!cluster.log('alpha').includes('is on NFS')) problems.push('start logs no warning');
   if (cluster.log('beta').includes('is on NFS')) problems.push('start warns of a local disk');
-  fact('a home on NFS starts, and start, config check and doctor warn of it', problems);
+  checkNone('a home on NFS starts, and start, config check and doctor warn of it', problems);
 }

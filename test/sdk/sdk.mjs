@@ -5,63 +5,52 @@
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { Chromium, findChromium } from '../browser/chromium.mjs';
 import { Prometheus } from '../monitoring/prometheus.mjs';
 import { Cluster, freePorts, HEIGHT_JUMP, program } from '../support/cluster.mjs';
+import { stopAtEnd } from '../support/fixture.mjs';
 import { fromDebian, installOnce } from '../support/programs.mjs';
+import { checkNone, onEnd, skip, skipAllIf, suite } from '../support/suite.mjs';
 import { Operator, say } from './operator.mjs';
 import { CHAIN_ID, edit, installNode, NODES, SdkNet } from './sdk-net.mjs';
 import { STEPS } from './steps.mjs';
 
-const { only = Object.keys(STEPS), pictures } = parseArgs({
-  options: { only: { type: 'string', multiple: true }, pictures: { type: 'string' } },
-}).values;
-if (!only.every((name) => name in STEPS)) throw new Error(`--only takes ${Object.keys(STEPS).join(', ')}`);
+const { flags, chosen } = suite({ parts: Object.keys(STEPS), flags: { pictures: undefined } });
+const { pictures } = flags;
 if (pictures !== undefined) mkdirSync(pictures, { recursive: true });
 
 const node = installNode();
 const monitor = installOnce('prometheus', (made) => fromDebian(made, 'prometheus'));
-if (node.reason ?? monitor.reason) {
-  console.log(`!! SKIPPED the Cosmos SDK chain: ${node.reason ?? monitor.reason}`);
-  process.exit(0);
-}
+await skipAllIf('the Cosmos SDK chain', node.reason ?? monitor.reason);
 const chromium = findChromium();
-if (chromium.program === undefined) console.log(`!! SKIPPED the page of an SDK validator: ${chromium.reason}`);
+if (chromium.program === undefined) skip('the page of an SDK validator', chromium.reason);
 
 const net = new SdkNet(join(node.folder, 'sdkd'));
-const prometheus = new Prometheus();
+onEnd((hasFailed) => (hasFailed ? console.log(`kept: ${net.directory}`) : rmSync(net.directory, { recursive: true })));
+onEnd(() => net.stop(...NODES));
+const prometheus = stopAtEnd(new Prometheus());
 let cluster;
-let browser;
-let hasPassed = false;
-try {
-  await net.init();
-  const firstKey = await moveKeyToCluster();
-  await prometheus.start(join(monitor.folder, 'usr/bin/prometheus'));
-  browser = chromium.program && (await Chromium.start(chromium.program));
-  await cluster.startAll();
-  await net.start(...NODES);
-  const operator = new Operator({ net, cluster, prometheus, browser, pictures });
-  await operator.seesVotes();
-  prometheus.setTargets(
-    'sdk',
-    [...cluster.httpPorts.values()].map((port) => ({ port, job: 'quorumsign' })),
-  );
-  await operator.untilSeries('count(quorumsign_validator_state{state="active"} == 1) == 3');
-  for (const [name, step] of Object.entries(STEPS).filter(([each]) => only.includes(each))) {
-    say(`== ${name}`);
-    await step({ net, cluster, prometheus, operator, firstKey });
-  }
-  const problems = [...operator.problems, ...(await prometheus.brokenRules()), ...(browser?.complaints ?? [])];
-  for (const each of problems) console.log(`!! ${each}`);
-  hasPassed = problems.length === 0;
-} finally {
-  await Promise.all([net.stop(...NODES), prometheus.stop(), browser?.stop(), cluster?.stop({ keep: !hasPassed })]);
-  if (hasPassed) rmSync(net.directory, { recursive: true });
-  else console.log(`kept: ${net.directory}`);
-  say(`a validator's life on the Cosmos SDK: ${hasPassed ? 'ok' : 'FAILED'}`);
-  process.exitCode = hasPassed ? 0 : 1;
+onEnd((keep) => cluster?.stop({ keep }));
+await net.init();
+const firstKey = await moveKeyToCluster();
+await prometheus.start(join(monitor.folder, 'usr/bin/prometheus'));
+const browser = chromium.program && stopAtEnd(await Chromium.start(chromium.program));
+await cluster.startAll();
+await net.start(...NODES);
+const operator = new Operator({ net, cluster, prometheus, browser, pictures });
+await operator.seesVotes();
+prometheus.setTargets(
+  'sdk',
+  [...cluster.httpPorts.values()].map((port) => ({ port, job: 'quorumsign' })),
+);
+await operator.untilSeries('count(quorumsign_validator_state{state="active"} == 1) == 3');
+for (const [name, step] of Object.entries(STEPS).filter(([each]) => chosen.includes(each))) {
+  say(`== ${name}`);
+  await step({ net, cluster, prometheus, operator, firstKey });
 }
+checkNone('the operator sees what each step expects', operator.problems);
+checkNone('no rule is broken', await prometheus.brokenRules());
+if (browser) checkNone('the browser has no complaint', browser.complaints);
 
 /** The node and the gentx get their ids and keys from the commands that the manual names. */
 async function moveKeyToCluster() {

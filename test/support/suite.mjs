@@ -4,7 +4,8 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -133,7 +134,7 @@ export function onEnd(cleanUp) {
 /** It is removed at the end. @param {string} name */
 export function temporaryDirectory(name) {
   const directory = mkdtempSync(join(tmpdir(), `quorumsign-${name}-`));
-  onEnd(() => rmSync(directory, { recursive: true, force: true, maxRetries: 5 }));
+  onEnd(() => rm(directory, { recursive: true, force: true, maxRetries: 5 }));
   return directory;
 }
 

@@ -8,8 +8,8 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { parseArgs } from 'node:util';
 import { buildRelease } from '../../support/releases.mjs';
+import { check, skipAllIf, suite } from '../../support/suite.mjs';
 import { installNode } from '../sdk-net.mjs';
 import { CHAINS } from './steps.mjs';
 
@@ -18,17 +18,12 @@ const NAMESPACES = ['--net', '--mount', '--pid', '--fork', '--mount-proc'];
 const OLD_RELEASE = 'bd15f6e1';
 const here = (path) => fileURLToPath(new URL(path, import.meta.url));
 
-const all = CHAINS.flatMap(({ steps }) => Object.keys(steps));
-const { only = all } = parseArgs({ options: { only: { type: 'string', multiple: true } } }).values;
-if (!only.every((name) => all.includes(name))) throw new Error(`--only takes ${all.join(', ')}`);
+const { chosen: only } = suite({ parts: CHAINS.flatMap(({ steps }) => Object.keys(steps)) });
 
 const isRoot = spawnSync('unshare', [...NAMESPACES, 'true']).status === 0 && existsSync('/dev/loop-control');
 const [node, old] = isRoot ? [installNode(), buildRelease(OLD_RELEASE)] : [];
 const reason = isRoot ? (node.reason ?? old.reason) : 'it needs root on Linux, for namespaces and a loop device';
-if (reason !== undefined) {
-  console.log(`!! SKIPPED notify on the Cosmos SDK: ${reason}`);
-  process.exit(0);
-}
+await skipAllIf('notify on the Cosmos SDK', reason);
 
 for (const [chain, { steps }] of CHAINS.entries()) {
   if (!only.some((name) => name in steps)) continue;
@@ -49,9 +44,5 @@ for (const [chain, { steps }] of CHAINS.entries()) {
   });
   const [code] = await once(child, 'exit');
   if (code === 0) rmSync(directory, { recursive: true });
-  else {
-    console.log(`kept: ${directory}`);
-    process.exitCode = 1;
-  }
+  check(`with mock services: ${only.filter((name) => name in steps).join(', ')}`, code === 0, `kept: ${directory}`);
 }
-console.log(`notify on the Cosmos SDK: ${process.exitCode ? 'FAILED' : 'ok'}. No real service was reached`);
