@@ -43,6 +43,8 @@ export class Lab {
       timeout: COMMAND_MS_MAX,
     });
     if (done.error !== undefined) throw done.error;
+    // This process sees no Ctrl-C while it runs one command after the other.
+    if (done.signal !== null) throw new Error(`${program} was ended by ${done.signal}`);
     return { code: done.status, text: done.stdout + done.stderr, out: done.stdout };
   }
 
