@@ -36,7 +36,8 @@ export function createChainMetrics(registry: Registry): (status: ConsoleStatus) 
   const setValidators = createValidatorMetrics(registry);
   return (status) => {
     setValidators(status);
-    for (const each of [blocks, proposed, missed, active, live, height, paused, halted, withOthers, priorities]) each.reset();
+    for (const each of [blocks, proposed, missed, active, live, height, paused, halted, withOthers, priorities])
+      each.reset();
     for (const { chainId, publicKey, pause, onChain, proposals, priority } of status.chains) {
       if (publicKey === undefined) continue;
       const labels = { chain: chainId, validator: validatorAddress(publicKey) };

@@ -60,10 +60,15 @@ it('a running relay loads no code for key shares, Raft or the store', async () =
   expect(run('--home', home)).toMatchObject({ status: 1, stderr: expect.stringContaining('LISTEN_FAILED') });
   child.kill('SIGTERM');
   expect(await closed).toEqual([0, null]);
+  // The linker names the source above each module.
   const loaded = readdirSync(coverage)
-    .map((file) => readFileSync(join(coverage, file), 'utf8'))
+    .flatMap((file) => JSON.parse(readFileSync(join(coverage, file), 'utf8')).result)
+    .flatMap(({ url }) =>
+      url.startsWith('file:') ? [url, readFileSync(new URL(url), 'utf8').match(/^\/\/ \S+$/gm)] : [],
+    )
     .join();
-  const ours = new Set(loaded.match(/(?<=\/packages\/)[\w-]+(?=\/dist\/(?!log\/))/g));
+  // Every command has the log, and the words of errors and flags.
+  const ours = new Set(loaded.match(/(?<=packages\/)[\w-]+(?=\/dist\/(?!log\/|errors|config\/ranges))/g));
   expect([...ours].sort()).toEqual([
     'cli',
     'console',
