@@ -3,7 +3,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -71,6 +71,22 @@ export function isNeeded(path, { installed, platform }) {
   if (compiledFor === undefined) return NEEDED.test(path);
   // Without its build for Alpine, a package would look for one in the folders above the program.
   return [platform, `${platform}-musl`].includes(compiledFor) && path.endsWith('.node');
+}
+
+/**
+ * For the image, from which no program imports our packages: leaves out the modules that the linked program has
+ * copies of. Manifests and licenses stay, and so do the libraries with compiled parts, and all that these need.
+ *
+ * @param {string[]} entries @param installed - what `buildProgram` returned
+ */
+export function withoutLinked(entries, installed) {
+  const libraryOf = (path) => /node_modules\/(@[^/]+\/)?[^/]+/.exec(path)?.[0];
+  const kept = new Set(entries.filter((path) => path.endsWith('.node')).map(libraryOf));
+  for (const library of kept)
+    for (const name of Object.keys(installed[library]?.dependencies ?? {})) kept.add(`node_modules/${name}`);
+  const isRun = (path) => kept.has(libraryOf(path)) || /packages\/cli\/(bin|dist\/linked)\//.test(path);
+  const directories = new Set(entries.map(dirname));
+  return entries.filter((path) => !/\.[cm]?js$/.test(path) || directories.has(path) || isRun(path));
 }
 
 function readJson(file) {

@@ -14,7 +14,7 @@ import { parseArgs } from 'node:util';
 import { makeBase, packImage, packLayers } from './image.mjs';
 import { PIN, pinnedNode, SUBSTITUTE } from './node.mjs';
 import { OFFICIAL, officialNode } from './official-node.mjs';
-import { buildProgram, headCommit, isNeeded } from './program.mjs';
+import { buildProgram, headCommit, isNeeded, withoutLinked } from './program.mjs';
 import { readme } from './readme.mjs';
 import { sbom } from './sbom.mjs';
 import { PLATFORM } from './system.mjs';
@@ -54,7 +54,8 @@ try {
 
   const base = folderFor('base');
   const debian = makeBase(base, nodes[PLATFORM]);
-  const layers = packLayers({ work: folderFor('layers'), base, program: programFor(PLATFORM), seconds });
+  const program = { folder: work, entries: withoutLinked(programFor(PLATFORM).entries, installed) };
+  const layers = packLayers({ work: folderFor('layers'), base, program, seconds });
   if (values.root === undefined) release({ commit, source, installed, programFor, layers, debian, nodes });
   else unpack(layers, resolve(values.root));
 } catch (error) {
