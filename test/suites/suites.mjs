@@ -113,10 +113,11 @@ export const SUITES = [
   {
     name: 'fuzz',
     shows: '[bad input at every port, in RPC answers and in backups](fuzz/README.md)',
-    // The other targets would go on for as long as the lying cosigner's two clusters take.
+    // The other targets would go on for as long as the lying cosigner's two clusters take. And `peer` has the
+    // members' certificates, so it takes the place of a member that the others keep from the CPU for 250 ms.
     short: [
       600,
-      'npm run fuzz -- --minutes 0.4 --seed 1 --only tcp --only grpc-none --only rpc --only backup --only peer && npm run fuzz -- --minutes 0.4 --seed 1 --only cosigner',
+      'npm run fuzz -- --minutes 0.4 --seed 1 --only tcp --only grpc-none --only rpc --only backup && npm run fuzz -- --minutes 0.2 --seed 1 --only peer && npm run fuzz -- --minutes 0.4 --seed 1 --only cosigner',
     ],
     long: [1200, 'npm run fuzz -- --minutes 10'],
   },
