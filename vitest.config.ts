@@ -14,8 +14,7 @@ export default defineConfig({
     // Much longer than any test takes alone, because the machine may be busy.
     testTimeout: 120_000,
     hookTimeout: 120_000,
-    // Many tests wait for elections and timeouts, so two workers leave two cores idle at times.
-    maxWorkers: 3,
+    maxWorkers: 2,
     // To load all modules again for each file takes a quarter of the time.
     isolate: false,
   },

@@ -132,8 +132,8 @@ describe('recover --file', () => {
       expect.stringMatching(/young-1 IS NOT RECOVERED.*main-1 IS NOT SIGNED after the start/s),
     ]);
     expect(lab.told).toMatch(/can sign again.*LATER: young-1 is not signed.*main-1 is held/s);
-    expect(await lab.forward('resume', '--chain-id=main-1', '--floor=205')).toMatchObject([{ code: 0 }]);
-    await day.expectFloor({ old: 220, next: 206 });
+    expect(await lab.forward('resume', '--chain-id=main-1', '--floor=220')).toMatchObject([{ code: 0 }]);
+    await day.expectFloor({ old: 220, next: 221 });
   }, 300_000);
 
   it("the manual's steps bring that chain back from its key file", async () => {
