@@ -26,8 +26,7 @@ const START_RELAY = "Start the relay on the node's machine, or read its log";
 const NEXT_STEPS: Readonly<Record<string, string>> = {
   'no-node': START_NODE,
   'no-quorum': 'Start the cosigners that are away. If all are here, run quorumsign doctor on each',
-  'not-asked':
-    "Read the node's log. If the chain waits for a vote that was refused, restart the node: it never asks again",
+  'not-asked': "Read the node's log. If the chain waits for a vote that the node did not get, restart the node",
   refused: 'Read the reason for the refusal, and the log of that node',
 };
 
