@@ -279,6 +279,14 @@ tests:
               summary: "The leader changes again and again. Look at the network between the cosigners: quorumsign doctor"
               runbook: docs/operation/runbook.md#leaderchanges
 
+  - name: two elections just after the first scrape do not count as six
+    interval: 15s
+    input_series:
+      - { series: 'quorumsign_leader_changes_total{job="q", instance="alpha"}', values: '_x4 2 4x8' }
+    alert_rule_test:
+      - { eval_time: 80s, alertname: QuorumsignLeaderChanges }
+      - { eval_time: 85s, alertname: QuorumsignLeaderChanges }
+
   - name: backups that are missing, late, or were never set up
     interval: 1m
     input_series:

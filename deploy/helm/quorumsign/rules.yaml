@@ -333,7 +333,12 @@ groups:
           summary: "Signatures for {{ $labels.chain }} are slow: quorumsign doctor"
           runbook: docs/operation/runbook.md#slow
       - alert: QuorumsignLeaderChanges
-        expr: max by (namespace, job) (increase(quorumsign_leader_changes_total{}[15m])) > 5
+        # `increase` extrapolates a young series, up to three times. The counter itself must have moved that far.
+        expr: |
+          max by (namespace, job) (
+            increase(quorumsign_leader_changes_total{}[15m])
+            and max_over_time(quorumsign_leader_changes_total{}[15m]) - min_over_time(quorumsign_leader_changes_total{}[15m]) > 5
+          ) > 5
         labels: { severity: warning }
         annotations:
           summary: "The leader changes again and again. Look at the network between the cosigners: quorumsign doctor"
