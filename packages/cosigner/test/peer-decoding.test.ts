@@ -20,6 +20,15 @@ function emptyItems(field: number, count: number): Uint8Array {
   return new Uint8Array(Buffer.alloc(count * item.length, item));
 }
 
+it('a short frame does not keep the memory that it shares with other buffers', () => {
+  const frame = nested([13], new Uint8Array(8).fill(7));
+  const pool = Buffer.alloc(65_536);
+  pool.set(frame, 100);
+  const { epoch } = decodeFrame(pool.subarray(100, 100 + frame.length));
+  expect([...epoch]).toEqual(Array(8).fill(7));
+  expect(epoch.buffer.byteLength).toBe(frame.length);
+});
+
 describe('a frame of a lying peer', () => {
   it.each([60_000, 140_000])('with %i empty items in any field ends no cosigner', async (count) => {
     const cluster = await CoreCluster.create({ seed: 1, members: 4, threshold: 3 });

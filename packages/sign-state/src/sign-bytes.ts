@@ -158,7 +158,9 @@ export function encodeExtensionSignBytes(extension: CanonicalExtension): Uint8Ar
  */
 export function parseSignBytes(bytes: Uint8Array): ParsedSignBytes {
   if (bytes.length > SIGN_BYTES_MAX) throw tooLarge(bytes.length, SIGN_BYTES_MAX);
-  const fields = ProtoReader.delimited(bytes).fields();
+  // `slice` of a Buffer would be no copy.
+  const own = new Uint8Array(bytes);
+  const fields = ProtoReader.delimited(own).fields();
   const type = fields.varint(1);
   const proposal = type === TYPE_PROPOSAL;
   if (!proposal && type !== TYPE_PREVOTE && type !== TYPE_PRECOMMIT) {
@@ -174,7 +176,7 @@ export function parseSignBytes(bytes: Uint8Array): ParsedSignBytes {
     blockId: blockId === undefined ? undefined : parseBlockId(blockId),
     timestamp: parseTimestamp(fields.message(5 + at)),
     chainId: fields.string(6 + at),
-    bytes: bytes.slice(),
+    bytes: own,
   };
   assertCanonical(bytes, encodeParsed(parsed, parsed.timestamp));
   return parsed;

@@ -241,3 +241,14 @@ describe('sign bytes', () => {
 });
 
 type Arbitrated<A> = A extends fc.Arbitrary<infer T> ? T : never;
+
+it('a parsed vote stays as it is when the Buffer that it came in is used again', () => {
+  fc.assert(
+    fc.property(voteArbitrary, (vote) => {
+      const buffer = Buffer.from(encodeVoteSignBytes(vote));
+      const parsed = parseSignBytes(buffer);
+      buffer.fill(0);
+      expect(parsed).toEqual(parseSignBytes(encodeVoteSignBytes(vote)));
+    }),
+  );
+});

@@ -38,8 +38,13 @@ export function decodeFromPeer<T>(
   return readFromPeer(
     'FRAME_MALFORMED',
     (error): error is Error => error instanceof Error,
-    () => message.decode(bytes.length <= SHARED_BYTES_MAX ? bytes : new BoundedReader(bytes, numbersMax)),
+    () => message.decode(bytes.length <= SHARED_BYTES_MAX ? unpooled(bytes) : new BoundedReader(bytes, numbersMax)),
   );
+}
+
+/** Node cuts short buffers from a pool of up to 64 KiB. One entry of the log would keep all of it. */
+function unpooled(bytes: Uint8Array): Uint8Array {
+  return bytes.buffer.byteLength <= SHARED_BYTES_MAX ? bytes : new Uint8Array(bytes);
 }
 
 /**
