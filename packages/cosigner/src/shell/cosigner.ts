@@ -123,6 +123,7 @@ class CosignerShell implements Cosigner {
       logger: deps.logger,
       kept: (epochName) => this.#core.input((core) => core.shareSetKept(epochName)),
       current: () => this.#core.status(),
+      isSigning: () => !this.#stopped && this.#requests.size > 0,
     });
     this.#core = new CoreHost(config, {
       frost,
@@ -147,7 +148,7 @@ class CosignerShell implements Cosigner {
       ask: (peer, question, msMax) => this.#peers.transport.ask(peer, question, msMax),
       add: (chain) => {
         this.#chains.set({ ...chain, neverSigned: true });
-        this.#chains.meetNodes().catch((error: unknown) => this.#fail(error));
+        this.#chains.connectNodes().catch((error: unknown) => this.#fail(error));
       },
     });
     this.rotations = createRotations(this.#core, this.#keys, createVerifier());
@@ -209,7 +210,7 @@ class CosignerShell implements Cosigner {
     this.#core.startTicks();
     this.#refresh.start(this.#config.refreshMs);
     await this.#beforeNodes?.();
-    await this.#chains.meetFirstNodes();
+    await this.#chains.connectNodesAtStart();
     this.#startedMs = performance.now();
     if (this.#admittedBy !== undefined) this.#joinBy(this.#admittedBy);
   }
@@ -399,7 +400,7 @@ class CosignerShell implements Cosigner {
 
   #epochChanged({ what, epoch }: Extract<CoreEvent, { kind: 'epoch' }>): void {
     // A new member has a key only from now on.
-    if (what === 'begun') this.#chains.meetNodes().catch((error: unknown) => this.#fail(error));
+    if (what === 'begun') this.#chains.connectNodes().catch((error: unknown) => this.#fail(error));
     if (what !== 'left') return;
     const out = `REMOVED: this home of ${this.#config.cosigner} is out since epoch ${epoch} has ended`;
     this.#shares

@@ -23,7 +23,7 @@ export class ServedChains {
   readonly #deps: ServedChainsDeps;
   #config: CosignerConfig;
   /** Chains whose nodes wait until an operator has confirmed the key. */
-  #unmet: readonly string[] = [];
+  #withWrongKey: readonly string[] = [];
 
   constructor(config: CosignerConfig, deps: ServedChainsDeps) {
     this.#config = config;
@@ -36,7 +36,7 @@ export class ServedChains {
 
   /** Gives the core the floors. Call it before any peer or node connects. */
   start(): void {
-    this.#tellListed();
+    this.#listChainsInCore();
     for (const chain of this.#config.chains) {
       try {
         this.#begin(chain);
@@ -46,16 +46,16 @@ export class ServedChains {
     }
   }
 
-  /** As {@link meetNodes}, but a chain whose server cannot listen is left out. */
-  async meetFirstNodes(): Promise<void> {
+  /** As {@link connectNodes}, but a chain whose server cannot listen is left out. */
+  async connectNodesAtStart(): Promise<void> {
     const blamed: string[] = [];
     try {
-      await this.meetNodes((chainId) => blamed.push(chainId));
+      await this.connectNodes((chainId) => blamed.push(chainId));
     } catch (error) {
       const [chainId] = blamed;
       if (chainId === undefined) throw error;
       this.#leaveOut(chainId, error);
-      await this.meetFirstNodes();
+      await this.connectNodesAtStart();
     }
   }
 
@@ -63,17 +63,17 @@ export class ServedChains {
    * Connects only the nodes of chains that have a key. Other nodes would wait for this cosigner in
    * vain. With the share of another key, a node would be told that key, and would not vote.
    */
-  meetNodes(blame?: Blame): Promise<string[]> {
+  connectNodes(blame?: Blame): Promise<string[]> {
     const wrong = this.#deps.core
       .status()
       .chains.flatMap(({ chainId, pause }) => (pause?.cause === 'wrong-key' ? chainId : []));
-    this.#unmet = wrong;
+    this.#withWrongKey = wrong;
     const keyed = this.#config.chains.filter(({ chainId }) => this.#hasKey(chainId) && !wrong.includes(chainId));
     return this.#deps.nodes().set(keyed, blame);
   }
 
   async resumed(chainId: string): Promise<void> {
-    if (this.#unmet.includes(chainId)) await this.meetNodes();
+    if (this.#withWrongKey.includes(chainId)) await this.connectNodes();
   }
 
   /** See `Cosigner.reload`. */
@@ -86,7 +86,7 @@ export class ServedChains {
       // New chains go to the core first, because their nodes may send requests as soon as they connect.
       for (const chain of fresh) this.#add(chain, blame);
       this.#config = config;
-      changes.push(...(await this.meetNodes(blame)));
+      changes.push(...(await this.connectNodes(blame)));
     } catch (error) {
       this.#config = before;
       for (const chainId of goneChains(config, before)) this.#remove(chainId);
@@ -95,7 +95,7 @@ export class ServedChains {
     // Their nodes have gone first. A node takes a denial as final, and would not ask another cosigner.
     for (const chainId of goneChains(before, config)) this.#remove(chainId);
     for (const chain of config.chains) if (!fresh.some(({ chainId }) => chainId === chain.chainId)) this.set(chain);
-    this.#tellListed();
+    this.#listChainsInCore();
     return changes;
   }
 
@@ -155,7 +155,7 @@ export class ServedChains {
     this.#deps.logger.warn({ chainId, reason }, 'a message that others remember does not count');
   }
 
-  #tellListed(): void {
+  #listChainsInCore(): void {
     const { chains, unserved = [] } = this.#config;
     this.#deps.core.input((core) => core.setListed([...chains.map(({ chainId }) => chainId), ...unserved]));
   }

@@ -167,6 +167,19 @@ describe('the largest cluster', () => {
     expect(read.lives?.chains.flatMap((each) => each.marks)).toHaveLength(KEYS_MAX * (near.length + 1));
   });
 
+  it.each([
+    [32, [3n, 4n, 5n, 6n]],
+    [200, [6n]],
+    [KEYS_MAX, [6n]],
+  ])('closes %i chains with only their latest signatures', (keys, heights) => {
+    const results = times(6, (at) => resultOf(signBytesOf(idOf(0), BigInt(at + 1))));
+    const position = positionOf(1, 1, 0, 9);
+    const member = { identifier: 60_000, position, peerStores: new Map(), marks: [], results, share: shares[0] };
+    const { content } = makeClosing(nameChange(largest(keys), hashes.sha256), member, { frost, ...hashes });
+    const [first] = decodeFromPeer(ClosingContent, content).chains;
+    expect(first?.results.map(({ signBytes }) => parseSignBytes(signBytes).height)).toEqual(heights);
+  });
+
   it('keeps its changes in one record of the store, and the names of its former members', () => {
     const first = { ...change, fromMembers: [{ ...memberOf(0), name: 'first' }] };
     const starts = [startOf(first), ...times(16, () => start)];

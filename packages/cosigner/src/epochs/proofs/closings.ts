@@ -30,6 +30,11 @@ import { oldMember } from './agreements.js';
 
 /** Signatures that a closing has for each chain. They serve nodes that ask again. */
 const RESULTS_MAX = 4;
+/**
+ * All votes wait while the closings are passed on and read, so many chains get fewer, down to one each.
+ * A member that stays has the earlier ones in its own log.
+ */
+const RESULTS_OF_ALL = 256;
 
 /** The facts that a member states when it closes the old epoch. */
 export interface ClosingMember {
@@ -73,7 +78,7 @@ export function makeClosing({ change, idBytes }: NamedChange, member: ClosingMem
   );
   const results = resultsByChain(member.results);
   const bytesMax = closingBytesMax(change);
-  let count = RESULTS_MAX;
+  let count = Math.min(RESULTS_MAX, Math.max(1, Math.floor(RESULTS_OF_ALL / change.chains.length)));
   let content = contentOf(change, member, others, results, count);
   // Marks keep the validator safe, and signatures only save a node's vote. So these give way first.
   while (content.length > closingBytesUsual(change) && count > 0)
