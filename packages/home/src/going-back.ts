@@ -6,7 +6,7 @@
  */
 
 import { stat } from 'node:fs/promises';
-import { foldRecords, type RestoredStore } from '@quorumsign/cosigner';
+import { foldRecords } from '@quorumsign/cosigner';
 import { readStore } from '@quorumsign/store';
 import type { Config } from './config/schema.js';
 import { homePaths } from './home-paths.js';
@@ -67,9 +67,4 @@ export async function firstReleaseNotes(home: string): Promise<string[]> {
   return [
     'This home was last used by the first release (commit 3d3ecd5). That program cannot start on it again once this one has run',
   ];
-}
-
-/** What a `state reset` means for a downgrade. Nothing, while release 0.3.0 reads its record. */
-export function resetNotes(_store: Pick<RestoredStore, 'lives'>): string[] {
-  return [];
 }

@@ -14,7 +14,6 @@ import { assertNotRootIn } from '../checks/assert-not-root.js';
 import type { Config } from '../config/schema.js';
 import type { ConfiguredHome, HomeContext } from '../context.js';
 import { usageError } from '../errors.js';
-import { resetNotes } from '../going-back.js';
 import { editHomeStore } from '../store/offline-store.js';
 
 export interface ResetTarget extends ConfiguredHome {
@@ -26,7 +25,7 @@ export interface ResetRequest extends ResetTarget {
   readonly claim: Pick<ResetClaim, 'floor' | 'life' | 'forgets' | 'accepts'>;
   /** Plans again with what the chain shows. @returns a verdict against the reset, if there is one */
   refute(plan: (shown: ResetEvidence) => ResetVerdict): Promise<ResetVerdict | undefined>;
-  /** Rejects if the operator does not agree. Nothing is written before. */
+  /** Rejects if the operator does not agree. Nothing is written before. This release has no notes. */
   approve(plan: ResetPlan, notes: readonly string[]): Promise<void>;
 }
 
@@ -53,7 +52,7 @@ export async function resetState(context: Pick<HomeContext, 'now'>, request: Res
       const against = await request.refute((shown) => planReset(known, claim, shown));
       if (against?.kind === 'refused') return against;
     }
-    await request.approve(verdict, resetNotes(known));
+    await request.approve(verdict, []);
     await append(verdict.records);
     return verdict;
   });
