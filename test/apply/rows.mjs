@@ -234,6 +234,12 @@ const STORIES = {
   ],
 };
 
+/** Of the stories and their rows. */
+export const TITLES = [
+  MOVE.what,
+  ...Object.entries(STORIES).flatMap(([story, rows]) => [story, ...rows.map(({ what }) => what)]),
+];
+
 /** @returns by story, the rows after the move that have one of these texts, or whose story has that name */
 export function chooseRows(texts = ['whole life', 'everyday']) {
   const chosen = Object.entries(STORIES)

@@ -1,5 +1,5 @@
 // Measures what a validator gets: CometBFT's own client asks clusters of real processes for votes,
-// and beside them the yardstick, Horcrux and a one-key signer. `--only NAME`, also several times: see MEASUREMENTS.
+// and beside them the yardstick, Horcrux and a one-key signer.
 // `--quick` only shows that it runs. `--report`: also writes docs/reports/speed.md. Results are in
 // bench-results/bench.json.
 // Goals depend on the machine, so they are printed, not checked. The exit code is 1 at a wrong
@@ -7,10 +7,10 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { isolated, noIsolation } from '../interop/isolated.mjs';
 import { install } from '../support/chain/nodes.mjs';
 import { root } from '../support/cluster.mjs';
+import { fail, pass, refuse, skip, suite } from '../support/suite.mjs';
 import { withNodesProgram } from './nodes.mjs';
 import { installReference } from './other-signers.mjs';
 import { writeReport } from './report.mjs';
@@ -36,35 +36,25 @@ const MEASUREMENTS = {
   counts: { file: 'counts', run: 'counts' },
 };
 
-const { values } = parseArgs({
-  options: {
-    quick: { type: 'boolean', default: false },
-    report: { type: 'boolean', default: false },
-    only: { type: 'string', multiple: true },
-  },
-});
-const names = values.only ?? Object.keys(MEASUREMENTS);
-if (!names.every((name) => Object.hasOwn(MEASUREMENTS, name)))
-  throw new Error(`expected one of ${Object.keys(MEASUREMENTS).join(', ')} after --only`);
-if (values.report && values.only !== undefined) throw new Error('--report needs all rows: leave out --only');
+const { flags, chosen: names } = suite({ parts: Object.keys(MEASUREMENTS), flags: { quick: false, report: false } });
+if (flags.report && flags.only.length > 0) refuse('--report needs all rows: leave out --only.');
 
 await withNodesProgram('the benchmark', async (program) => {
   const horcrux = names.some((name) => MEASUREMENTS[name].hasHorcrux) ? findHorcrux() : undefined;
   const rows = [];
-  for (const name of names) rows.push(...(await measure(name, { program, horcrux, quick: values.quick })));
+  for (const name of names) rows.push(...(await measure(name, { program, horcrux, quick: flags.quick })));
   const table = markdown([['', 'Quorumsign', 'bare', 'one key', 'Horcrux', 'goal', ''], ...rows.map(cellsOf)]);
   console.log(`\n${table}`);
   mkdirSync(join(root, 'bench-results'), { recursive: true });
   writeFileSync(join(root, 'bench-results', 'bench.json'), `${JSON.stringify(rows, undefined, 2)}\n`);
-  if (values.report && !process.exitCode)
-    writeReport(rows, `npm run bench -- ${values.quick ? '--quick ' : ''}--report`);
+  if (flags.report && !process.exitCode) writeReport(rows, `npm run bench -- ${flags.quick ? '--quick ' : ''}--report`);
 });
 
 function findHorcrux() {
   const lacking = noIsolation();
   const { program, reason } =
     lacking === undefined ? install('Horcrux 3.3.2') : { program: undefined, reason: lacking };
-  if (program === undefined) console.log(`!! SKIPPED Horcrux: ${reason}`);
+  if (program === undefined) skip('Horcrux', reason);
   return program;
 }
 
@@ -77,12 +67,11 @@ async function measure(name, options) {
     prepare?.();
     const isIsolated = hasHorcrux && options.horcrux !== undefined;
     const rows = await (isIsolated ? isolated(module, run, options) : (await import(module))[run](options));
-    console.log(`${name}, in ${((performance.now() - startMs) / 1000).toFixed(0)} s`);
+    pass(`${name}, in ${((performance.now() - startMs) / 1000).toFixed(0)} s`);
     for (const row of rows) console.log(`  ${cellsOf(row).filter(Boolean).join(' | ')}`);
-    return rows;
+    return rows.map((row) => ({ ...row, measurement: name }));
   } catch (error) {
-    console.log(`!! FAILED ${name}:`, error);
-    process.exitCode = 1;
+    fail(name, error);
     return [];
   }
 }

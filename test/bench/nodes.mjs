@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { percentile } from '../support/checker.mjs';
+import { skip } from '../support/suite.mjs';
 
 export const EXTENSION_BYTES = 256;
 
@@ -44,8 +45,7 @@ export async function withNodesProgram(what, work) {
   try {
     const made = spawnSync('go', ['build', '-mod=readonly', '-o', program, './fleet'], { cwd, encoding: 'utf8' });
     if (made.status === 0) await work(program);
-    else if (/** @type {NodeJS.ErrnoException} */ (made.error)?.code === 'ENOENT')
-      console.log(`!! SKIPPED ${what}: no go on this machine`);
+    else if (/** @type {NodeJS.ErrnoException} */ (made.error)?.code === 'ENOENT') skip(what, 'no go on this machine');
     else throw new Error(`go could not build ${cwd}: ${made.error?.message ?? made.stderr}`);
   } finally {
     rmSync(directory, { recursive: true, force: true });

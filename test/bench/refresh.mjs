@@ -6,32 +6,23 @@
 // two signatures of a chain during one change are printed, not checked, because they depend on the
 // machine.
 
-import { parseArgs } from 'node:util';
 import { Cluster, sleep } from '../support/cluster.mjs';
 import { Load } from '../support/load.mjs';
 import { refreshShares } from '../support/members.mjs';
+import { checkNone, refuse, suite } from '../support/suite.mjs';
 
 const CHAINS = ['one', 'two', 'three', 'four', 'five'];
 
-const { values } = parseArgs({
-  options: {
-    changes: { type: 'string' },
-    minutes: { type: 'string' },
-    every: { type: 'string', default: '0' },
-    pace: { type: 'string', default: '50' },
-    'pace-between': { type: 'string' },
-  },
+const { flags } = suite({
+  parts: ['refreshes under load'],
+  flags: { changes: undefined, minutes: undefined, every: 0, pace: 50, 'pace-between': undefined },
 });
-const everyMs = Number(values.every) * 1000;
-const paceMs = Number(values.pace);
-const paceBetweenMs = Number(values['pace-between'] ?? paceMs);
-const endMs =
-  values.minutes === undefined ? Number.POSITIVE_INFINITY : performance.now() + Number(values.minutes) * 60_000;
-const changesMax = Number(values.changes ?? (values.minutes === undefined ? 20 : Number.POSITIVE_INFINITY));
-if (!(endMs > performance.now() && changesMax > 0))
-  throw new Error('expected a number above 0 after --changes or --minutes');
+const [everyMs, paceMs, paceBetweenMs] = [flags.every * 1000, flags.pace, Number(flags['pace-between'] ?? flags.pace)];
+const endMs = performance.now() + Number(flags.minutes ?? Number.POSITIVE_INFINITY) * 60_000;
+const changesMax = Number(flags.changes ?? (flags.minutes === undefined ? 20 : Number.POSITIVE_INFINITY));
+if (!(endMs > performance.now() && changesMax > 0)) refuse('expected a number above 0 after --changes or --minutes');
 if (!(everyMs >= 0 && paceMs >= 0 && paceBetweenMs >= 0))
-  throw new Error('expected a number after --every, --pace and --pace-between');
+  refuse('expected a number after --every, --pace and --pace-between');
 
 const load = new Load(CHAINS, { paceMs, paceBetweenMs });
 const [[chainId, nodes], ...others] = await load.listen();
@@ -50,6 +41,4 @@ try {
   await load.stop();
   await cluster.stop();
 }
-const problems = load.report();
-for (const problem of problems) console.log(`!! ${problem}`);
-process.exitCode = problems.length === 0 ? 0 : 1;
+checkNone('no vote was missed, refused or doubled', load.report());

@@ -15,8 +15,8 @@ const COMMAND_MIB = 360;
 export function writeReport(rows, command) {
   const sizes = rows.flatMap(({ size }) => size ?? []);
   const counts = rows.filter(({ isCount }) => isCount);
-  const relayed = rows.filter(({ what }) => what.startsWith('a relay'));
-  const timed = rows.filter((row) => row.size === undefined && !row.isCount && !relayed.includes(row));
+  const [relayed, starts] = ['relay', 'starts'].map((name) => rows.filter(({ measurement }) => measurement === name));
+  const timed = rows.filter((row) => row.size === undefined && ![...counts, ...relayed, ...starts].includes(row));
   const hasPeer = ({ bare, oneKey, horcrux }) => (bare ?? oneKey ?? horcrux) !== undefined;
   const table = (heads, some) =>
     markdown([
@@ -32,8 +32,8 @@ export function writeReport(rows, command) {
 ${markdown([['chains', 'block, s', 'CPUs used', 'MiB used', 'missed votes', 'give it'], ...sizes.map(sizeCells)])}
 
 These are the figures of the busiest cosigner of a 2-of-3 cluster in its first minute. Any cosigner can
-become the leader, so give all the same. Memory rises until each chain has had 128 blocks, and Node 24
-lets garbage pile up, so expect up to 100 MiB more than in the first minute. The last column
+become the leader, so give all the same. Memory rises until each chain has had 128 blocks, and under Node 24
+a busy cosigner lets garbage pile up, so expect up to 100 MiB more than in the first minute. The last column
 leaves room for a command beside the cosigner, and for the 256 MiB that decrypting with a passphrase takes.
 One thread signs, so more than two CPUs do not help. A warning comes before that thread is full, and
 [priorities](../operation/many-chains.md#let-the-testnets-wait-first) say which chains then wait.
@@ -46,6 +46,10 @@ ${table(['Quorumsign', 'bare', 'one key', 'Horcrux'], timed.filter(hasPeer))}
   connection, one round trip, FROST and two synced writes. It has two processes, and all nodes are at the first.
 - **One key** is CometBFT's \`priv_val_server\`. For 32 chains, its code runs for all of them in one process.
 - **Horcrux** is 3.3.2, also 2-of-3. It does not sync its sign state before it answers.
+
+## Commands and starts
+
+${table(['Quorumsign'], starts)}
 
 ## Overload, distance and changes
 
@@ -80,6 +84,7 @@ over the cosigners. A vote is missed if it fails, or is not back before the next
 all cosigners together. Key shares are not encrypted.
 
 - With **32 chains**, the signers vote for 100 s, and are then measured in turns. Horcrux runs afterwards.
+- A **command** and a **start** are medians of seven turns. The older release runs in the same turns.
 - With **one chain**, the node is at our leader, and at the first cosigner of Horcrux. Every 25 ms it asks
   for prevotes only, and the signers take turns of up to 2 s.
 - The **capacity** is the highest load at which at most one vote in a hundred is missed, in steps of 5 s.

@@ -142,7 +142,7 @@ export function temporaryDirectory(name) {
 export async function checkProgram(what, [program, ...args], options = {}) {
   const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'inherit'], ...options });
   const exited = once(child, 'exit');
-  onEnd(() => child.pid !== undefined && child.kill() && exited);
+  onEnd(() => child.pid !== undefined && child.kill(options.killSignal) && exited);
   let hasSkipped = false;
   const lines = createInterface({ input: child.stdout }).on('line', (line) => {
     hasSkipped ||= line.startsWith(SKIPPED);

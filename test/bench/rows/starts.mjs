@@ -2,11 +2,13 @@
 
 import { spawnSync } from 'node:child_process';
 import { percentile } from '../../support/checker.mjs';
-import { Cluster, program as ourProgram } from '../../support/cluster.mjs';
+import { Cluster, program as ourProgram, sleep } from '../../support/cluster.mjs';
 import { buildRelease, RELEASES } from '../../support/releases.mjs';
+import { skip } from '../../support/suite.mjs';
 import { blockOf, testNode } from '../../support/validator.mjs';
 import { votesOf } from '../nodes.mjs';
 import { withRig } from '../rig.mjs';
+import { cpuMs } from '../usage.mjs';
 import { BLOCK_MS, fixed } from './cells.mjs';
 
 const RELEASE = RELEASES.at(-1);
@@ -17,7 +19,7 @@ export async function starts({ program, quick }) {
   const rows = await withRig(program, (rig) => commands(rig, rounds));
   const { program: released, reason } = buildRelease(RELEASE);
   if (released === undefined) {
-    console.log(`!! SKIPPED the rows beside ${RELEASE}: ${reason}`);
+    skip(`the rows beside ${RELEASE}`, reason);
     return rows;
   }
   const half = (what, [ours, theirs]) => ({
@@ -27,13 +29,12 @@ export async function starts({ program, quick }) {
     isMet: ours <= theirs / 2,
   });
   const programs = [ourProgram, released];
+  const { voting, idle } = await withRig(program, (rig) => firstCpu(rig, programs, quick ? 3 : 30));
   return [
     ...rows,
     half('from the start of all cosigners to a signature, ms', await medians(programs, rounds, restartMs)),
-    half(
-      'one chain, first half minute: % of a CPU for all three',
-      await withRig(program, (rig) => firstCpu(rig, programs, quick ? 3 : 30)),
-    ),
+    half('one chain, first half minute: % of a CPU for all three', voting),
+    { what: 'the same without a vote, just afterwards', ours: idle.map(fixed).join(', ') },
   ];
 }
 
@@ -103,6 +104,13 @@ async function firstCpu(rig, programs, seconds) {
     loads.push(...votesOf(chains, BLOCK_MS, { phaseMs: (at * BLOCK_MS) / 2 }));
     children.push([...cluster.processes.values()]);
   }
-  const { used } = await rig.run(loads, seconds, children.flat());
-  return children.map(({ length }) => used.splice(0, length).reduce((sum, each) => sum + each) / (10 * seconds));
+  const percentDuring = async (work) => {
+    const [before, startMs] = [children.map(cpuMs), performance.now()];
+    await work();
+    return children.map((each, at) => (100 * (cpuMs(each) - before[at])) / (performance.now() - startMs));
+  };
+  return {
+    voting: await percentDuring(() => rig.run(loads, seconds)),
+    idle: await percentDuring(() => sleep(seconds * 500)),
+  };
 }
