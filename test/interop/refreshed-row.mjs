@@ -1,5 +1,6 @@
 // The shares of a 2-of-3 cluster are refreshed every 20 seconds, with the commands that an operator
-// types. The cluster signs for five chains: two of real nodes, and three of test nodes.
+// types. The cluster signs for two chains of real nodes, and one of test nodes that measures the pause.
+// The ten real nodes share the machine, so more test chains would fill two CPUs in each refresh.
 
 import { sleep } from '../support/cluster.mjs';
 import { Load } from '../support/load.mjs';
@@ -9,7 +10,7 @@ import { onTwoChains } from './two-chains.mjs';
 const EVERY_MS = 20_000;
 
 export async function refreshed({ program, keep, refreshes }) {
-  const load = new Load(['one', 'two', 'three'], { paceMs: 50, paceBetweenMs: 250 });
+  const load = new Load(['one'], { paceMs: 50, paceBetweenMs: 1000 });
   try {
     return await onTwoChains({ program, keep, further: await load.listen() }, async ({ cluster, periods }) => {
       load.vote();

@@ -1,15 +1,19 @@
-// Runs a cluster at five votes a second, by default for half an hour (`--minutes M`). It measures
-// the resident memory of each cosigner, which must stay under a limit and not grow in the second
-// half. Exit code 0 only if no vote was missed, refused or signed twice, and no cosigner was too
-// large or growing.
+// Runs a cluster at five votes a second, by default for half an hour (`--minutes M`). The resident memory
+// of each cosigner must stay under a limit. Neither it nor the live heap may go on growing, and no vote
+// may be missed, refused or signed twice.
 
+import { execFileSync } from 'node:child_process';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { launched } from '../bench/fleet-cluster.mjs';
 import { residentMiB } from '../bench/usage.mjs';
 import { sleep } from '../support/cluster.mjs';
 import { signingCluster } from '../support/fixture.mjs';
 import { check, refuse, suite } from '../support/suite.mjs';
 
 const VOTES_PER_SECOND = 5;
-const RESIDENT_MIB_MAX = 150;
+/** Beyond an empty Node, whose own size depends much on its version. With Node 20 the sum is about 150. */
+const OWN_MIB_MAX = 110;
 /**
  * The mean of the last quarter may be this much above that of the third. The garbage collector
  * alone causes such differences.
@@ -19,7 +23,13 @@ const SAMPLE_MS = 5000;
 
 const { flags } = suite({ parts: ['the memory of a cluster stays bounded'], flags: { minutes: 30 } });
 if (!(flags.minutes > 0)) refuse('--minutes takes a number above 0.');
-const { cluster, validator, contest } = await signingCluster({ chainId: 'soak-1' });
+const { cluster, validator, contest } = await signingCluster({ chainId: 'soak-1', start: false });
+const emptyMiB = Number(execFileSync(process.execPath, ['-p', 'process.memoryUsage.rss()'], { env: {} })) / 2 ** 20;
+const weightFile = join(cluster.directory, 'weight');
+for (const name of cluster.names)
+  cluster.programs.set(name, launched(join(import.meta.dirname, 'weighed-build.mjs'), weightFile));
+await cluster.startAll();
+let liveEarly;
 const samples = new Map(cluster.names.map((name) => [name, []]));
 let told = 0;
 const startMs = performance.now();
@@ -35,8 +45,11 @@ for (let vote = 0; performance.now() < endMs; vote++) {
   for (; told < validator.missed.length; told++)
     console.log(`   missed before ${new Date().toISOString()}: ${validator.missed[told]}`);
   for (const [name, each] of samples) each.push(residentMiB(cluster.processes.get(name)));
+  // A forced collection in the second half would disturb the resident sizes that are compared.
+  if (sampleMs - startMs > (endMs - startMs) / 3) liveEarly ??= await weigh();
 }
 await validator.pending;
+const liveLate = await weigh();
 
 for (const [name, each] of samples) {
   const quarter = (at) =>
@@ -46,8 +59,26 @@ for (const [name, each] of samples) {
   console.log(
     `${name}: resident at most ${most.toFixed(0)} MiB; third quarter ${third.toFixed(1)}, last ${last.toFixed(1)}`,
   );
-  check(`${name} stays under ${RESIDENT_MIB_MAX} MiB`, most < RESIDENT_MIB_MAX);
+  const [early, late] = [liveEarly[name], liveLate[name]];
+  console.log(`${name}: live ${early.toFixed(1)} MiB after a third of the time, ${late.toFixed(1)} at the end`);
+  check(
+    `${name} adds under ${OWN_MIB_MAX} MiB to an empty Node's ${emptyMiB.toFixed(0)}`,
+    most - emptyMiB < OWN_MIB_MAX,
+  );
+  check(`the live heap of ${name} does not grow`, late - early <= GROWTH_MIB_MAX);
   check(`${name} does not grow in the second half`, last - third <= GROWTH_MIB_MAX);
+}
+
+/** @returns {Promise<Record<string, number>>} the live heap of each cosigner with its buffers, MiB */
+async function weigh() {
+  const live = {};
+  for (const [name, child] of cluster.processes) {
+    child.kill('SIGUSR2');
+    await cluster.until(async () => existsSync(weightFile), `the live heap of ${name}`);
+    live[name] = Number(readFileSync(weightFile, 'utf8'));
+    rmSync(weightFile);
+  }
+  return live;
 }
 
 function mean(numbers) {

@@ -168,6 +168,16 @@ export const SUITES = [
   { name: 'moves', shows: 'validators move from a key file, tmkms and Horcrux', long: [3600, 'npm run test:moves'] },
   { name: 'bench', shows: 'the benchmark runs', long: [600, 'npm run bench -- --quick'] },
   {
+    name: 'soak',
+    shows: 'memory stays bounded for half an hour, under the Node that a release ships',
+    long: [2400, 'node test/suites/with-node.mjs pinned npm run test:soak'],
+  },
+  {
+    name: 'refreshes',
+    shows: '[an hour of new key shares](../docs/reports/changes.md) on real chains, under that Node',
+    long: [4500, 'node test/suites/with-node.mjs pinned npm run test:changes -- --only hour'],
+  },
+  {
     name: 'soak-fleet',
     shows: '200 chains with conflicting nodes, a kill and a refresh',
     long: [2400, 'npm run test:soak-fleet -- --minutes 30 --chains 200'],
