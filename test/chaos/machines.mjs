@@ -1,6 +1,6 @@
 // Cosigners on this machine as a target of chaos. Processes, certificates and disks are real.
 
-import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Cluster, freePorts, NODE_FLAGS } from '../support/cluster.mjs';
@@ -161,15 +161,6 @@ export class Machines {
     const clone = `${name}-clone`;
     await this.cluster.kill(clone);
     rmSync(this.cluster.home(clone), { recursive: true });
-  }
-
-  /** Memory in MiB and open files of each cosigner; empty where there is no /proc. */
-  usage() {
-    return [...this.cluster.processes].flatMap(([name, { pid }]) => {
-      if (!existsSync(`/proc/${pid}/status`)) return [];
-      const kib = Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]);
-      return [{ name, mebibytes: Math.round(kib / 1024), files: readdirSync(`/proc/${pid}/fd`).length }];
-    });
   }
 
   /**

@@ -34,7 +34,7 @@ export async function runOnChain(scenarios, { commit, rounds, random, told, isHa
       told(outcomes.at(-1));
     }
     if (net.ended.length > 0) throw new Error(net.ended.join(', '));
-    return { outcomes, heights: witness.heights, laterRounds: witness.laterRounds };
+    return { outcomes };
   });
 }
 

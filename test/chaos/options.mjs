@@ -17,8 +17,8 @@ export const USAGE = `npm run chaos -- [options]
   --minutes N      goes on with random scenarios for so long
   --may-miss       late votes do not fail the run; for a machine with other work
   --bug            cosigners report a mark as written before it is; the judges must see a double sign
-  --report         writes docs/reports/chaos.md, in about an hour and a half
-  --section NAME   with --report: renews only this part; repeat it for more
+  --report         writes docs/reports/chaos.md, in about a quarter of an hour
+  --section NAME   with --report: prints only this part; repeat it for more
 
 The exit code is 0 if no vote was missed, refused or signed twice. It is 2 for a wrong option.`;
 

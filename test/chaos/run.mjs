@@ -39,7 +39,7 @@ export function prepared(scenarios) {
  * @param options `size`: threshold and members; `apartMs`: a round trip between two cosigners;
  *   `bug`: what the test build does all the time; `isHasty`: see `Machines`; the rest: see `runAll`
  * @returns what `runAll` returns; `findings`: what is wrong with the stores, or went wrong outside
- *   the scenarios, in words; `late`: see `Validator`; `usage`, before and after: see `Machines`
+ *   the scenarios, in words; `late`: see `Validator`
  */
 export async function runOnCluster(scenarios, options) {
   const {
@@ -60,18 +60,16 @@ export async function runOnCluster(scenarios, options) {
     await asker.start();
     // Only after the first votes. Stores that forget even those look new, and refuse the next height.
     if (bug !== undefined) for (const name of names) machines.control(name, bug);
-    const before = machines.usage();
     const result = await runAll(scenarios, machines, asker, options);
     // The logs are kept then.
     machines.cluster.hasFailed = !result.outcomes.every(isGood);
-    const usage = { before, after: machines.usage() };
     await asker.stop();
     const { last } = asker.checker;
     const stores = await machines.judgeStores({ ...last, step: STEPS.indexOf(last.step) + 1 });
     const wrongOf = ({ doubled, refused }) => [...doubled, ...refused];
     const told = result.outcomes.flatMap(wrongOf);
     const findings = [...stores, ...wrongOf(asker.problems()).filter((each) => !told.includes(each))];
-    return { ...result, usage, findings, late: asker.validator.late };
+    return { ...result, findings, late: asker.validator.late };
   } catch (error) {
     if (machines !== undefined) machines.cluster.hasFailed = true;
     throw error;
