@@ -13,7 +13,7 @@ import { loadFrost } from '@quorumsign/frost';
 import { createNodeDialer } from '@quorumsign/privval';
 import { silentLogger, systemClock } from '@quorumsign/runtime';
 import { parseSignBytes } from '@quorumsign/sign-state';
-import { collectLessOften } from '../../packages/cli/dist/heap.js';
+import { collectLessOftenWhenBusy } from '../../packages/cli/dist/heap.js';
 import { createVerifier } from '../../packages/cosigner/dist/shell/verifier.js';
 
 const METHOD = '/bare/Stream';
@@ -22,7 +22,7 @@ const [BATCH, POOL] = [8, 256];
 const [BLOCK_BYTES, BLOCKS] = [4096, 1024];
 const COMMITMENT_BYTES = 64;
 
-collectLessOften();
+collectLessOftenWhenBusy();
 const [role, directory, port, ...nodes] = process.argv.slice(2);
 const address = `127.0.0.1:${port}`;
 const [ca, cert, key] = ['ca', 'cert', 'key'].map((name) => fs.readFileSync(join(directory, `${name}.pem`)));
