@@ -84,7 +84,10 @@ async function onCluster(wanted, options) {
     results.flatMap((each) => each[key]),
   );
   const recent = late.filter((behind) => behind <= HEIGHTS_KEPT).length;
-  const notes = recent === 0 ? [] : [` ${recent} old votes of the last ${HEIGHTS_KEPT} heights were refused.`];
+  const notes =
+    recent === 0
+      ? []
+      : [` a sentry that caught up was refused ${recent} of its votes of the last ${HEIGHTS_KEPT} heights.`];
   return {
     outcomes,
     findings,
@@ -96,7 +99,7 @@ async function onCluster(wanted, options) {
 async function byCommand(_scenarios, options) {
   const { output, isFine, reason } = await runCommandOnChain(options);
   if (reason !== undefined) return { reason };
-  const summary = output.replace(/^(round|\S+ striking) .*\n/gm, '').trimEnd();
+  const summary = output.replace(/^(round|\S+Z) .*\n/gm, '').trimEnd();
   return { notes: [`\n\n${summary.replace(/^/gm, '    ')}`], findings: isFine ? [] : ['This run has failed.'] };
 }
 
