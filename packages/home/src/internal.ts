@@ -9,6 +9,7 @@ export {
   answerText,
   draftText,
   HEIGHT_ADVICE,
+  lowHeightTexts,
   planJson,
   termsOf,
   uncheckedText,
