@@ -1,5 +1,4 @@
-// Runs each recipe of docs/operation/secret-stores.md from the page, with the programs in PATH:
-// vault (conda-forge); softhsm2, opensc, swtpm and tpm2-tools (Debian); moto[server] and awscli (PyPI).
+// Runs each recipe of docs/operation/secret-stores.md from the page, with the programs in PATH.
 // Only two paths differ from the page: the home, and the place of the program.
 //
 // alpha has its passphrase in the store, and 2 of 2 sign. So each signature needs alpha's share.
@@ -31,7 +30,7 @@ assert.deepEqual(recipes, Object.keys(STORES), 'every recipe of the page is run'
 for (const [heading, { programs, open }] of Object.entries(STORES))
   await test(heading, async () => {
     const missing = programs.filter((program) => find(program) === undefined);
-    if (missing.length > 0) return skip(heading, `${missing.join(', ')} not found`);
+    if (missing.length > 0) return skip(heading, `${missing.join(', ')} not found: see The longer tests in CONTRIBUTING.md`);
     const folder = temporaryDirectory('secrets');
     // Nothing else is inherited, so no program finds a real store or real credentials.
     const lab = { folder, servers: [], env: { PATH, HOME: folder, AWS_EC2_METADATA_DISABLED: 'true' } };

@@ -139,7 +139,8 @@ export const SUITES = [
   {
     name: 'cluster-file',
     shows: '`cluster apply` with kills, old files and faulty machines',
-    both: [1800, 'npm run test:cluster-file'],
+    // The tests of a file share a cluster, so later failures would only push the cause off the last page.
+    both: [1800, 'npm run test:cluster-file -- --bail 1'],
   },
   {
     name: 'apply',
