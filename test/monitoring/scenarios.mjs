@@ -182,9 +182,12 @@ async function fired(prometheus, what, matchers) {
   return found.map((labels) => `${what} fired ${JSON.stringify(labels)}`);
 }
 
-/** Each cosigner stays away for long enough to miss a scrape. */
+/** Each cosigner stays away for long enough to miss a scrape. The leader is the last, as in `cluster apply`. */
 async function restart({ cluster }) {
-  for (const name of cluster.names) {
+  for (const left = new Set(cluster.names); left.size > 0; ) {
+    const leader = await cluster.untilLeader();
+    const name = [...left].find((each) => each !== leader) ?? leader;
+    left.delete(name);
     const child = cluster.processes.get(name);
     child.kill('SIGTERM');
     await cluster.until(async () => child.ended !== undefined, `${name} to stop`);

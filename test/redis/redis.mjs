@@ -205,6 +205,8 @@ const again = await validator.proposeAt(0, old, blockOf('another'));
 if (again.kind !== 'refused') fail(`height ${old}: expected a refusal of another block, found ${again.kind}`);
 else pass(`all disks were put back, and another block is refused: ${again.description}`);
 await vote(1);
+// A sentry that still waits would ask again in the control below.
+await validator.pending;
 
 await checkReset();
 

@@ -282,6 +282,12 @@ describe('a cluster that runs', () => {
   });
 
   it('two administrators who apply at once never stop two cosigners together', async () => {
+    // A run sees the others only through its cosigner, which keeps what it heard during a restart for a moment.
+    const untilHearsAll = async (name) => {
+      const heard = async () => JSON.parse((await lab.cluster.command(name, 'status', '-o', 'json')).out).others;
+      await expect.poll(heard, PATIENCE).toMatchObject(Array(2).fill({ status: { ready: true } }));
+    };
+    for (const name of ['alpha', 'beta']) await untilHearsAll(name);
     lab.file.settings = { signing: { deadline: '4s' } };
     lab.told = '';
     const stops = () => lab.calls.filter(({ what }) => what === 'activate');
@@ -304,9 +310,7 @@ describe('a cluster that runs', () => {
     const [alpha, beta] = await Promise.all([lab.apply({ only: ['alpha'] }), second]);
     expect(stops().map(({ machine }) => machine)).toEqual(['alpha']);
     expect([alpha, beta]).toMatchObject([DONE, { later: [expect.stringContaining('cannot sign without it')] }]);
-    // This run sees alpha only through beta, which keeps what it heard during the restart for a moment.
-    const heardByBeta = async () => JSON.parse((await lab.cluster.command('beta', 'status', '-o', 'json')).out).others;
-    await expect.poll(heardByBeta, { timeout: 30_000 }).toMatchObject(Array(2).fill({ status: { ready: true } }));
+    await untilHearsAll('beta');
     expect(await lab.apply({ only: ['beta'] })).toMatchObject(DONE);
     // A run with every lease needs no turn.
     expect(await lab.apply()).toMatchObject(DONE);

@@ -3,8 +3,8 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { ALL } from '../../cli/test/running-cluster.js';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import { ALL, PATIENCE } from '../../cli/test/running-cluster.js';
 import { changes, GONE, type Lab } from './lab.js';
 import { type WorstDay, worstDay } from './worst-day.js';
 
@@ -147,6 +147,12 @@ describe('recover --file', () => {
     expect(kept).toHaveLength(2);
     mkdirSync(safe);
     for (const path of kept) renameSync(join(shares, path), join(safe, basename(path)));
+    // The cosigners may now begin by themselves the refresh that the recovery owes.
+    const isOwed = () => ALL.some((name) => lab.cluster.cosigner(name)?.epochStatus().pooledRecovery);
+    await vi.waitFor(async () => {
+      if (isOwed()) await lab.forward('keys refresh');
+      expect(isOwed()).toBe(false);
+    }, PATIENCE);
     Object.assign(lab.file, { remove: undefined, chains: [...lab.file.chains, ...young] });
     await lab.apply();
     expect(await lab.forward('keys refresh')).toMatchObject([{ code: 0 }]);

@@ -106,15 +106,22 @@ export async function onNet(options, use) {
  * @returns ms from the kill until another leader has signed something new
  */
 async function killLeader(cluster, net, step) {
-  const leader = await cluster.untilLeader();
+  let leader;
   let before;
-  await cluster.until(() => eachServed(cluster, leader), 'each sentry to be served, and not all by the leader');
   await cluster.until(
     async () => {
-      before = (await cluster.status(leader))?.chains[0];
-      return before?.step === step;
+      // A leader without a sentry hands over by itself.
+      if (leader === undefined) {
+        const found = await cluster.untilLeader();
+        if (!(await eachServed(cluster, found))) return false;
+        leader = found;
+      }
+      const status = await cluster.status(leader);
+      if (status?.role !== 'leader') leader = undefined;
+      before = status?.chains[0];
+      return leader !== undefined && before?.step === step;
     },
-    `a ${step}`,
+    `a ${step}, while each sentry is served, and not all by the leader`,
     POLL_MS,
   );
   await cluster.kill(leader);

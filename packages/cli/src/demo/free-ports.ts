@@ -5,9 +5,9 @@ import { createServer, type Server } from 'node:net';
 
 /**
  * Below the ports that Linux (32768 and up) and other systems give to outgoing connections. So
- * nothing takes a free port before its user starts.
+ * nothing takes a free port before its user starts. Above those that Kubernetes binds.
  */
-const PORT_MIN = 10_240;
+const PORT_MIN = 10_300;
 const PORT_MAX = 32_767;
 /**
  * Where the next search begins. Each process begins at another port, and uses no port twice until
