@@ -30,7 +30,8 @@ assert.deepEqual(recipes, Object.keys(STORES), 'every recipe of the page is run'
 for (const [heading, { programs, open }] of Object.entries(STORES))
   await test(heading, async () => {
     const missing = programs.filter((program) => find(program) === undefined);
-    if (missing.length > 0) return skip(heading, `${missing.join(', ')} not found: see The longer tests in CONTRIBUTING.md`);
+    if (missing.length > 0)
+      return skip(heading, `${missing.join(', ')} not found: see The longer tests in CONTRIBUTING.md`);
     const folder = temporaryDirectory('secrets');
     // Nothing else is inherited, so no program finds a real store or real credentials.
     const lab = { folder, servers: [], env: { PATH, HOME: folder, AWS_EC2_METADATA_DISABLED: 'true' } };
