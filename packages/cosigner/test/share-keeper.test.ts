@@ -30,44 +30,10 @@ it('new shares count as kept only when their write has ended', async () => {
 
 it('new shares do not count as kept on a full disk, and are written again', async () => {
   const { writes, kept } = writing();
-  await vi.advanceTimersByTimeAsync(0);
   writes[0]?.reject(new Error('ENOSPC'));
   await vi.advanceTimersByTimeAsync(LONG_MS);
   expect(kept).not.toHaveBeenCalled();
   writes[1]?.resolve();
   await vi.advanceTimersByTimeAsync(0);
   expect(kept.mock.calls).toEqual([['next']]);
-});
-
-/** A keeper that was asked to destroy old shares a second ago, while votes wait. */
-async function behindVotes() {
-  const done: string[] = [];
-  const doing = (what: string) => async () => void done.push(what);
-  const files = { write: doing('write'), remove: doing('remove'), hold: doing('hold'), use: doing('use') };
-  const votes = { wait: true };
-  const keeper = new ShareKeeper({ files, logger: silentLogger, kept: () => {}, isSigning: () => votes.wait });
-  keeper.remove({ number: 1, name: '' }, ['chain']);
-  await vi.advanceTimersByTimeAsync(1000);
-  expect(done).toEqual([]);
-  return { keeper, votes, done };
-}
-
-it('old shares are destroyed when the waiting votes are signed', async () => {
-  const { votes, done } = await behindVotes();
-  votes.wait = false;
-  await vi.advanceTimersByTimeAsync(100);
-  expect(done).toEqual(['remove']);
-});
-
-it('a node that never stops asking does not keep old shares on the disk', async () => {
-  const { done } = await behindVotes();
-  await vi.advanceTimersByTimeAsync(4100);
-  expect(done).toEqual(['remove']);
-});
-
-it('new shares do not overtake a removal, which could destroy them', async () => {
-  const { keeper, done } = await behindVotes();
-  keeper.write(SHARE_SET, EpochChange.decode(new Uint8Array()));
-  await vi.advanceTimersByTimeAsync(LONG_MS);
-  expect(done).toEqual(['remove', 'write']);
 });

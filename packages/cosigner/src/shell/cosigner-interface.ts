@@ -67,6 +67,8 @@ export interface Cosigner {
    * @throws Error with the chains and the remedy if it would not
    */
   assertNoKeyAside?(): Promise<void>;
+  /** Resolves when each removal of old shares that is due has ended. */
+  sharesRemoved?(): Promise<void>;
   /**
    * An operator authorises a change of epoch on this cosigner.
    *

@@ -123,7 +123,6 @@ class CosignerShell implements Cosigner {
       logger: deps.logger,
       kept: (epochName) => this.#core.input((core) => core.shareSetKept(epochName)),
       current: () => this.#core.status(),
-      isSigning: () => !this.#stopped && this.#requests.size > 0,
     });
     this.#core = new CoreHost(config, {
       frost,
@@ -341,6 +340,10 @@ class CosignerShell implements Cosigner {
 
   assertNoKeyAside(): Promise<void> {
     return this.#shares.assertNoKeyAside();
+  }
+
+  sharesRemoved(): Promise<void> {
+    return this.#shares.removed();
   }
 
   async authoriseChange(change: EpochChange): Promise<void> {

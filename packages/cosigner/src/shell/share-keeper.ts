@@ -13,9 +13,6 @@ import type { GeneratedKey } from '../key-generation/types.js';
 
 /** The keeper waits this long before it retries a failed write. */
 const AGAIN_MS = 5000;
-/** Old shares stay at most this much longer for the sake of waiting votes. */
-const VOTES_FIRST_MS = 5000;
-const LOOK_MS = 20;
 
 /** The shares of a cosigner on its disk. */
 export interface ShareFiles extends SealedSeeds {
@@ -51,8 +48,6 @@ export interface ShareKeeperDeps {
   kept(epochName: string): void;
   /** The current epoch, and the chains of which the core has shares. */
   current?(): Pick<EpochedStatus, 'epoch' | 'sharedChainIds'>;
-  /** Whether a node waits for an answer. */
-  isSigning?(): boolean;
 }
 
 export class ShareKeeper {
@@ -75,9 +70,7 @@ export class ShareKeeper {
     const { name, number } = shareSet.epoch;
     this.#wanted = name;
     clearTimeout(this.#timer);
-    // A removal that was asked for earlier must not find these shares.
-    const written = this.#removals.then(() => this.#deps.files.write(shareSet, change.members));
-    written.then(
+    this.#deps.files.write(shareSet, change.members).then(
       () => this.#deps.kept(name),
       (error: unknown) => {
         this.#deps.logger.error({ epoch: number, reason: reasonOf(error) }, 'new shares not written; trying again');
@@ -90,11 +83,9 @@ export class ShareKeeper {
   /** Removes shares, and logs the keys that stay. If that fails, they are removed at the next start. */
   remove(epoch: Epoch, chainIds: readonly string[], inUse?: readonly Epoch[]): void {
     const { logger, files } = this.#deps;
-    const latestMs = performance.now() + VOTES_FIRST_MS;
     this.#removalsLeft++;
     this.#removals = this.#removals
       .then(async () => {
-        await this.#afterVotes(latestMs);
         this.#removalsLeft--;
         await files.remove(epoch, chainIds, inUse);
         if (chainIds.length > 0) logger.info({ epoch: epoch.number, chainIds }, 'shares destroyed');
@@ -106,12 +97,6 @@ export class ShareKeeper {
           'old shares not removed; fix the cause, and restart this cosigner',
         ),
       );
-  }
-
-  /** An epoch begins with the votes that have waited for it. A removal reads the files of every chain. */
-  async #afterVotes(latestMs: number): Promise<void> {
-    while (this.#deps.isSigning?.() && performance.now() < latestMs)
-      await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
   }
 
   /** See {@link ShareFiles.keysAside}. */

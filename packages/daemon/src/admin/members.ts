@@ -5,6 +5,9 @@ import { decodeChange, encodeChange } from '@quorumsign/home';
 import { assertWritable } from '@quorumsign/keystore';
 import { z } from 'zod';
 
+/** A disk may hang, and clients give up after five seconds. */
+const REMOVAL_MS_MAX = 3000;
+
 const names = z.array(z.string()).default([]);
 const wanted = z.strictObject({
   remove: names,
@@ -69,12 +72,17 @@ export function memberCommands(
   shares: string,
   cosigner: Pick<
     Cosigner,
-    'epochStatus' | 'assertNoKeyAside' | 'proposeChange' | 'authoriseChange' | 'withdrawFromChange'
+    'epochStatus' | 'sharesRemoved' | 'assertNoKeyAside' | 'proposeChange' | 'authoriseChange' | 'withdrawFromChange'
   >,
   assertHasKey: () => void = () => {},
 ): Readonly<Record<'show' | 'change' | 'apply' | 'withdraw', Command>> {
   return {
-    show: async () => membersJson(name, cosigner.epochStatus()),
+    show: async () => {
+      const status = cosigner.epochStatus();
+      // A member is backed up when its change has ended, and that backup must not have the old shares.
+      if (status.change === undefined && status.epoch.number > 0) await removalOf(cosigner);
+      return membersJson(name, status);
+    },
     change: async (body) => {
       const { threshold, ...rest } = wanted.parse(body);
       assertHasKey();
@@ -96,6 +104,14 @@ export function memberCommands(
       return {};
     },
   };
+}
+
+async function removalOf(cosigner: Pick<Cosigner, 'sharesRemoved'>): Promise<void> {
+  let timer: NodeJS.Timeout | undefined;
+  const late = new Promise((resolve) => {
+    timer = setTimeout(resolve, REMOVAL_MS_MAX);
+  });
+  await Promise.race([cosigner.sharesRemoved?.(), late]).finally(() => clearTimeout(timer));
 }
 
 /** `members apply` asks five times a second, and a large change takes milliseconds of the signing thread. */
