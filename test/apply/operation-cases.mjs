@@ -173,7 +173,10 @@ export const CASES = [
     waits: async (twin, printed) =>
       (twin.label === 'hand' || printed.includes('Waiting for epoch')) &&
       (await twin.stores()).every(({ approved }) => approved.endsWith('open')),
-    ...(mishap === 'silent' && { warns: /is away.*The refresh is not cancelled/s }),
+    // ssh and the channel both give up after about 20 s. If ssh is first, a new login finishes the job.
+    ...(mishap === 'silent' && {
+      warns: /is away.*The refresh is not cancelled|Every cosigner has new key shares(.*fits its public key){3}/s,
+    }),
     leaves: { epoch: 3 + at, approved: '' },
   })),
   ...MISHAPS.map((mishap) => ({
