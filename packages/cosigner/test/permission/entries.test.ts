@@ -75,4 +75,10 @@ describe('the recorded keys', () => {
     ['stay while the next key is missing', { keys: [a, b] }, { keys: [a] }, [a, b]],
     ['stay while all files are missing', { keys: [a] }, { keys: [] }, [a]],
   ])('%s', (_, stored, given, keys) => expect(judge(stored, { ...SIGNED, ...given }).record.keys).toEqual(keys));
+
+  it('take the height of the switch from the files only together with the keys', () => {
+    const heightWith = (keys) =>
+      judge({ keys: [a, b], nextKeyHeight: 40n }, { ...SIGNED, keys, nextKeyHeight: 50n }).record.nextKeyHeight;
+    expect([[a, b], [a], [c]].map(heightWith)).toEqual([50n, 40n, 40n]);
+  });
 });
