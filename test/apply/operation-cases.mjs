@@ -173,10 +173,7 @@ export const CASES = [
     waits: async (twin, printed) =>
       (twin.label === 'hand' || printed.includes('Waiting for epoch')) &&
       (await twin.stores()).every(({ approved }) => approved.endsWith('open')),
-    // ssh and the channel both give up after about 20 s. If ssh is first, a new login finishes the job.
-    ...(mishap === 'silent' && {
-      warns: /is away.*The refresh is not cancelled|Every cosigner has new key shares(.*fits its public key){3}/s,
-    }),
+    ...(mishap === 'silent' && { warns: /is away.*The refresh is not cancelled/s }),
     leaves: { epoch: 3 + at, approved: '' },
   })),
   ...MISHAPS.map((mishap) => ({
