@@ -30,10 +30,23 @@ it('new shares count as kept only when their write has ended', async () => {
 
 it('new shares do not count as kept on a full disk, and are written again', async () => {
   const { writes, kept } = writing();
+  await vi.advanceTimersByTimeAsync(0);
   writes[0]?.reject(new Error('ENOSPC'));
   await vi.advanceTimersByTimeAsync(LONG_MS);
   expect(kept).not.toHaveBeenCalled();
   writes[1]?.resolve();
   await vi.advanceTimersByTimeAsync(0);
   expect(kept.mock.calls).toEqual([['next']]);
+});
+
+it('new shares do not overtake a removal, which could destroy them', async () => {
+  const write = vi.fn(async () => {});
+  const remove = () => new Promise<void>((resolve) => setTimeout(resolve, LONG_MS));
+  const keeper = new ShareKeeper({ files: { write, remove }, logger: silentLogger, kept: () => {} });
+  keeper.remove({ number: 1, name: '' }, ['chain']);
+  keeper.write(SHARE_SET, EpochChange.decode(new Uint8Array()));
+  await vi.advanceTimersByTimeAsync(LONG_MS - 1);
+  expect(write).not.toHaveBeenCalled();
+  await vi.advanceTimersByTimeAsync(1);
+  expect(write).toHaveBeenCalledOnce();
 });

@@ -70,7 +70,9 @@ export class ShareKeeper {
     const { name, number } = shareSet.epoch;
     this.#wanted = name;
     clearTimeout(this.#timer);
-    this.#deps.files.write(shareSet, change.members).then(
+    // A removal that was asked for earlier must not find these shares.
+    const written = this.#removals.then(() => this.#deps.files.write(shareSet, change.members));
+    written.then(
       () => this.#deps.kept(name),
       (error: unknown) => {
         this.#deps.logger.error({ epoch: number, reason: reasonOf(error) }, 'new shares not written; trying again');
