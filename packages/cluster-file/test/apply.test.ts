@@ -285,7 +285,7 @@ describe('a cluster that runs', () => {
     // A run sees the others only through its cosigner, which keeps what it heard during a restart for a moment.
     const untilHearsAll = async (name) => {
       const heard = async () => JSON.parse((await lab.cluster.command(name, 'status', '-o', 'json')).out).others;
-      await expect.poll(heard, PATIENCE).toMatchObject(Array(2).fill({ status: { ready: true } }));
+      await expect.poll(heard, { timeout: 30_000 }).toMatchObject(Array(2).fill({ status: { ready: true } }));
     };
     for (const name of ['alpha', 'beta']) await untilHearsAll(name);
     lab.file.settings = { signing: { deadline: '4s' } };

@@ -68,9 +68,8 @@ describe('recover --file', () => {
   it('a backup of an older epoch, a wrong backup key or a missing CA is said before the question, and nothing changes', async () => {
     // Otherwise the two that are lost may sign alone, and be gone before alpha has heard of the vote.
     await lab.cluster.stopOne('gamma');
-    voted = day.chain.height + 2;
-    // A new store may leave out its first height.
-    expect(await day.votes(voted - 1, voted)).toEqual([expect.any(String), 'signed']);
+    voted = day.chain.height + 1;
+    expect(await day.votes(voted)).toEqual(['signed']);
     await day.lose('beta', 'gamma');
     await day.without(ofBoth('backups', 'epoch-2'), () =>
       expectRefused(BOTH, 'are of epoch 1, and the cluster has reached epoch 2'),
