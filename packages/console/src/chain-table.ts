@@ -144,7 +144,7 @@ function chainOf(
   byId: ReadonlyMap<string, ChainView>,
 ): ChainView | undefined {
   if (code !== undefined) return byId.get(chainId);
-  // An older release names the chain only in the text.
+  // Releases up to 0.2.0 name the chain only in the text.
   if (!CHAIN_WARNINGS.includes(kind)) return undefined;
   return byId.get(words.split(/[,:.]?(?:\s|$)/).find((word) => byId.has(word)) ?? '');
 }

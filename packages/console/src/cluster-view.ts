@@ -66,7 +66,7 @@ export interface WarningLine extends Line {
 export interface ClusterView {
   /** Whether the cluster signs, in a sentence. */
   readonly verdict: Line;
-  /** Absent for a cosigner of an older release. */
+  /** Absent for a cosigner of release 0.2.0 or older. */
   readonly judged?: Judged;
   /** Whether any cosigner is ready. */
   readonly canSign?: boolean;

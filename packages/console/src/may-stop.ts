@@ -70,6 +70,7 @@ export function mayStop(name: string, statuses: readonly AskedStatus[]): StopVer
 
 /** No wait would end these doubts, so they refuse no stop. */
 function doubtOf({ name, status }: Witness): string | undefined {
+  // Releases up to 0.3.0 report no `signers`.
   if (status.signers === undefined)
     return `${name} has an older release, which does not notice if its disk hangs. quorumsign doctor on that machine tries a write`;
   const far = status.sick?.find((each) => each.name === name);

@@ -1,6 +1,6 @@
 /**
- * The headline for a status without findings. During an upgrade, the command is newer than the
- * cosigner that it asks. Nothing is added here: a new problem is a row in the table of checks.
+ * The headline for a status of release 0.2.0 or older, which has no findings. During an upgrade, the command
+ * is newer than the cosigner that it asks. Nothing is added here: a new problem is a row in the table of checks.
  */
 
 import { unservedWords } from './bad-entries.js';
@@ -83,7 +83,7 @@ function troubleWords(sights: Sights): string[] {
 
 /**
  * Each cosigner judges the whole cluster. The verdict of another one counts only if this one has
- * none: it runs an older release, or has no key yet.
+ * none: it runs release 0.1.0, or has no key yet.
  */
 function silenceWords({ chains, epoch }: StatusJson, reports: readonly Reported[]): string[] {
   const judges = epoch > 0 ? [{ chains }] : reports.filter(({ ready }) => ready).slice(0, 1);

@@ -30,7 +30,7 @@ export function headlineOf({ chainId, cause }: Silence): string {
 
 export const SILENCE_WARNING = 'silence';
 
-/** For a cosigner of an older release. It drops `silence` from a peer's status, but shows warnings. */
+/** For a cosigner of release 0.1.0. It drops `silence` from a peer's status, but shows warnings. */
 export function silenceAsWarning(silence: Silence): { readonly kind: string; readonly text: string } {
   return { kind: SILENCE_WARNING, text: `${headlineOf(silence)}. ${silence.text}` };
 }

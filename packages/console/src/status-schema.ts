@@ -222,7 +222,7 @@ const chain = z.object({
   priority: text.optional(),
   /** Absent unless the chain was reset. */
   resetNumber: count.optional(),
-  /** Null while the validator votes, or is not expected to. Older releases have neither field. */
+  /** Null while the validator votes, or is not expected to. Release 0.1.0 has neither field. */
   silence: silence.nullable().optional(),
   progress: progress.optional(),
   /** Absent in releases up to 0.3.0. */
@@ -275,7 +275,7 @@ export const warning = z.object({
   /** From a closed set. */
   kind: text,
   text,
-  /** Of the finding that it stands for. Older releases have neither. */
+  /** Of the finding that it stands for. Releases up to 0.2.0 have neither. */
   code: text.optional(),
   chainId: text.optional(),
 });
@@ -310,7 +310,7 @@ export const finding = z.object({
   stops: z.boolean().optional(),
 });
 
-/** Some fields have defaults, because older versions do not send them. */
+/** Some fields have defaults, because the first build of 0.1.0 (commit 3d3ecd5) does not send them. */
 export const statusSchema = z.object({
   cluster: text,
   cosigner: text,
@@ -334,9 +334,9 @@ export const statusSchema = z.object({
   chains: z.array(chain),
   badChains: z.array(badChain).optional(),
   recent: recent.default({ signatures: [], leaders: [] }),
-  /** Absent while there is no key, and in older releases. */
+  /** Absent while there is no key, and in release 0.1.0. */
   backup: backup.optional(),
   warnings: z.array(warning).default([]),
-  /** The worst first. Absent in older releases, and in the answer to another cosigner. */
+  /** The worst first. Absent in releases up to 0.2.0, and in the answer to another cosigner. */
   findings: z.array(finding).optional(),
 });

@@ -29,7 +29,7 @@ const changeFile = z.strictObject({
    * The quorumsign.yaml of the cosigner on which it was proposed. Newcomers get the same settings.
    */
   configuration: z.string(),
-  /** Its tls/ca.pem. The id does not cover it, so it only finds mistakes. Older files have none. */
+  /** Its tls/ca.pem. The id does not cover it, so it only finds mistakes. A file of `cluster apply` has none. */
   authorities: z.string().optional(),
 });
 

@@ -54,7 +54,7 @@ export function newSettingNotes(config: Config, before?: Config): string[] {
 }
 
 /**
- * A sentence if only the first release has run on this home. That release kept no history and no
+ * A sentence if only release 3d3ecd5 has run on this home. That release kept no history and no
  * height budgets, and it refuses a store that has one.
  *
  * @throws StoreError, StoreContentError

@@ -1,5 +1,5 @@
 /**
- * Homes with encrypted shares and no key of their own. The first release wrote such homes: each
+ * Homes with encrypted shares and no key of their own. Release 3d3ecd5 wrote such homes: each
  * share has the passphrase itself. A running cosigner does not keep the passphrase, so without the
  * key it cannot store the shares of a new epoch.
  */

@@ -24,8 +24,8 @@ async function readStatus(options: GlobalOptions): Promise<Reported> {
 }
 
 /**
- * The status of the running cosigner and of the others. A cosigner of an older version reports only
- * its own.
+ * The status of the running cosigner and of the others. The first build of 0.1.0 (commit 3d3ecd5)
+ * reports only its own.
  */
 export async function readCluster(options: GlobalOptions): Promise<Cluster> {
   try {

@@ -89,7 +89,7 @@ function runningRows(cluster: Asked, ofHome: readonly Row[], now: Date): Row[] {
   ];
 }
 
-/** An older release has no findings. Most checks need only its status, and its warnings stand for the rest. */
+/** Releases up to 0.2.0 have no findings. Most checks need only the status, and its warnings stand for the rest. */
 function findingsOfOlder({ others, ...own }: Cluster, now: Date): Finding[] {
   const found = checkRunning(runningFacts({ own, others, nowMs: now.getTime() }));
   const warned = own.warnings.flatMap(({ kind, text: cause }): Finding | [] => {

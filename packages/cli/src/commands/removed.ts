@@ -1,6 +1,6 @@
 /**
- * Commands that a release had, and that were unsafe. They are in no help and no completion, but a
- * runbook may still name them. So each says what replaces it.
+ * Unsafe commands that the first build of 0.1.0 (commit 3d3ecd5) had. They are in no help and no
+ * completion, but a runbook may still name them. So each says what replaces it.
  */
 
 import { usageError } from '../errors.js';

@@ -31,7 +31,7 @@ export function standingsOf({ stores, backedUp = [], standBy = [], shareSets }: 
   return sortedBy(told, ({ chainId }) => chainId);
 }
 
-/** Whether a release that ignores this standing would miss a hold or a reset. */
+/** Whether release 0.2.0, which ignores this standing, would miss a hold or a reset. */
 export function isBinding({ life, hold = 'new', foreign }: ChainStanding): boolean {
   return life > 0 || hold !== 'new' || foreign !== undefined;
 }

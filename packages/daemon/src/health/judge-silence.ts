@@ -27,7 +27,7 @@ export interface ChainReport extends Omit<Progress, 'quietMs'> {
   readonly cosigner: string;
   /** False if it did not answer this time. The rest is then its last answer, with later ages. */
   readonly isHeard: boolean;
-  /** False for a release that does not report its refusals. */
+  /** False for release 0.1.0, which does not report its refusals. */
   readonly tellsRefusals: boolean;
   readonly mark: Hrs | undefined;
   readonly nodes: readonly NodeJson[];

@@ -156,7 +156,7 @@ export class SilenceFacts {
     });
   }
 
-  /** An older release reports no progress, but its last signatures. */
+  /** Release 0.1.0 reports no progress, but its last signatures. */
   #fromRecent({ recent }: StatusJson, wallMs: number): Omit<Progress, 'quietMs'> {
     const record = new RequestRecord();
     for (const each of recent.signatures) {

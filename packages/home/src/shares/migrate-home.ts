@@ -1,5 +1,5 @@
 /**
- * Gives an encrypted home of the first release its `shares/home.key`, and says so in `config check`.
+ * Gives an encrypted home of release 3d3ecd5 its `shares/home.key`, and says so in `config check`.
  *
  * The migration is one new file, which appears whole or not at all. No share is rewritten. So a kill
  * at any moment leaves a home that opens, and the operator's backups stay good.

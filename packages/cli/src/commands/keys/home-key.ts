@@ -48,7 +48,7 @@ export async function showHomeKey(
   printAnswer(context, options, { json: { cosigner, homeKey }, text: `${cosigner}=${homeKey}` });
 }
 
-/** @returns undefined if the cosigner does not run, has no key, or is of a release that does not tell */
+/** @returns undefined if the cosigner does not run, has no key, or is of release 0.1.0, which does not tell */
 async function askCosigner(options: GlobalOptions): Promise<string | undefined> {
   try {
     return (

@@ -27,7 +27,7 @@ export interface AilmentsDeps {
   nowMs(): number;
   /** Undefined: they are not known, or the member does not take part. */
   delays(member: string): Delays | undefined;
-  /** Members of a release that measures nothing. */
+  /** Members of releases up to 0.3.0, which measure nothing. */
   unmeasured(): readonly string[];
 }
 

@@ -170,7 +170,7 @@ export class ClusterView {
     this.#ailments.judge(circumstances);
   }
 
-  /** The peers that take part, and whose release sends no pulses. */
+  /** The peers that take part, and send no pulses because they run release 0.3.0 or older. */
   unmeasured(): string[] {
     return this.#names.filter(
       (name) =>

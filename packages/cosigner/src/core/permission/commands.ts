@@ -167,7 +167,7 @@ export class Commands {
     return { ...resume, number: hold + Number(needsNumber(resume)), claimedMs: this.#context.deps.wallMs() };
   }
 
-  /** A pause that cannot succeed would only take this member out, until enough others are upgraded. */
+  /** Releases up to 0.2.0 do not follow a pause. One that cannot succeed would only take this member out. */
   #needsUpgrade({ kind, chainId }: Order): OrderRefused | undefined {
     const { options, connections, view } = this.#context;
     const older = options.members.flatMap(({ name, identifier }) =>

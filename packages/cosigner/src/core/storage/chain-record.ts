@@ -2,8 +2,8 @@
  * What the store says of a chain beside its mark and its lives: whether it may be signed, above which
  * floor, and with which keys (ADR 35). The record outlives the chain's entry in quorumsign.yaml.
  *
- * It is stored as a pause record with further fields. It has version 1 if a release that ignores
- * those fields misses no hold, and otherwise version 2, which such a release refuses.
+ * It is stored as a pause record with further fields. It has version 1 if release 0.2.0, which ignores
+ * those fields, misses no hold. Otherwise it has version 2, which that release refuses.
  */
 
 import { FORMATS } from '@quorumsign/runtime';

@@ -294,7 +294,7 @@ export function assertKnownRecords(records: readonly CoreRecord[]): void {
   }
 }
 
-/** A record that only lists changes of the first release that are over says nothing today. */
+/** A record that only lists changes of release 3d3ecd5 that are over says nothing today. */
 export function decodeChangeRecord(payload: Uint8Array): ChangeRecord {
   return firstLayoutOfChanges(payload) === undefined ? ChangeRecord.decode(payload) : NO_CHANGES;
 }

@@ -32,7 +32,7 @@ export function hasFirstLayoutOfState(frame: Uint8Array): boolean {
 }
 
 /**
- * The first release reads the last of the marks in a `RememberedState` as "the change for which the
+ * Release 3d3ecd5 reads the last of the marks in a `RememberedState` as "the change for which the
  * sender is sealed". If that has 32 bytes and its own store is new, it seals itself, and never
  * releases a share again. A floor can have that length. No release reads `durable` in these marks,
  * so turning it over changes only the length.
