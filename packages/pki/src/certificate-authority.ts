@@ -5,19 +5,13 @@
  * certificate has the cosigner's name in one URI, and works for both ends of a connection.
  */
 
-import { webcrypto } from 'node:crypto';
 import {
   assertRange,
-  authorityLifetime,
   type CertificateWithKey,
   CLIENT_AUTH,
-  ECDSA_SHA256,
-  exportPair,
-  generateKeys,
-  leafLifetime,
   loadAuthority,
-  loadX509,
-  randomSerial,
+  makeAuthority,
+  makeLeaf,
   SERVER_AUTH,
 } from './certificate-making.js';
 import { encodeIdentityUri, encodeName } from './cosigner-identity.js';
@@ -50,24 +44,7 @@ const DAYS_DEFAULT = 730;
 export async function createClusterAuthority(options: AuthorityOptions): Promise<CertificateWithKey> {
   const { cluster, now, years = 10 } = options;
   assertRange('years', years, 30);
-  const x509 = await loadX509();
-  const keys = await generateKeys();
-  const certificate = await x509.X509CertificateGenerator.createSelfSigned(
-    {
-      serialNumber: randomSerial(),
-      name: `CN=${CLUSTER_AUTHORITY_PREFIX}${encodeName('cluster name', cluster)}`,
-      ...authorityLifetime(now, years),
-      keys,
-      signingAlgorithm: ECDSA_SHA256,
-      extensions: [
-        new x509.BasicConstraintsExtension(true, 0, true),
-        new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign | x509.KeyUsageFlags.cRLSign, true),
-        await x509.SubjectKeyIdentifierExtension.create(keys.publicKey, false, webcrypto),
-      ],
-    },
-    webcrypto,
-  );
-  return await exportPair(certificate.rawData, keys);
+  return await makeAuthority(`CN=${CLUSTER_AUTHORITY_PREFIX}${encodeName('cluster name', cluster)}`, now, years);
 }
 
 /**
@@ -81,27 +58,11 @@ export async function issueCosignerCertificate(options: CosignerCertificateOptio
   assertRange('days', days, 3650);
   const uri = encodeIdentityUri({ cluster, cosigner });
   const signing = await loadAuthority(authority, now);
-  const x509 = await loadX509();
-  const keys = await generateKeys();
-  const certificate = await x509.X509CertificateGenerator.create(
-    {
-      serialNumber: randomSerial(),
-      subject: `CN=${encodeName('cosigner name', cosigner)}`,
-      issuer: new x509.X509Certificate(signing.der).subjectName,
-      ...leafLifetime(now, days, signing),
-      publicKey: keys.publicKey,
-      signingKey: signing.key,
-      signingAlgorithm: ECDSA_SHA256,
-      extensions: [
-        new x509.BasicConstraintsExtension(false, undefined, true),
-        new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
-        new x509.ExtendedKeyUsageExtension([SERVER_AUTH, CLIENT_AUTH], false),
-        new x509.SubjectAlternativeNameExtension([{ type: 'url', value: uri }], false),
-        await x509.SubjectKeyIdentifierExtension.create(keys.publicKey, false, webcrypto),
-        await x509.AuthorityKeyIdentifierExtension.create(signing.publicKey, false, webcrypto),
-      ],
-    },
-    webcrypto,
-  );
-  return await exportPair(certificate.rawData, keys);
+  return await makeLeaf(signing, {
+    subject: `CN=${encodeName('cosigner name', cosigner)}`,
+    usages: [SERVER_AUTH, CLIENT_AUTH],
+    altNames: [{ type: 'url', value: uri }],
+    now,
+    days,
+  });
 }

@@ -8,6 +8,7 @@
  */
 
 import { webcrypto } from 'node:crypto';
+import type { JsonGeneralNames, JsonName } from '@peculiar/x509';
 import { checkPrivateKey } from './certificate-key.js';
 import { PkiError } from './errors.js';
 import { encodePem, parseCertificatePem, parsePrivateKeyPem } from './pem.js';
@@ -28,9 +29,18 @@ export interface LoadedAuthority {
   readonly publicKey: webcrypto.CryptoKey;
 }
 
+interface Leaf {
+  readonly subject: string | JsonName;
+  /** The extended key usages. */
+  readonly usages: string[];
+  readonly altNames: JsonGeneralNames;
+  readonly now: Date;
+  readonly days: number;
+}
+
 export const SERVER_AUTH = '1.3.6.1.5.5.7.3.1';
 export const CLIENT_AUTH = '1.3.6.1.5.5.7.3.2';
-export const ECDSA_SHA256 = { name: 'ECDSA', hash: 'SHA-256' };
+const ECDSA_SHA256 = { name: 'ECDSA', hash: 'SHA-256' };
 const ECDSA_P256 = { name: 'ECDSA', namedCurve: 'P-256' };
 /**
  * Certificates are valid from one hour in the past. So a clock that is a little slow does not
@@ -45,7 +55,57 @@ export async function loadX509() {
   return await import('@peculiar/x509');
 }
 
-export async function generateKeys(): Promise<webcrypto.CryptoKeyPair> {
+/** Makes a self-signed authority, with a new key. It may sign only leaf certificates. */
+export async function makeAuthority(name: string | JsonName, now: Date, years: number): Promise<CertificateWithKey> {
+  const x509 = await loadX509();
+  const keys = await generateKeys();
+  const certificate = await x509.X509CertificateGenerator.createSelfSigned(
+    {
+      serialNumber: randomSerial(),
+      name,
+      ...authorityLifetime(now, years),
+      keys,
+      signingAlgorithm: ECDSA_SHA256,
+      extensions: [
+        new x509.BasicConstraintsExtension(true, 0, true),
+        new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign | x509.KeyUsageFlags.cRLSign, true),
+        await x509.SubjectKeyIdentifierExtension.create(keys.publicKey, false, webcrypto),
+      ],
+    },
+    webcrypto,
+  );
+  return await exportPair(certificate.rawData, keys);
+}
+
+/** Issues a certificate that is no authority, with a new key. */
+export async function makeLeaf(signing: LoadedAuthority, leaf: Leaf): Promise<CertificateWithKey> {
+  const { subject, usages, altNames, now, days } = leaf;
+  const x509 = await loadX509();
+  const keys = await generateKeys();
+  const certificate = await x509.X509CertificateGenerator.create(
+    {
+      serialNumber: randomSerial(),
+      subject,
+      issuer: new x509.X509Certificate(signing.der).subjectName,
+      ...leafLifetime(now, days, signing),
+      publicKey: keys.publicKey,
+      signingKey: signing.key,
+      signingAlgorithm: ECDSA_SHA256,
+      extensions: [
+        new x509.BasicConstraintsExtension(false, undefined, true),
+        new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
+        new x509.ExtendedKeyUsageExtension(usages, false),
+        new x509.SubjectAlternativeNameExtension(altNames, false),
+        await x509.SubjectKeyIdentifierExtension.create(keys.publicKey, false, webcrypto),
+        await x509.AuthorityKeyIdentifierExtension.create(signing.publicKey, false, webcrypto),
+      ],
+    },
+    webcrypto,
+  );
+  return await exportPair(certificate.rawData, keys);
+}
+
+async function generateKeys(): Promise<webcrypto.CryptoKeyPair> {
   return await webcrypto.subtle.generateKey(ECDSA_P256, true, ['sign', 'verify']);
 }
 
@@ -74,14 +134,14 @@ export async function loadAuthority(authority: CertificateWithKey, now: Date): P
 }
 
 /** From an hour ago to `years` from now. */
-export function authorityLifetime(now: Date, years: number): { notBefore: Date; notAfter: Date } {
+function authorityLifetime(now: Date, years: number): { notBefore: Date; notAfter: Date } {
   const notAfter = wholeSeconds(now.getTime());
   notAfter.setUTCFullYear(notAfter.getUTCFullYear() + years);
   return { notBefore: wholeSeconds(now.getTime() - BACKDATE_MS), notAfter };
 }
 
 /** From an hour ago to `days` from now, but within the authority's own lifetime. */
-export function leafLifetime(now: Date, days: number, authority: LoadedAuthority): { notBefore: Date; notAfter: Date } {
+function leafLifetime(now: Date, days: number, authority: LoadedAuthority): { notBefore: Date; notAfter: Date } {
   return {
     notBefore: wholeSeconds(Math.max(now.getTime() - BACKDATE_MS, authority.notBeforeMs)),
     notAfter: wholeSeconds(Math.min(now.getTime() + days * DAY_MS, authority.notAfterMs)),
@@ -89,7 +149,7 @@ export function leafLifetime(now: Date, days: number, authority: LoadedAuthority
 }
 
 /** The PEM of a new certificate and its key. */
-export async function exportPair(rawData: ArrayBuffer, keys: webcrypto.CryptoKeyPair): Promise<CertificateWithKey> {
+async function exportPair(rawData: ArrayBuffer, keys: webcrypto.CryptoKeyPair): Promise<CertificateWithKey> {
   const der = new Uint8Array(await webcrypto.subtle.exportKey('pkcs8', keys.privateKey));
   const keyPem = encodePem('PRIVATE KEY', der);
   der.fill(0);
@@ -100,7 +160,7 @@ export async function exportPair(rawData: ArrayBuffer, keys: webcrypto.CryptoKey
  * 16 random bytes with the top bits 01. So the number is positive, always has its full length, and
  * has 126 bits of entropy. (RFC 5280 requires a positive number of at most 20 bytes.)
  */
-export function randomSerial(): string {
+function randomSerial(): string {
   const serial = Buffer.from(webcrypto.getRandomValues(new Uint8Array(16)));
   serial.writeUInt8((serial.readUInt8(0) & 0x3f) | 0x40, 0);
   return serial.toString('hex');

@@ -6,20 +6,15 @@
  * never accept its certificates from each other.
  */
 
-import { webcrypto, X509Certificate } from 'node:crypto';
+import { X509Certificate } from 'node:crypto';
 import { CLUSTER_AUTHORITY_PREFIX } from './certificate-authority.js';
 import {
   assertRange,
-  authorityLifetime,
   type CertificateWithKey,
   CLIENT_AUTH,
-  ECDSA_SHA256,
-  exportPair,
-  generateKeys,
-  leafLifetime,
   loadAuthority,
-  loadX509,
-  randomSerial,
+  makeAuthority,
+  makeLeaf,
   SERVER_AUTH,
 } from './certificate-making.js';
 import { PkiError } from './errors.js';
@@ -71,24 +66,7 @@ export async function createNodeAuthority(options: NodeAuthorityOptions): Promis
     const found = JSON.stringify(name.slice(0, 80));
     throw new PkiError({ code: 'ARGUMENT', what: 'CA name', expected: '1 to 40 printable characters', found });
   }
-  const x509 = await loadX509();
-  const keys = await generateKeys();
-  const certificate = await x509.X509CertificateGenerator.createSelfSigned(
-    {
-      serialNumber: randomSerial(),
-      name: [{ CN: [`Quorumsign node CA ${name}`] }],
-      ...authorityLifetime(now, years),
-      keys,
-      signingAlgorithm: ECDSA_SHA256,
-      extensions: [
-        new x509.BasicConstraintsExtension(true, 0, true),
-        new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign | x509.KeyUsageFlags.cRLSign, true),
-        await x509.SubjectKeyIdentifierExtension.create(keys.publicKey, false, webcrypto),
-      ],
-    },
-    webcrypto,
-  );
-  return await exportPair(certificate.rawData, keys);
+  return await makeAuthority([{ CN: [`Quorumsign node CA ${name}`] }], now, years);
 }
 
 /**
@@ -104,32 +82,13 @@ export async function issueNodeCertificate(options: NodeCertificateOptions): Pro
   const commonName = options.name ?? names[0]?.value ?? '';
   const signing = await loadAuthority(authority, now);
   refuseClusterAuthority(signing.der);
-  const x509 = await loadX509();
-  const keys = await generateKeys();
-  const certificate = await x509.X509CertificateGenerator.create(
-    {
-      serialNumber: randomSerial(),
-      subject: [{ CN: [commonName.slice(0, COMMON_NAME_CHARACTERS_MAX)] }],
-      issuer: new x509.X509Certificate(signing.der).subjectName,
-      ...leafLifetime(now, days, signing),
-      publicKey: keys.publicKey,
-      signingKey: signing.key,
-      signingAlgorithm: ECDSA_SHA256,
-      extensions: [
-        new x509.BasicConstraintsExtension(false, undefined, true),
-        new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
-        new x509.ExtendedKeyUsageExtension([role === 'signer' ? SERVER_AUTH : CLIENT_AUTH], false),
-        new x509.SubjectAlternativeNameExtension(
-          names.map(({ kind, value }) => ({ type: KINDS[kind], value })),
-          false,
-        ),
-        await x509.SubjectKeyIdentifierExtension.create(keys.publicKey, false, webcrypto),
-        await x509.AuthorityKeyIdentifierExtension.create(signing.publicKey, false, webcrypto),
-      ],
-    },
-    webcrypto,
-  );
-  return await exportPair(certificate.rawData, keys);
+  return await makeLeaf(signing, {
+    subject: [{ CN: [commonName.slice(0, COMMON_NAME_CHARACTERS_MAX)] }],
+    usages: [role === 'signer' ? SERVER_AUTH : CLIENT_AUTH],
+    altNames: names.map(({ kind, value }) => ({ type: KINDS[kind], value })),
+    now,
+    days,
+  });
 }
 
 function parseNames(texts: readonly string[]): SubjectAltName[] {
