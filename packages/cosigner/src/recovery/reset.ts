@@ -75,7 +75,10 @@ export type ResetRefusal =
   | { readonly code: 'SIGNED_SINCE'; readonly from: number; readonly life: number; readonly height: bigint }
   /** The chain makes blocks, and has a vote at `shown`. The store would forget those up to `height`. */
   | { readonly code: 'CHAIN_GOES_ON'; readonly from: number; readonly shown: bigint; readonly height: bigint }
-  /** The mark is from a recovery or a resume, and the wanted number may be one of the chain that runs. */
+  /**
+   * A recovery or a resume has set the mark, so the key may have voted up to `height`. Another reset
+   * number does not prove that the chain has begun again, so those votes must not be forgotten.
+   */
   | { readonly code: 'HIDDEN_VOTES'; readonly from: number; readonly height: bigint }
   | { readonly code: 'FLOOR_REFUSED'; readonly refusal: GateRefusal };
 

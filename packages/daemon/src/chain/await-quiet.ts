@@ -88,15 +88,16 @@ function evidenceOf(
 ): QuietEvidence {
   const nowMs = deps.now().getTime();
   // The time of the command is counted back from now, because the clock may have been set since.
-  const wordMs = nowMs - waitedMs;
+  const commandMs = nowMs - waitedMs;
   const last = deps.lastSigned();
   // This cosigner knew that signature before the command, so a later date in it comes from a wrong clock.
-  const lastSigned = last && last.height === signedBefore ? { ...last, timeMs: Math.min(last.timeMs, wordMs) } : last;
+  const lastSigned =
+    last && last.height === signedBefore ? { ...last, timeMs: Math.min(last.timeMs, commandMs) } : last;
   const history = blocks
     .filter(({ inclusion }) => inclusion !== 'outside')
     .map(({ height, inclusion }) => ({ height, isSigned: inclusion !== 'missed' }));
   const endpoints = trails.flatMap(({ shown }) => shown ?? []);
-  return { wordMs, nowMs, blockMs, endpoints, lastSigned, history, clocksApartMs: deps.clocksApartMs?.() };
+  return { wordMs: commandMs, nowMs, blockMs, endpoints, lastSigned, history, clocksApartMs: deps.clocksApartMs?.() };
 }
 
 function trailText({ name, shown, problem }: CommitTrail, lagging: readonly string[], nowMs: number): string {

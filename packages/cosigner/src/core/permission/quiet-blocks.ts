@@ -44,6 +44,7 @@ export interface QuietEndpoint {
 }
 
 export interface QuietEvidence {
+  /** The time of the command by which the operator said that the other signer has stopped. */
   readonly wordMs: number;
   readonly nowMs: number;
   /** The usual time of a block; undefined: not known. */
