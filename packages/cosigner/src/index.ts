@@ -24,6 +24,7 @@ export { safetyMargin } from './core/safety-margin.js';
 export { judgeQuiet } from './core/sight/quiet.js';
 export { chainEvidence, type Testimony, witnessedHeights } from './core/sight/witnesses.js';
 export { neverSignedBudget } from './core/signer/chain-heights.js';
+export type { Ailment, HeightAlarm, Pause, SickMember, Signers } from './core/status-types.js';
 export {
   assertKnownRecords,
   changeRecord,
@@ -36,16 +37,7 @@ export {
   type RestoredStore,
   recoveredStoreRecords,
 } from './core/storage/records.js';
-export type {
-  Ailment,
-  CoreRecord,
-  HeightAlarm,
-  KeyShareSet,
-  Pause,
-  SharedChain,
-  SickMember,
-  Signers,
-} from './core/types.js';
+export type { CoreRecord, KeyShareSet, SharedChain } from './core/types.js';
 export type { EpochedStatus } from './epochs/epoched-types.js';
 export { changeId, type NamedChange, problemOf } from './epochs/planning/epoch-change.js';
 export type { WantedChange } from './epochs/planning/plan-change.js';

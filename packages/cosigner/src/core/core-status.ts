@@ -2,8 +2,8 @@
 
 import type { Components } from './components.js';
 import { sentLife } from './lives/chain-lives.js';
+import type { CoreStatus } from './status-types.js';
 import type { RestoredCore } from './storage/records.js';
-import type { CoreStatus } from './types.js';
 
 export function restorableOf({
   log,

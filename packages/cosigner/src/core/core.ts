@@ -23,6 +23,7 @@ import type { VerifiedResult } from './replication/replicated-state.js';
 import { Strain } from './replication/strain.js';
 import { readRequest } from './requests/read-request.js';
 import type { Testimony } from './sight/witnesses.js';
+import type { CoreStatus } from './status-types.js';
 import { Step } from './step.js';
 import type { RestoredCore } from './storage/records.js';
 import type {
@@ -30,7 +31,6 @@ import type {
   CoreChain,
   CoreDeps,
   CoreOptions,
-  CoreStatus,
   IncomingRequest,
   Outcome,
   RawOutcome,

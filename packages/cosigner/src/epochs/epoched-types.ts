@@ -5,7 +5,8 @@
 import type { RawBytesPolicy } from '@quorumsign/sign-state';
 import type { Epoch } from '../core/epoch.js';
 import type { ChainLimits } from '../core/limits.js';
-import type { CoreOptions, CoreStatus, KeyShareSet, Priority, SharedChain } from '../core/types.js';
+import type { CoreStatus } from '../core/status-types.js';
+import type { CoreOptions, KeyShareSet, Priority, SharedChain } from '../core/types.js';
 import type { EpochChange, EpochMember } from '../gen/cosigner/cosigner.js';
 import type { PartyProgress } from './ceremony/progress.js';
 import type { NamedChange } from './planning/epoch-change.js';

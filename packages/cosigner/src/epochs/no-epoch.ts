@@ -1,7 +1,8 @@
 /** A cosigner that is in no epoch: what it shows, and what its operator reads. */
 
 import type { Epoch } from '../core/epoch.js';
-import type { CoreStatus, KeyShareSet } from '../core/types.js';
+import type { CoreStatus } from '../core/status-types.js';
+import type { KeyShareSet } from '../core/types.js';
 import type { StorePosition } from '../gen/cosigner/cosigner.js';
 
 export function statusOfNone(position: StorePosition, held: number): CoreStatus {

@@ -1,7 +1,8 @@
 /** The status that a cosigner reports to its operator. */
 
 import type { MarkRecord } from '@quorumsign/sign-state';
-import type { HeightAlarm, Pause, Priority, SickMember, Signers } from '../core/types.js';
+import type { HeightAlarm, Pause, SickMember, Signers } from '../core/status-types.js';
+import type { Priority } from '../core/types.js';
 import type { EndpointStatus } from './node-endpoints.js';
 import type { Rotation } from './rotations.js';
 

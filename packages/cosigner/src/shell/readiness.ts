@@ -3,7 +3,7 @@
  * only when this one is ready.
  */
 
-import type { CoreStatus, SickMember } from '../core/types.js';
+import type { CoreStatus, SickMember } from '../core/status-types.js';
 
 /**
  * After its start, a cosigner is ready only when all others are connected, or after this time.

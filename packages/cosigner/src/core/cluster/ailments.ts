@@ -5,7 +5,8 @@
  * So a cluster that is slow everywhere has no sick member, and neither has a view that lacks members.
  */
 
-import type { Ailment, CoreOptions, SickMember } from '../types.js';
+import type { Ailment, SickMember } from '../status-types.js';
+import type { CoreOptions } from '../types.js';
 import type { Delays } from './vitals.js';
 
 /** The others must be this many times quicker for a verdict to begin, and for it to go on. */

@@ -8,7 +8,8 @@
 
 import type { CurrentLife, CurrentLives, Frame, ServedChainIds } from '../../gen/cosigner/cosigner.js';
 import type { OwnLives } from '../lives/own-lives.js';
-import type { Ailment, CoreChain, CoreOptions, LifeMismatch, Priority, SickMember, Signers } from '../types.js';
+import type { Ailment, LifeMismatch, SickMember, Signers } from '../status-types.js';
+import type { CoreChain, CoreOptions, Priority } from '../types.js';
 import { Ailments, type Circumstances, HUNG_MS } from './ailments.js';
 import { ALL_FEATURES, PULSES } from './features.js';
 import type { Delays } from './vitals.js';

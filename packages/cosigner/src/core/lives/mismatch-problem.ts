@@ -1,7 +1,7 @@
 /** Tells the operator who has missed a reset, and what to run. */
 
 import { shellWord } from '@quorumsign/runtime/internal';
-import type { LifeMismatch } from '../types.js';
+import type { LifeMismatch } from '../status-types.js';
 
 export function mismatchProblem({ chainId, threshold, lives }: LifeMismatch): string {
   const named = (isMeant: (life: number) => boolean): string[] =>

@@ -15,6 +15,7 @@ import {
 import { isAbove } from '../is-above.js';
 import { keyAt, keysOf } from '../keys/chain-keys.js';
 import type { Signer } from '../signer/signer.js';
+import type { Pause } from '../status-types.js';
 import type { Batches } from '../storage/batches.js';
 import {
   afterMark,
@@ -27,7 +28,7 @@ import {
   storedRecord,
   voidingRecord,
 } from '../storage/chain-record.js';
-import type { CoreChain, CoreDeps, Pause } from '../types.js';
+import type { CoreChain, CoreDeps } from '../types.js';
 import type { Grant, MemberMark } from './claims.js';
 import { sureMark, withFloor, withoutFloors, withVote } from './floors.js';
 import { holdText, secondSignerText } from './gate-words.js';

@@ -14,7 +14,7 @@
 import { pinnedIdOf, shellWord } from '@quorumsign/runtime/internal';
 import type { WitnessedHeights, Witnesses } from '../sight/witnesses.js';
 import type { ChainHeight, ChainHeights } from '../signer/chain-heights.js';
-import type { HeightAlarm } from '../types.js';
+import type { HeightAlarm } from '../status-types.js';
 
 /** Where a request comes from. */
 export interface AskedBy {
