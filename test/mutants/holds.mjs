@@ -23,7 +23,7 @@ export const HOLD_MUTANTS = [
   rule('no number far ahead is named', 'permission/hold-numbers', '+ CLOCK_SLACK_MS', '* 2', 'permission/commands'),
   rule(
     'a start voids no vote',
-    'storage/records',
+    'storage/replay',
     'marks.get(record.chainId)?.signBytes !== undefined',
     'false',
     'permission/voided-marks',

@@ -26,9 +26,7 @@ export { chainEvidence, type Testimony, witnessedHeights } from './core/sight/wi
 export { neverSignedBudget } from './core/signer/chain-heights.js';
 export type { Ailment, HeightAlarm, Pause, SickMember, Signers } from './core/status-types.js';
 export {
-  assertKnownRecords,
   changeRecord,
-  foldRecords,
   heightBudgetRecord,
   markRecord,
   newcomerRecords,
@@ -37,6 +35,7 @@ export {
   type RestoredStore,
   recoveredStoreRecords,
 } from './core/storage/records.js';
+export { assertKnownRecords, foldRecords } from './core/storage/replay.js';
 export type { CoreRecord, KeyShareSet, SharedChain } from './core/types.js';
 export type { EpochedStatus } from './epochs/epoched-types.js';
 export { changeId, type NamedChange, problemOf } from './epochs/planning/epoch-change.js';

@@ -28,7 +28,6 @@ export { RECORD_LIVES } from './core/storage/lives-record.js';
 export {
   admissionRecord,
   epochRecord,
-  foldRecords,
   heightBudgetRecord,
   NO_CHANGES,
   newcomerRecords,
@@ -44,6 +43,7 @@ export {
   type RestoredStore,
   recoveredStoreRecords,
 } from './core/storage/records.js';
+export { foldRecords } from './core/storage/replay.js';
 export { Ticker, type TickerDeps } from './core/ticker.js';
 export type {
   Connection,

@@ -19,7 +19,8 @@ import { Driver } from '../src/core/driver.js';
 import { FIRST_EPOCH } from '../src/core/epoch.js';
 import { DEFAULT_LIMITS } from '../src/core/limits.js';
 import { beginBudget } from '../src/core/signer/height-budget.js';
-import { dumpRecords, foldRecords, heightBudgetRecord, NO_CHANGES } from '../src/core/storage/records.js';
+import { dumpRecords, heightBudgetRecord, NO_CHANGES } from '../src/core/storage/records.js';
+import { foldRecords } from '../src/core/storage/replay.js';
 import { Ticker, type TickerDeps } from '../src/core/ticker.js';
 import type {
   CoreChain,

@@ -1,6 +1,6 @@
 import { encodeCelestiaRawBytes, encodeExtensionSignBytes, type MarkRecord } from '@quorumsign/sign-state';
 import { describe, expect, it } from 'vitest';
-import { foldRecords } from '../src/core/storage/records.js';
+import { foldRecords } from '../src/core/storage/replay.js';
 import type { CoreChain, Outcome } from '../src/core/types.js';
 import { type Asked, CHAIN, type ClusterOptions, CoreCluster } from './core-cluster.js';
 

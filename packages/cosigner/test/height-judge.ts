@@ -2,7 +2,8 @@ import { floorMark, type MarkRecord, type ParsedSignBytes } from '@quorumsign/si
 import { HeightSigns } from '../src/core/requests/height-signs.js';
 import { Witnesses } from '../src/core/sight/witnesses.js';
 import { ChainHeights } from '../src/core/signer/chain-heights.js';
-import { foldRecords, type HeightBudget, heightBudgetRecord } from '../src/core/storage/records.js';
+import { type HeightBudget, heightBudgetRecord } from '../src/core/storage/records.js';
+import { foldRecords } from '../src/core/storage/replay.js';
 
 export const CHAIN = 'chain-1';
 export const MINUTE_MS = 60_000;

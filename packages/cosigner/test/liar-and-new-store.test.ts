@@ -5,7 +5,7 @@
 
 import { expect, it } from 'vitest';
 import { encodeResult } from '../src/core/replication/entry-data.js';
-import { foldRecords } from '../src/core/storage/records.js';
+import { foldRecords } from '../src/core/storage/replay.js';
 import { EntryData } from '../src/gen/cosigner/cosigner.js';
 import { CHAIN, CoreCluster } from './core-cluster.js';
 import { startAnew } from './first-store.js';

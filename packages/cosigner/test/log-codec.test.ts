@@ -8,11 +8,11 @@ import { FIRST_EPOCH } from '../src/core/epoch.js';
 import {
   dumpRecords,
   epochRecord,
-  foldRecords,
   RECORD_ENTRY,
   RECORD_HARD_STATE,
   RECORD_SNAPSHOT,
 } from '../src/core/storage/records.js';
+import { foldRecords } from '../src/core/storage/replay.js';
 import { decodeRaftMessage, encodeRaftMessage } from '../src/core/wire/frame-codec.js';
 import { LogEntry, type LogEntry_Kind, RaftMessage } from '../src/gen/cosigner/cosigner.js';
 

@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import { foldRecords } from '../src/core/storage/records.js';
+import { foldRecords } from '../src/core/storage/replay.js';
 import { encodeRaftMessage } from '../src/core/wire/frame-codec.js';
 import { CoreCluster } from './core-cluster.js';
 

@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { FIRST_EPOCH } from '../src/core/epoch.js';
 import { beginBudget } from '../src/core/signer/height-budget.js';
 import * as records from '../src/core/storage/records.js';
+import { foldRecords } from '../src/core/storage/replay.js';
 import { Admission } from '../src/gen/cosigner/cosigner.js';
 import { blockOf } from './core-cluster.js';
 import { CHAIN, EpochCluster } from './epochs/epoch-cluster.js';
@@ -59,7 +60,7 @@ const FULL: records.RestoredStore = {
 
 describe('a snapshot of the store', () => {
   it('keeps the whole state of the store', () => {
-    expect(records.foldRecords(records.dumpRecords(FULL))).toEqual(FULL);
+    expect(foldRecords(records.dumpRecords(FULL))).toEqual(FULL);
   });
 
   it('has records of every kind except truncations, which are already applied', () => {
@@ -75,6 +76,6 @@ describe('a snapshot of the store', () => {
     const state = { ...FULL, epoch: FIRST_EPOCH, begunMs: 0, admission: Admission.RECOVERED, refusal: '' };
     cluster.member('a').disk.splice(0, Number.POSITIVE_INFINITY, ...records.dumpRecords(state));
     cluster.start('a');
-    expect(records.foldRecords(cluster.core('a').dump())).toEqual({ ...state, pauses: expect.any(Map) });
+    expect(foldRecords(cluster.core('a').dump())).toEqual({ ...state, pauses: expect.any(Map) });
   });
 });

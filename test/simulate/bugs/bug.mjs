@@ -14,6 +14,7 @@ export const SIGNER = 'packages/cosigner/src/core/signer/signer.ts';
 export const FRAMES = 'packages/cosigner/src/core/peer-frames.ts';
 export const BATCHES = 'packages/cosigner/src/core/storage/batches.ts';
 export const RECORDS = 'packages/cosigner/src/core/storage/records.ts';
+export const REPLAY = 'packages/cosigner/src/core/storage/replay.ts';
 export const REPLICATED_LOG = 'packages/cosigner/src/core/replication/replicated-log.ts';
 export const STATE = 'packages/cosigner/src/core/replication/replicated-state.ts';
 export const MARKS = 'packages/cosigner/src/core/signer/marks.ts';

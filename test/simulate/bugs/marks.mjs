@@ -1,6 +1,6 @@
 // Bugs of the mark and the rule.
 
-import { BATCHES, bug, HRS, MARKS, RECORDS, RELEASE, RULE, SHARE_ANSWERS, SIGNER } from './bug.mjs';
+import { BATCHES, bug, HRS, MARKS, RECORDS, RELEASE, REPLAY, RULE, SHARE_ANSWERS, SIGNER } from './bug.mjs';
 
 export const MARKS_BUGS = [
   bug('a share leaves before its sync', [
@@ -52,7 +52,7 @@ export const MARKS_BUGS = [
     'a cut of the log lowers a mark',
     [
       {
-        file: RECORDS,
+        file: REPLAY,
         from: 'now.entries = now.entries.filter((entry) => entry.index < from);',
         to: 'now.entries = now.entries.filter((entry) => entry.index < from); marks.clear();',
       },
@@ -64,7 +64,7 @@ export const MARKS_BUGS = [
   ]),
   bug(
     'a snapshot from the leader lowers the marks',
-    [{ file: RECORDS, from: 'case RECORD_SNAPSHOT:', to: 'case RECORD_SNAPSHOT: marks.clear();' }],
+    [{ file: REPLAY, from: 'case RECORD_SNAPSHOT:', to: 'case RECORD_SNAPSHOT: marks.clear();' }],
     { faults: ['isolate', 'kill', 'power-loss'] },
   ),
   bug(

@@ -1,6 +1,6 @@
 // Bugs of Raft.
 
-import { bug, RAFT, RECORDS } from './bug.mjs';
+import { bug, RAFT, REPLAY } from './bug.mjs';
 
 export const RAFT_BUGS = [
   bug(
@@ -10,7 +10,7 @@ export const RAFT_BUGS = [
   ),
   bug(
     'a vote is forgotten over a restart',
-    [{ file: RECORDS, from: "vote: vote === '' ? undefined : vote", to: 'vote: undefined' }],
+    [{ file: REPLAY, from: "vote: vote === '' ? undefined : vote", to: 'vote: undefined' }],
     { faults: ['power-loss', 'kill', 'isolate'] },
   ),
   bug('two votes in a term', [

@@ -5,7 +5,8 @@ import { lifeOf, sentLife } from '../core/lives/chain-lives.js';
 import { encodeSnapshotData } from '../core/replication/entry-data.js';
 import { storedRecords } from '../core/storage/chain-record.js';
 import { livesRecords } from '../core/storage/lives-record.js';
-import { dumpRecords, foldRecords, markRecord, recoveredStoreRecords } from '../core/storage/records.js';
+import { dumpRecords, markRecord, recoveredStoreRecords } from '../core/storage/records.js';
+import { foldRecords } from '../core/storage/replay.js';
 import type { CoreRecord } from '../core/types.js';
 import type { PlannedShares, RecoveryPlan } from './outcome.js';
 

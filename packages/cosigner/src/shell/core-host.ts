@@ -14,7 +14,7 @@ import { systemClock } from '@quorumsign/runtime';
 import type { DurableLog } from '@quorumsign/store';
 import { createRaft, formatTraceEvent } from 'raft-ts';
 import { Driver } from '../core/driver.js';
-import { foldRecords } from '../core/storage/records.js';
+import { foldRecords } from '../core/storage/replay.js';
 import { Ticker } from '../core/ticker.js';
 import type { CoreDeps, CoreRecord, Effect, KeyShareSet, SharedChain } from '../core/types.js';
 import type { SealedSeeds } from '../epochs/ceremony/deals.js';

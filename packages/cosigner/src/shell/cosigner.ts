@@ -14,7 +14,7 @@ import { HUNG_MS } from '../core/cluster/ailments.js';
 import { mismatchProblem } from '../core/lives/mismatch-problem.js';
 import type { Order, OrderOutcome } from '../core/permission/orders.js';
 import { safetyMargin } from '../core/safety-margin.js';
-import { assertKnownRecords } from '../core/storage/records.js';
+import { assertKnownRecords } from '../core/storage/replay.js';
 import type { CoreEvent, KeyShareSet, SharedChain } from '../core/types.js';
 import type { EpochedCore } from '../epochs/epoched-core.js';
 import type { EpochedStatus } from '../epochs/epoched-types.js';

@@ -13,7 +13,7 @@ import { CosignerCore } from '../core/core.js';
 import { Driver } from '../core/driver.js';
 import { FIRST_EPOCH } from '../core/epoch.js';
 import { DEFAULT_LIMITS } from '../core/limits.js';
-import { foldRecords } from '../core/storage/records.js';
+import { foldRecords } from '../core/storage/replay.js';
 import type { CoreDeps, KeyShareSet, Outcome } from '../core/types.js';
 import { hashes } from './hashes.js';
 import { createVerifier } from './verifier.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { foldRecords } from '../../src/core/storage/records.js';
+import { foldRecords } from '../../src/core/storage/replay.js';
 import type { CoreRecord } from '../../src/core/types.js';
 import { EpochCluster } from './epoch-cluster.js';
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { rememberCurve } from '../../../../test/support/remember-curve.js';
-import { changeRecord, foldRecords, NO_CHANGES, RECORD_CLOSING } from '../../src/core/storage/records.js';
+import { changeRecord, NO_CHANGES, RECORD_CLOSING } from '../../src/core/storage/records.js';
+import { foldRecords } from '../../src/core/storage/replay.js';
 import { CHAIN, EpochCluster, voteOf } from './epoch-cluster.js';
 
 rememberCurve();

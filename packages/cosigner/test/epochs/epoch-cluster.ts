@@ -11,12 +11,8 @@ import { Driver } from '../../src/core/driver.js';
 import { FIRST_EPOCH, recoveredEpoch } from '../../src/core/epoch.js';
 import { DEFAULT_LIMITS } from '../../src/core/limits.js';
 import { beginBudget } from '../../src/core/signer/height-budget.js';
-import {
-  foldRecords,
-  heightBudgetRecord,
-  newcomerRecords,
-  recoveredStoreRecords,
-} from '../../src/core/storage/records.js';
+import { heightBudgetRecord, newcomerRecords, recoveredStoreRecords } from '../../src/core/storage/records.js';
+import { foldRecords } from '../../src/core/storage/replay.js';
 import type { CoreChain, CoreDeps, CoreEvent, CoreRecord, Effect, KeyShareSet, Outcome } from '../../src/core/types.js';
 import { EpochedCore } from '../../src/epochs/epoched-core.js';
 import { changeFrom } from '../../src/epochs/planning/plan-change.js';

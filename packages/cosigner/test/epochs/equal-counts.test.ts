@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { foldRecords } from '../../src/core/storage/records.js';
+import { foldRecords } from '../../src/core/storage/replay.js';
 import { decodeCeremony, isCeremony } from '../../src/epochs/ceremony/ceremony-frames.js';
 import { EpochCluster } from './epoch-cluster.js';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { decodeEntryData } from '../../src/core/replication/entry-data.js';
-import { foldRecords } from '../../src/core/storage/records.js';
+import { foldRecords } from '../../src/core/storage/replay.js';
 import { EpochCluster } from './epoch-cluster.js';
 
 const ABC = ['a', 'b', 'c'];

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { foldRecords } from '../../src/core/storage/records.js';
+import { foldRecords } from '../../src/core/storage/replay.js';
 import { emptyFrame } from '../../src/core/wire/split-frame.js';
 import { Frame, type StorePosition } from '../../src/gen/cosigner/cosigner.js';
 import { EpochCluster } from './epoch-cluster.js';

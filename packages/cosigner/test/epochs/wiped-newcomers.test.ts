@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { decodeEntryData } from '../../src/core/replication/entry-data.js';
-import { foldRecords } from '../../src/core/storage/records.js';
+import { foldRecords } from '../../src/core/storage/replay.js';
 import { aboutChange, encodeCeremony } from '../../src/epochs/ceremony/ceremony-frames.js';
 import { nameChange } from '../../src/epochs/planning/epoch-change.js';
 import { hashes } from '../../src/shell/hashes.js';

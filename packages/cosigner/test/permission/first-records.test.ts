@@ -2,7 +2,7 @@ import { floorMark, type MarkRecord } from '@quorumsign/sign-state';
 import { describe, expect, it } from 'vitest';
 import { type FirstChain, firstChainRecords, firstStoreRecords } from '../../src/core/permission/first-records.js';
 import { type ChainRecord, NO_RECORD } from '../../src/core/storage/chain-record.js';
-import { foldRecords } from '../../src/core/storage/records.js';
+import { foldRecords } from '../../src/core/storage/replay.js';
 import { PauseRecord } from '../../src/gen/cosigner/cosigner.js';
 
 const chainId = 'chain-1';

@@ -1,7 +1,8 @@
 import { parseSignBytes } from '@quorumsign/sign-state';
 import { expect, it } from 'vitest';
 import { NO_RECORD, voidingRecord } from '../../src/core/storage/chain-record.js';
-import { foldRecords, markRecord } from '../../src/core/storage/records.js';
+import { markRecord } from '../../src/core/storage/records.js';
+import { foldRecords } from '../../src/core/storage/replay.js';
 import { CHAIN, voteOf } from '../epochs/epoch-cluster.js';
 import { at } from './operated-cluster.js';
 

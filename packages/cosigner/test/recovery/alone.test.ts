@@ -1,7 +1,7 @@
 /** One home, and an operator who types the same answers on every machine. */
 
 import { describe, expect, it } from 'vitest';
-import { foldRecords } from '../../src/core/storage/records.js';
+import { foldRecords } from '../../src/core/storage/replay.js';
 import { Admission } from '../../src/gen/cosigner/cosigner.js';
 import { recoveredRecords } from '../../src/recovery/index.js';
 import {

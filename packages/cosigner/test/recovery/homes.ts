@@ -5,7 +5,8 @@ import { encodeVoteSignBytes, type MarkRecord, parseSignBytes } from '@quorumsig
 import { bytesToHex, hexToBytes } from '../../src/core/bytes.js';
 import { FIRST_EPOCH, NO_EPOCH } from '../../src/core/epoch.js';
 import { encodeIntent, encodeResult } from '../../src/core/replication/entry-data.js';
-import { foldRecords, NO_CHANGES, type RestoredStore } from '../../src/core/storage/records.js';
+import { NO_CHANGES, type RestoredStore } from '../../src/core/storage/records.js';
+import { foldRecords } from '../../src/core/storage/replay.js';
 import { epochOf, nameChange } from '../../src/epochs/planning/epoch-change.js';
 import { Admission, type EpochChange, type KnownChange } from '../../src/gen/cosigner/cosigner.js';
 import {

@@ -4,7 +4,8 @@ import { type ChainLives, FIRST_LIFE, LIFE_MAX } from '../../src/core/lives/chai
 import { closedLives } from '../../src/core/lives/closed-lives.js';
 import { beginBudget } from '../../src/core/signer/height-budget.js';
 import { type ChainRecord, NO_RECORD, RECORD_PAUSE, readRecord } from '../../src/core/storage/chain-record.js';
-import { foldRecords, NO_CHANGES, type RestoredStore } from '../../src/core/storage/records.js';
+import { NO_CHANGES, type RestoredStore } from '../../src/core/storage/records.js';
+import { foldRecords } from '../../src/core/storage/replay.js';
 import { ClosingContent, PauseRecord } from '../../src/gen/cosigner/cosigner.js';
 import { planReset, type ResetClaim } from '../../src/recovery/reset.js';
 import { type LastKnown, type ResetEvidence, voteOfThisLife } from '../../src/recovery/reset-evidence.js';

@@ -4,7 +4,7 @@ import { generateKeyPairSync } from 'node:crypto';
 import { floorMark, type MarkRecord } from '@quorumsign/sign-state';
 import { describe, expect, it } from 'vitest';
 import { NO_EPOCH } from '../../src/core/epoch.js';
-import { foldRecords } from '../../src/core/storage/records.js';
+import { foldRecords } from '../../src/core/storage/replay.js';
 import type { Attendance } from '../../src/recovery/attendance.js';
 import { copyOf, hasSeat } from '../../src/recovery/copies.js';
 import { knowledgeOf, planRecovery, recoveredRecords } from '../../src/recovery/index.js';

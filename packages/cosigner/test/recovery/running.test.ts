@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { bytesToHex } from '../../src/core/bytes.js';
 import { storeName } from '../../src/core/fence/own-position.js';
-import { foldRecords } from '../../src/core/storage/records.js';
+import { foldRecords } from '../../src/core/storage/replay.js';
 import { type HomeContents, planRecovery, type RecoveryPlan, recoveredRecords } from '../../src/recovery/index.js';
 import { hashes } from '../../src/shell/hashes.js';
 import { ScheduledRefresh } from '../../src/shell/scheduled-refresh.js';

@@ -4,7 +4,8 @@ import { CHAIN_RECORDS_MAX } from '../../src/core/capacity.js';
 import { FIRST_LIFE } from '../../src/core/lives/chain-lives.js';
 import { loggedIn } from '../../src/core/replication/entry-data.js';
 import { type ChainRecord, NO_RECORD } from '../../src/core/storage/chain-record.js';
-import { foldRecords, type RestoredStore } from '../../src/core/storage/records.js';
+import type { RestoredStore } from '../../src/core/storage/records.js';
+import { foldRecords } from '../../src/core/storage/replay.js';
 import { LONE_CHAINS_MAX } from '../../src/epochs/proofs/carried-records.js';
 import {
   decodeKnowledge,

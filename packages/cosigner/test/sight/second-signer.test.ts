@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { PRECOMMITS_KEPT } from '../../src/core/signer/marked-precommits.js';
 import { NO_RECORD, storedRecord } from '../../src/core/storage/chain-record.js';
 import { livesRecord } from '../../src/core/storage/lives-record.js';
-import { foldRecords } from '../../src/core/storage/records.js';
+import { foldRecords } from '../../src/core/storage/replay.js';
 import { emptyFrame } from '../../src/core/wire/split-frame.js';
 import { Frame, type PauseNote, type PauseRecord } from '../../src/gen/cosigner/cosigner.js';
 import { CHAIN, START_MS } from '../epochs/epoch-cluster.js';

@@ -4,7 +4,8 @@
  */
 
 import { bytesToHex } from '../../core/bytes.js';
-import { decodeChangeRecord, RECORD_CHANGE } from '../../core/storage/records.js';
+import { RECORD_CHANGE } from '../../core/storage/records.js';
+import { decodeChangeRecord } from '../../core/storage/replay.js';
 import type { CoreRecord, KeyShareSet } from '../../core/types.js';
 import type { EpochChange } from '../../gen/cosigner/cosigner.js';
 
