@@ -53,5 +53,5 @@ function pair(lab, name) {
 }
 
 function files(lab, sides) {
-  return { ca: lab.path('ca.pem'), ...sides, remove: () => lab.close() };
+  return { ca: lab.path('ca.pem'), ...sides };
 }

@@ -37,14 +37,7 @@ export function listening(mode, { certificates }) {
   };
 }
 
-/** Runs a row with certificates of OpenSSL or of our command, and removes them afterwards. */
+/** Runs a row with certificates of OpenSSL or of our command. */
 export function withCertificates(make, use) {
-  return async (each) => {
-    const certificates = make();
-    try {
-      return await use({ ...each, certificates });
-    } finally {
-      certificates.remove();
-    }
-  };
+  return (each) => use({ ...each, certificates: make() });
 }

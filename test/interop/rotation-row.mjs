@@ -94,7 +94,7 @@ async function untilLeaderServes(cluster) {
   const leader = await cluster.untilLeader();
   const isServing = (await cluster.status(leader)).chains[0].nodes.some(({ connected }) => connected);
   if (isServing) return leader;
-  await cluster.must(leader, 'leader', 'transfer', '--to', serving);
+  await cluster.must(leader, 'leader', 'transfer', serving);
   await cluster.until(async () => (await cluster.leader()) === serving, `${serving} to lead`);
   return serving;
 }

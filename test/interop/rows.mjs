@@ -1,7 +1,7 @@
 // All rows of the table: which program runs against what. `limitMs` limits the time of the whole
 // row.
 
-import { isInstalled, Lab } from '../certs/lab.mjs';
+import { isInstalled } from '../certs/lab.mjs';
 import { install } from '../support/chain/nodes.mjs';
 import { dialled, noise, served } from '../support/chain/served-row.mjs';
 import { buildRelease } from '../support/releases.mjs';
@@ -23,7 +23,6 @@ const LIMIT_MS = 240_000;
 const RELEASE_0_3 = 'bd15f6e1';
 const REFERENCE = 'priv_val_server 0.38.25';
 const ENABLED_FROM = '2';
-const SOME_PEER_ID = '12D3KooWDmdVvuxt6Y9bCyeqKb8cZVdJM1K3JAi3vcqUSP5endVV';
 
 function abciExtensions(genesis) {
   genesis.consensus_params.abci.vote_extensions_enable_height = ENABLED_FROM;
@@ -85,23 +84,6 @@ function grpc(mode, make = undefined, note = '') {
 
 function noOpenssl() {
   return isInstalled('openssl', 'version') ? undefined : 'no openssl on this machine';
-}
-
-/**
- * Asks our command itself whether it supports noise://. So a release that does is tested without a
- * change here.
- */
-function noNoise() {
-  const lab = new Lab();
-  const cosigners = ['alpha', 'beta', 'gamma'].flatMap((name, at) => ['--cosigner', `${name}=127.0.0.1:${7070 + at}`]);
-  const cluster = ['--chain-id', 'noise-1', '--threshold', '2', ...cosigners, '--never-signed', '--plaintext-shares'];
-  const node = ['--node', `alpha=noise://${SOME_PEER_ID}@127.0.0.1:26659`];
-  try {
-    const { code, text } = lab.quorumsign('cluster', 'create', ...cluster, ...node, '--out', lab.path('out'));
-    return code !== 0 && /scheme "noise" is not supported/.test(text) ? text.trim() : undefined;
-  } finally {
-    lab.close();
-  }
 }
 
 /** The members of the cluster change meanwhile. */
@@ -172,7 +154,7 @@ export const ROWS = [
   filled('0.38.25', abciExtensions),
   chain('0.40.0', 'tcp'),
   { ...chain('0.40.0', 'tcp', 'new key by rpc'), run: (each) => rotation({ ...each, hasRpc: true }) },
-  { ...chain('0.40.0', 'noise', '', { connect: noise }), lacking: noNoise },
+  chain('0.40.0', 'noise', '', { connect: noise }),
   chain('1.0.1', 'tcp'),
   chain('1.0.1', 'tcp', 'empty extensions', { genesis: featureExtensions, check: extensionsEnabled }),
   filled('1.0.1', featureExtensions),
