@@ -1,7 +1,7 @@
 // Changes lines of the built program while it is loaded, for `test-build.mjs`.
 
 /** By name: the end of a file's path, and what stands there instead of what. */
-const PATCHES = {
+export const PATCHES = {
   /** The share is another number, so it does not fit its holder's key. */
   'wrong-shares': [
     '/cosigner/dist/core/signer/share-answers.js',
@@ -24,14 +24,14 @@ const PATCHES = {
   /** It sends closings that their members have not attested. */
   'forged-closings': [
     '/cosigner/dist/epochs/ceremony/reporter.js',
-    'closings: [...closings.all] }',
-    'closings: closings.all.map((each) => ({ ...each, attestation: each.attestation.toReversed() })) }',
+    'closings: news }',
+    'closings: news.map((each) => ({ ...each, attestation: each.attestation.toReversed() })) }',
   ],
   /** Its closing has marks that the chain will not reach for weeks. */
   'high-closing': [
     '/cosigner/dist/epochs/proofs/closings.js',
-    'mark: mark && reportedMark(mark, true),',
-    'mark: mark && reportedMark({ ...mark, height: mark.height + 1000000n, signBytes: undefined }, true),',
+    'reportedMark(bareUnless(keepsBytes, mark), true)',
+    'reportedMark({ ...mark, height: mark.height + 1000000n, signBytes: undefined }, true)',
   ],
   /** At every third height, by its name, its replies to a node are wrong. There are five kinds of lie. */
   'wrong-replies': [

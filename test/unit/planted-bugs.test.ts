@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 // @ts-expect-error: plain JavaScript
+import { PATCHES as LIES } from '../chaos/patches.mjs';
+// @ts-expect-error: plain JavaScript
 import { MUTANTS as RULES } from '../mutants/list.mjs';
 // @ts-expect-error: plain JavaScript
 import { MUTANTS as BUGS } from '../simulate/mutant-list.mjs';
@@ -41,4 +43,8 @@ describe('every planted bug finds its text exactly once', () => {
       plant(patches);
     },
   );
+
+  it.each(Object.entries(LIES as Record<string, [string, string, string]>))('%s', (_name, [file, from, to]) => {
+    plant([{ file: `packages${file}`, from, to }]);
+  });
 });
