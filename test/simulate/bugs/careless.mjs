@@ -67,7 +67,11 @@ export const CARELESS_BUGS = [
   careless('a hold outlives the stolen key', patch('permits', '!record.isEveryKey && (', 'false && (')),
   careless(
     'votes from before a start only raise the mark',
-    patch('../sight/sight', 'permits.signedElsewhere(', 'permits.signed('),
+    patch(
+      'permits',
+      'this.#raise(proven, unsharedAbove ?? (isAbove(proven, mark) ? { mark } : undefined));',
+      'this.signed(proven);',
+    ),
   ),
   careless(
     'a floor settles the votes that follow the command',
