@@ -18,7 +18,7 @@ const SKIPPED = '!! SKIPPED';
 const PROBLEMS_SHOWN = 20;
 const CLEAN_UP_MS_MAX = 120_000;
 
-const newScope = () => ({ passed: [], failed: [], skipped: [], cleanUps: [], closed: undefined });
+const newScope = () => ({ passed: [], failed: [], skipped: [], exempt: [], cleanUps: [], closed: undefined });
 /** Counts each test once, and each check that is outside of a test. */
 const run = newScope();
 const open = new Set([run]);
@@ -33,41 +33,56 @@ let interruption;
  * Reads the command line. Call it before anything is started.
  *
  * @param {object} [options]
- * @param {Record<string, any>} [options.flags] - the defaults. A flag is a number or a switch if its default is
- * @param {string[]} [options.parts] - for a harness with a set-up outside of its tests. `--only` and `--list`
- *   then apply to these names at once, and not to titles. A complete name chooses that part alone
- * @returns {{ flags: Record<string, any>, chosen: string[] }} `chosen`: of `parts`
+ * @param {Record<string, any>} [options.flags] - the defaults. A flag is a number, a switch or repeatable if its
+ *   default is. `whole`, `number` and `oneOf` narrow its values
+ * @param {any[] | ((flags: any) => any[])} [options.parts] - names, or objects with a `name` and an `event` that
+ *   describes it, for a harness with a set-up outside of its tests. `--only` and `--list` then apply to these
+ *   names at once, and not to titles. A complete name chooses that part alone
+ * @returns {{ flags: Record<string, any>, chosen: any[] }} `chosen`: of `parts`
  */
 export function suite({ flags: defaults = {}, parts = undefined } = {}) {
   const flags = readFlags(defaults);
-  const { only, list } = flags;
-  const isMeant = (name) => only.some((text) => (parts.includes(text) ? name === text : name.includes(text)));
-  const chosen = (parts ?? []).filter((name) => only.length === 0 || isMeant(name));
-  if (parts === undefined) Object.assign(choice, { only, list });
-  else {
-    refuseUnmatched(only, parts);
-    if (list) leave(0, chosen.join('\n'));
-  }
+  if (parts === undefined) Object.assign(choice, { only: flags.only, list: flags.list });
+  const chosen = parts === undefined ? [] : choose(typeof parts === 'function' ? parts(flags) : parts, flags);
   const abort = (error) => {
     fail('the run did not get to its end', error);
     void end();
   };
   process.on('uncaughtException', abort).once('beforeExit', () => abort('it waits, and nothing is running'));
-  for (const signal of ['SIGINT', 'SIGTERM'])
-    process.on(signal, () => {
-      interruption = `interrupted by ${signal}`;
-      void end();
-    });
+  const interrupt = (cause) => {
+    interruption = `interrupted by ${cause}`;
+    void end();
+  };
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, interrupt);
+  process.stdout.on('error', interrupt);
   // The main module is not run again: this waits for its end. Its error comes as an uncaught exception.
   import(pathToFileURL(process.argv[1]).href).then(end, () => {});
   return { flags, chosen };
+}
+
+/** A flag that takes only some numbers. @param {string} expected @param {(value: number) => boolean} holds */
+export function number(expected, holds, byDefault = undefined) {
+  const read = (text) => (/^-?\d*\.?\d+(e\d+)?$/.test(text) && holds(Number(text)) ? Number(text) : undefined);
+  return { expected, read, byDefault };
+}
+
+export const whole = (lowest, byDefault = undefined) =>
+  number(`a whole number from ${lowest} on`, (value) => Number.isInteger(value) && value >= lowest, byDefault);
+
+/** @param {(string | number)[]} known */
+export function oneOf(known, byDefault = undefined) {
+  return {
+    expected: `one of ${known.join(', ')}`,
+    read: (text) => known.find((each) => `${each}` === text),
+    byDefault,
+  };
 }
 
 /**
  * A throw or a failed check fails the test, and so does the lack of any check. The next test runs.
  *
  * @param {string} title @param {() => unknown} body
- * @returns {Promise<'passed' | 'failed' | 'skipped' | undefined>} undefined if it was not chosen
+ * @returns {Promise<'passed' | 'failed' | 'skipped' | 'exempt' | undefined>} undefined if it was not chosen
  */
 export async function test(title, body) {
   choice.titles.push(title);
@@ -83,7 +98,7 @@ export async function test(title, body) {
   await close(own);
   await ending;
   open.delete(own);
-  const verdict = ['failed', 'skipped', 'passed'].find((each) => own[each].length > 0);
+  const verdict = ['failed', 'skipped', 'exempt', 'passed'].find((each) => own[each].length > 0);
   const seconds = Math.round((performance.now() - startMs) / 1000);
   record(verdict ?? 'failed', title, `-- ${title}: ${verdict ?? 'failed, with nothing checked,'} in ${seconds} s`);
   return verdict ?? 'failed';
@@ -117,6 +132,11 @@ export function fail(what, found = '') {
 /** The test goes on, but cannot pass any more. @param {string} what @param {string} reason */
 export function skip(what, reason) {
   record('skipped', what, `${SKIPPED} ${what}: ${reason}`);
+}
+
+/** It has run to its end, but has no goal to pass. Unlike after a skip, nothing is missing. @param {string} what */
+export function exempt(what) {
+  record('exempt', what, `exempt ${what}`);
 }
 
 /** Ends the run if there is a reason. @param {string} what @param {string | undefined} reason */
@@ -162,28 +182,53 @@ export function refuse(problem) {
 }
 
 function readFlags(defaults) {
-  const options = { only: { type: 'string', multiple: true }, list: { type: 'boolean' }, help: { type: 'boolean' } };
-  for (const [name, value] of Object.entries(defaults))
-    options[name] = { type: typeof value === 'boolean' ? 'boolean' : 'string' };
+  const own = Object.entries(defaults).map(([name, value]) => ({ name, ...kindOf(value) }));
+  const options = {
+    only: { type: 'string', multiple: true },
+    list: { type: 'boolean' },
+    help: { type: 'boolean', short: 'h' },
+  };
+  for (const { name, byDefault } of own)
+    options[name] = { type: typeof byDefault === 'boolean' ? 'boolean' : 'string', multiple: Array.isArray(byDefault) };
   try {
     const { values, positionals } = parseArgs({ options, allowPositionals: true });
-    if (values.help) leave(0, helpOf(defaults));
-    for (const name of Object.keys(values).filter((each) => typeof defaults[each] === 'number')) {
-      if (!/^-?\d*\.?\d+$/.test(values[name])) refuse(`--${name} takes a number, not "${values[name]}".`);
-      values[name] = Number(values[name]);
+    if (values.help) leave(0, helpOf(own));
+    for (const { name, expected, read, byDefault } of own) {
+      const take = (text) => read(text) ?? refuse(`--${name}: expected ${expected}, found "${text}".`);
+      const given = values[name];
+      if (given === undefined) values[name] = byDefault;
+      else values[name] = Array.isArray(given) ? given.map(take) : take(given);
     }
-    return { ...defaults, ...values, only: [...(values.only ?? []), ...positionals] };
+    return { ...values, only: [...(values.only ?? []), ...positionals] };
   } catch (error) {
     return refuse(error.message);
   }
 }
 
+function kindOf(value) {
+  if (typeof value === 'number') return number('a number', () => true, value);
+  return value?.read === undefined ? { read: (given) => given, byDefault: value } : value;
+}
+
 /** The comment at the head of a harness says what its flags mean. */
-function helpOf(defaults) {
+function helpOf(flags) {
   const [head] = /^(\/\/.*\n)*/.exec(readFileSync(process.argv[1], 'utf8'));
-  const own = Object.entries(defaults).map(([name, value]) => `  --${name}${value ? `, default ${value}` : ''}`);
+  const own = flags.map(({ name, expected, byDefault }) => {
+    const usual = Array.isArray(byDefault) ? 'repeatable' : byDefault && `default ${byDefault}`;
+    return [`  --${name}`, usual, expected].filter(Boolean).join(', ');
+  });
   const shared = ['  [--only] TEXT: runs what has this text in its name; repeatable', '  --list: prints the names'];
   return [head.replace(/^\/\/ ?/gm, ''), ...own, ...shared].join('\n');
+}
+
+function choose(parts, { only, list }) {
+  const names = parts.map((part) => part.name ?? part);
+  refuseUnmatched(only, names);
+  const isMeant = (name) => only.some((text) => (names.includes(text) ? name === text : name.includes(text)));
+  const chosen = parts.filter((_part, at) => only.length === 0 || isMeant(names[at]));
+  const width = Math.max(...names.map(({ length }) => length));
+  if (list) leave(0, chosen.map((part) => (part.name ? `${part.name.padEnd(width)}  ${part.event}` : part)).join('\n'));
+  return chosen;
 }
 
 function refuseUnmatched(only, names) {
@@ -224,13 +269,14 @@ function end() {
     setTimeout(() => leave(1, 'FAILED the clean-up does not end'), CLEAN_UP_MS_MAX);
     if (interruption === undefined && open.size > 1) run.failed.push('a test did not get to its end');
     for (const each of [...open].reverse()) await close(each);
-    const { passed, failed, skipped } = run;
+    const { passed, failed } = run;
     if (interruption !== undefined) failed.push(interruption);
     if (failed.length === 0) refuseUnmatched(choice.only, choice.titles);
     if (choice.list) process.exit();
-    if (passed.length + failed.length + skipped.length === 0) failed.push('nothing was checked');
+    const others = ['skipped', 'exempt'].filter((verdict) => run[verdict].length > 0);
+    if (passed.length + failed.length + others.length === 0) failed.push('nothing was checked');
     console.log(['', ...failed.slice(0, PROBLEMS_SHOWN).map((what) => `FAILED ${what}`)].join('\n'));
-    if (skipped.length > 0) console.log(`${skipped.length} skipped`);
+    for (const verdict of others) console.log(`${run[verdict].length} ${verdict}`);
     await new Promise((flushed) => process.stdout.write(`${passed.length} passed, ${failed.length} failed\n`, flushed));
     process.exit(failed.length > 0 ? 1 : process.exitCode);
   })();

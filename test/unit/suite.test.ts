@@ -10,7 +10,7 @@ function run(code: string, ...args: string[]) {
   const directory = mkdtempSync(join(tmpdir(), 'quorumsign-suite-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const file = join(directory, 'harness.mjs');
-  const names = 'check, checkNone, checkProgram, onEnd, skip, suite, test';
+  const names = 'check, checkNone, checkProgram, exempt, oneOf, onEnd, skip, suite, test, whole';
   writeFileSync(file, `// What it shows.\nimport { ${names} } from ${JSON.stringify(RUNNER)};\n${code}`);
   const { status, stdout, stderr } = spawnSync(process.execPath, [file, ...args], {
     encoding: 'utf8',
@@ -38,10 +38,11 @@ it.each([
   ['a throw outside of a test', "throw new Error('why')"],
   ['a wait that nothing can end', 'await new Promise(() => {})'],
   ['a clean-up that throws', "onEnd(() => { throw new Error('why'); })"],
-  [
-    'SIGINT',
-    "await test('b', () => new Promise((done) => setTimeout(done, 50_000, process.kill(process.pid, 'SIGINT'))))",
-  ],
+  ...['SIGINT', 'SIGHUP'].map((signal) => [
+    signal,
+    `await test('b', () => new Promise((done) => setTimeout(done, 50_000, process.kill(process.pid, '${signal}'))))`,
+  ]),
+  ['an output that nobody reads', "process.stdout.emit('error', new Error('EPIPE'))"],
 ])('%s fails the run, and cleans up', (_what, code) => {
   const { end, text } = run(`suite(); ${CLEAN_UPS} check('a', true); ${code};`);
   expect(end).toBe('1: 1 passed, 1 failed');
@@ -63,6 +64,27 @@ it('a flag has the type of its default, and a wrong one is an error', () => {
   const code = "check('a', suite({ flags: { seconds: 60 } }).flags.seconds === 0.5);";
   expect(['--seconds=0.5', '--seconds=x', '--second=1'].map((flag) => run(code, flag).status)).toEqual([0, 2, 2]);
   expect(run(code, '--help').text).toMatch(/What it shows.*--seconds, default 60/s);
+});
+
+it('a flag may be optional, repeatable or narrowed', () => {
+  const code = `const { n, to } = suite({ flags: { n: whole(1), to: oneOf(['a', 2], []) } }).flags;
+    check(JSON.stringify({ n, to }), true);`;
+  expect(run(code).text).toContain('{"to":[]}');
+  expect(run(code, '--n=3', '--to=2', '--to=a').text).toContain('{"n":3,"to":[2,"a"]}');
+  expect(['--n=0', '--n=1.5', '--to=b'].map((flag) => run(code, flag).status)).toEqual([2, 2, 2]);
+  expect(run(code, '-h').text).toContain('--to, repeatable, one of a, 2');
+});
+
+it('parts may depend on the flags, and describe themselves', () => {
+  const code = "suite({ flags: { name: 'a' }, parts: ({ name }) => [{ name, event: 'why' }] });";
+  expect(run(code, '--name=b', '--list').text).toBe('b  why\n');
+  expect(run(code, '--name=b', '--only=a').status).toBe(2);
+});
+
+it('an exempt test is neither a pass nor a skip', () => {
+  const { end, text } = run("suite(); await test('t', () => exempt('a'));");
+  expect(end).toBe('0: 0 passed, 0 failed');
+  expect(text).toMatch(/\n\n1 exempt\n/);
 });
 
 it('a run without any check fails', () => {
