@@ -7,6 +7,12 @@ import { ContestingChecker } from './contest.mjs';
 import { checkNone, onEnd } from './suite.mjs';
 import { Validator } from './validator.mjs';
 
+const clusters = [];
+// An interrupted test goes on during its clean-up, and may start a cosigner again.
+process.once('exit', () => {
+  for (const cluster of clusters) cluster.destroy({ keep: true });
+});
+
 /**
  * A running cluster, and a validator with two sentries. At the end no vote may have been missed, refused
  * or doubled, and `contest` must have asked for a conflicting one.
@@ -57,8 +63,7 @@ export async function signingCluster({ create = Cluster.create, start = true, ma
 /** @template {{ stop(): unknown }} T @param {T} running @returns {T} */
 export function stopAtEnd(running) {
   onEnd(() => running.stop());
-  // An interrupted test goes on during its clean-up, and may start a cosigner again.
-  if (running instanceof Cluster) process.once('exit', () => running.destroy({ keep: true }));
+  if (running instanceof Cluster) clusters.push(running);
   return running;
 }
 
