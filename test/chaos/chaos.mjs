@@ -1,82 +1,70 @@
 // Lets things go wrong in clusters of real processes while a validator votes: `npm run chaos`.
-// `options.mjs` has the command line.
+// It fails if a vote is missed, refused or signed twice.
+//
+//   --rounds N       of each scenario; default 3
+//   --size T-of-N    of the cluster
+//   --apart MS       a round trip between two cosigners
+//   --seed N         the same seed gives the same faults
+//   --minutes N      goes on with random scenarios for so long
+//   --may-miss       late votes do not fail the run; for a machine with other work
+//   --bug            cosigners report a mark as written before it is; the judges must see a double sign
+//   --report         writes docs/reports/chaos.md, in about a quarter of an hour
+//   --section NAME   with --report: prints only this part
 
-import { isGood, percentile, SCENARIOS } from 'quorumsign-chaos';
+import { SCENARIOS } from 'quorumsign-chaos';
 import { prng } from '../support/prng.mjs';
-import { readOptions, USAGE } from './options.mjs';
+import { check, oneOf, refuse, suite, whole } from '../support/suite.mjs';
 import { writeReport } from './report.mjs';
-import { needsOf, prepared, runOnCluster } from './run.mjs';
+import { needsOf, prepared, runOnClusters } from './run.mjs';
+import { SECTIONS } from './sections.mjs';
 
 /** Each write comes half a second late. */
 const LATE_MARKS = { lateMs: 500 };
+/** The scenarios need a cluster that can lose a cosigner. */
+const SIZES = ['2-of-3', '3-of-4', '3-of-5', '4-of-5', '4-of-6', '5-of-6', '4-of-7', '5-of-7', '6-of-7'];
+const SECTION_NAMES = SECTIONS.map(({ name }) => name);
 
-let values;
-try {
-  values = readOptions(process.argv.slice(2));
-} catch (error) {
-  console.error(`${error.message}\nSee npm run chaos -- --help`);
-  process.exit(2);
-}
-if (values.help) console.log(USAGE);
-else if (values.list) for (const { name, event } of SCENARIOS) console.log(`${name.padEnd(22)} ${event}`);
-else process.exitCode = (await main()) ? 0 : 1;
+const { flags, chosen } = suite({
+  parts: SCENARIOS,
+  flags: {
+    rounds: whole(1),
+    size: oneOf(SIZES, '2-of-3'),
+    apart: whole(0, 0),
+    seed: whole(0, Date.now() % 1_000_000),
+    minutes: whole(1),
+    'may-miss': false,
+    bug: false,
+    report: false,
+    section: oneOf(SECTION_NAMES, []),
+  },
+});
+if (flags.section.length > 0 && !flags.report) refuse('--section: expected --report with it');
+const random = prng(flags.seed);
+if (flags.report) await writeReport({ names: flags.section, rounds: flags.rounds, seed: flags.seed });
+else await play(prepared(chosen).map((each) => (flags['may-miss'] ? { ...each, mayMiss: true } : each)));
 
-/** @returns whether everything was as it should be */
-async function main() {
-  const { seed, rounds, size } = values;
-  if (values.report) return writeReport({ names: values.section, rounds, seed, told: tell });
-  const random = prng(seed);
-  const wanted = SCENARIOS.filter(({ name }) => values.only.length === 0 || values.only.includes(name));
-  const chosen = prepared(wanted).map((each) => (values['may-miss'] ? { ...each, mayMiss: true } : each));
-  if (chosen.length === 0) return true;
-  console.log(`seed ${seed}, ${size.join('-of-')}`);
-  const options = {
-    size,
-    apartMs: values.apart,
-    rounds: rounds ?? 3,
-    random,
-    told: tell,
-    bug: values.bug ? LATE_MARKS : undefined,
-  };
-  if (values.minutes === undefined) return runAll(chosen, options);
-  const endMs = performance.now() + values.minutes * 60_000;
-  let isFine = true;
-  while (isFine && performance.now() < endMs) {
-    const [first] = shuffled(chosen, random);
-    const alike = shuffled(chosen, random).filter((each) => needsOf(each) === needsOf(first));
-    isFine = await runAll(alike.slice(0, 5), { ...options, rounds: 1 });
+async function play(scenarios) {
+  if (scenarios.length === 0) return;
+  console.log(`seed ${flags.seed}, ${flags.size}`);
+  if (flags.minutes === undefined) return runAll(scenarios, flags.rounds ?? 3);
+  const endMs = performance.now() + flags.minutes * 60_000;
+  while (!process.exitCode && performance.now() < endMs) {
+    const [first] = shuffled(scenarios);
+    const alike = shuffled(scenarios).filter((each) => needsOf(each) === needsOf(first));
+    await runAll(alike.slice(0, 5), 1);
   }
-  return isFine;
 }
 
-/** Scenarios that need the same kind of cluster share one. */
-async function runAll(scenarios, options) {
-  const results = [];
-  for (const needs of new Set(scenarios.map(needsOf))) {
-    const alike = scenarios.filter((each) => needsOf(each) === needs);
-    results.push(await runOnCluster(alike, options));
-  }
-  for (const { findings } of results) for (const each of findings) console.log(`!! ${each}`);
-  const votes = results.reduce((sum, each) => sum + each.votes.length, 0);
-  const outcomes = results.flatMap((each) => each.outcomes);
-  const bad = outcomes.filter((outcome) => !isGood(outcome)).length;
-  console.log(`${votes} votes, ${outcomes.length - bad} scenarios passed, ${bad} failed`);
-  if (values.bug) return outcomes.some(({ doubled }) => doubled.length > 0);
-  return bad === 0 && results.every(({ findings }) => findings.length === 0);
+async function runAll(scenarios, rounds) {
+  const size = flags.size.split('-of-').map(Number);
+  const bug = flags.bug ? LATE_MARKS : undefined;
+  const { outcomes, votes } = await runOnClusters(scenarios, { size, apartMs: flags.apart, rounds, random, bug });
+  console.log(`${votes.length} votes in ${outcomes.length} scenarios`);
+  const hasDoubled = outcomes.some(({ doubled }) => doubled.length > 0);
+  if (flags.bug) check('the judges have seen a double sign', hasDoubled);
 }
 
-function tell(outcome) {
-  const { scenario, gapsMs, missed, refused, doubled, seconds } = outcome;
-  const gap = `${percentile(gapsMs, 0.5).toFixed(0)} ms, at most ${Math.max(...gapsMs).toFixed(0)}`;
-  const counts = `${missed.length} missed, ${refused.length} refused, ${doubled.length} doubled`;
-  console.log(
-    `${isGood(outcome) ? 'ok    ' : 'FAILED'} ${scenario.name.padEnd(20)} ×${gapsMs.length}  without a signature ${gap}; ${counts}; ${seconds.toFixed(0)} s`,
-  );
-  if (!isGood(outcome))
-    for (const each of [...doubled, ...refused, ...missed].slice(0, 10)) console.log(`   !! ${each}`);
-}
-
-function shuffled(list, random) {
+function shuffled(list) {
   return list
     .map((each) => ({ each, at: random() }))
     .sort((a, b) => a.at - b.at)

@@ -4,12 +4,15 @@ import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Cluster, freePorts, NODE_FLAGS } from '../support/cluster.mjs';
+import { stopAtEnd } from '../support/fixture.mjs';
 import { changeMembers } from '../support/members.mjs';
 import { prng } from '../support/prng.mjs';
+import { onEnd } from '../support/suite.mjs';
 import { FAULTS } from './faults.mjs';
 import { Links } from './links.mjs';
 import { judgeStores } from './stores.mjs';
 
+export const NAMES = ['alpha', 'beta', 'gamma', 'delta', 'epsilon', 'zeta', 'eta'];
 const testBuild = fileURLToPath(new URL('test-build.mjs', import.meta.url));
 /** Exit code of a cosigner that must not sign any more. */
 const OUT = '3';
@@ -30,15 +33,22 @@ export class Machines {
   #ended = [];
 
   /**
+   * They last until the end of the test.
+   *
    * @param options `needs`: `links`, a network that can be disturbed, or `build`, the test build;
    *   `apartMs`: a round trip between two cosigners; `asker`: whose nodes the cosigners dial;
    *   `more`: for `Cluster.create`
    */
   static async start({ names, threshold, needs, apartMs = 0, asker, nodes, chainId, random, more = {} }) {
-    const cluster = await Cluster.create({ chainId, names, threshold, nodes, ...more });
+    let links;
+    // The links end last, because a running cosigner would connect to them again.
+    onEnd(() => links?.stop());
+    const cluster = stopAtEnd(await Cluster.create({ chainId, names, threshold, nodes, ...more }));
+    // The logs are kept then.
+    onEnd((hasFailed) => Object.assign(cluster, { hasFailed }));
     // The links draw for each packet. With the same numbers, a seed would not repeat the faults.
     const ofLinks = prng(Math.floor(random() * 2 ** 31));
-    const links = needs === 'links' || apartMs > 0 ? await Links.between(cluster, ofLinks) : undefined;
+    links = needs === 'links' || apartMs > 0 ? await Links.between(cluster, ofLinks) : undefined;
     if (links !== undefined) links.delayMs = apartMs / 2;
     const machines = new Machines({ cluster, links, asker, threshold, random, sentries: nodes.length });
     if (needs === 'build') for (const name of names) machines.control(name, {});
@@ -171,10 +181,5 @@ export class Machines {
   async judgeStores(signed) {
     await Promise.all(this.names.map((name) => this.cluster.kill(name)));
     return judgeStores(this.cluster, this.threshold, this.asker.chainId, signed);
-  }
-
-  async stop() {
-    await this.cluster.stop();
-    await this.links?.stop();
   }
 }

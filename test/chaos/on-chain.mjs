@@ -9,18 +9,21 @@ import { SENTRIES } from '../support/chain/net.mjs';
 import { install } from '../support/chain/nodes.mjs';
 import { dialled, onChain } from '../support/chain/served-row.mjs';
 import { root } from '../support/cluster.mjs';
+import { stopAtEnd } from '../support/fixture.mjs';
 import { sleep } from '../support/patience.mjs';
 import { Machines } from './machines.mjs';
+import { judge } from './run.mjs';
 
 /**
  * @param options `commit`: pause between two blocks (timeout_commit); `rounds`; `random`;
  *   `isHasty`: see `Machines`
  * @returns the outcomes and the number of heights, or the reason why there is no chain
  */
-export async function runOnChain(scenarios, { commit, rounds, random, told, isHasty = false }) {
+export async function runOnChain(scenarios, { commit, rounds, random, isHasty = false }) {
   const { program, reason } = install('CometBFT 0.38.25');
   if (program === undefined) return { reason };
   return onChain({ program, commit, connect: dialled('tcp') }, async (net, cluster) => {
+    for (const running of [cluster, net]) stopAtEnd(running);
     const machines = new Machines({ cluster, threshold: 2, random, sentries: SENTRIES.length });
     machines.isHasty = isHasty;
     const { address } = JSON.parse(readFileSync(net.keyFile, 'utf8'));
@@ -31,7 +34,7 @@ export async function runOnChain(scenarios, { commit, rounds, random, told, isHa
       const startMs = performance.now();
       const outcome = await runScenario(scenario, { target: machines, witness, rounds, random, sleep });
       outcomes.push({ ...outcome, seconds: (performance.now() - startMs) / 1000 });
-      told(outcomes.at(-1));
+      judge(outcomes.at(-1));
     }
     if (net.ended.length > 0) throw new Error(net.ended.join(', '));
     return { outcomes };
@@ -48,6 +51,7 @@ export async function runCommandOnChain({ commit, rounds }) {
   const { program, reason } = install('CometBFT 0.38.25');
   if (program === undefined) return { reason };
   return onChain({ program, commit, connect: dialled('tcp') }, async (net, cluster) => {
+    for (const running of [cluster, net]) stopAtEnd(running);
     let isSupervised = true;
     const supervise = (name, child) => {
       writeFileSync(join(cluster.directory, `${name}.pid`), String(child.pid));

@@ -2,13 +2,14 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isGood, percentile } from 'quorumsign-chaos';
+import { percentile } from 'quorumsign-chaos';
 import { root } from '../support/cluster.mjs';
 import { prng } from '../support/prng.mjs';
 import { provenance } from '../support/provenance.mjs';
+import { check, skip, test } from '../support/suite.mjs';
 import { runCommandOnChain, runOnChain } from './on-chain.mjs';
 import { plot } from './plot.mjs';
-import { needsOf, prepared, runOnCluster, runOnSingle } from './run.mjs';
+import { ABORTED, prepared, runOnClusters, runOnSingle } from './run.mjs';
 import { SECTIONS } from './sections.mjs';
 
 const folder = join(root, 'docs', 'reports');
@@ -35,54 +36,37 @@ const RUNS = { cluster: onCluster, chain: runOnChain, command: byCommand, single
  * The page is of one run, so a part of the sections is only printed.
  *
  * @param options `names`: of the sections, or none for all; `rounds`: instead of their own
- * @returns whether everything was as it should be
  */
-export async function writeReport({ names, rounds, seed, told }) {
+export async function writeReport({ names, rounds, seed }) {
   const flags = `--report --seed ${seed}${rounds === undefined ? '' : ` --rounds ${rounds}`}`;
   const origin = `Made by \`npm run chaos -- ${flags}\` at ${provenance()}.`;
   const [rows, paragraphs, files] = [[HEADS, HEADS.map(() => '---')], [], new Map()];
-  let isAllFine = true;
   for (const { name, title, on, scenarios, options } of SECTIONS) {
     if (names.length > 0 && !names.includes(name)) continue;
-    console.log(`\n== ${name}`);
-    const own = { rounds: rounds ?? options.rounds, random: prng(seed), told };
-    const result = await RUNS[on](scenarios, { ...options, ...own }).catch(aborted);
+    let result = ABORTED;
+    await test(`section ${name}`, async () => {
+      result = await RUNS[on](scenarios, { ...options, rounds: rounds ?? options.rounds, random: prng(seed) });
+      if (result.reason !== undefined) skip(name, result.reason);
+    });
     const { outcomes = [], findings = [], notes = [], drawing, reason } = result;
-    if (reason !== undefined) {
-      console.log(`!! SKIPPED ${name}: ${reason}`);
-      paragraphs.push(`**The run \`${name}\` was skipped.**`);
-    }
+    if (reason !== undefined) paragraphs.push(`**The run \`${name}\` was skipped.**`);
     rows.push(...outcomes.map((outcome) => [title, ...cellsOf(outcome, on)]));
     paragraphs.push(...findings.map((each) => `**\`${name}\`: ${each}**`), ...notes.map((each) => `${title}:${each}`));
     if (drawing !== undefined) {
       files.set(`${name}.svg`, drawing);
       paragraphs.push(`![The time of each vote while ${scenarios[0].event}](${name}.svg)`);
     }
-    isAllFine &&= outcomes.every(isGood) && findings.length === 0;
   }
   const table = rows.map((cells) => `| ${cells.join(' | ')} |`).join('\n');
   const results = [RESULTS, origin, table, ...paragraphs].join('\n\n');
   console.log(`\n${results}`);
   files.set('chaos.md', `${readFileSync(join(folder, 'chaos.md'), 'utf8').split(RESULTS)[0]}${results}\n`);
   if (names.length === 0) for (const [file, text] of files) writeFileSync(join(folder, file), text);
-  return isAllFine;
-}
-
-function aborted(error) {
-  console.log('!!', error);
-  return { findings: ['This run was aborted by an error.'] };
 }
 
 async function onCluster(wanted, options) {
   const scenarios = prepared(wanted);
-  const results = [];
-  for (const needs of new Set(scenarios.map(needsOf))) {
-    const alike = scenarios.filter((each) => needsOf(each) === needs);
-    results.push(await runOnCluster(alike, options));
-  }
-  const [outcomes, votes, faults, findings, late] = ['outcomes', 'votes', 'faults', 'findings', 'late'].map((key) =>
-    results.flatMap((each) => each[key]),
-  );
+  const { outcomes, votes, faults, findings, late } = await runOnClusters(scenarios, options);
   const recent = late.filter((behind) => behind <= HEIGHTS_KEPT).length;
   const notes =
     recent === 0
@@ -92,13 +76,14 @@ async function onCluster(wanted, options) {
     outcomes,
     findings,
     notes,
-    drawing: options.isPlotted ? draw(scenarios[0].event, votes, faults) : undefined,
+    drawing: options.isPlotted && votes.length > 0 ? draw(scenarios[0].event, votes, faults) : undefined,
   };
 }
 
 async function byCommand(_scenarios, options) {
   const { output, isFine, reason } = await runCommandOnChain(options);
   if (reason !== undefined) return { reason };
+  check('the command succeeds, and no node ends', isFine, output);
   const summary = output.replace(/^(round|\S+Z) .*\n/gm, '').trimEnd();
   return { notes: [`\n\n${summary.replace(/^/gm, '    ')}`], findings: isFine ? [] : ['This run has failed.'] };
 }

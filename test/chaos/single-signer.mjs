@@ -64,8 +64,8 @@ export class SingleSigner {
   async stop() {
     this.#isStopped = true;
     const ended = new Promise((resolve) => this.#child.once('exit', resolve));
-    this.#child.kill('SIGKILL');
-    await ended;
+    // Ctrl-C may have ended it already.
+    if (this.#child.kill('SIGKILL')) await ended;
     rmSync(this.#home, { recursive: true, force: true });
   }
 }

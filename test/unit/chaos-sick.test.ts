@@ -1,12 +1,12 @@
+import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { LASTING_SCENARIOS } from 'quorumsign-chaos';
 import { expect, it } from 'vitest';
 // @ts-expect-error: plain JavaScript
 import { FAULTS } from '../chaos/sick/faults.mjs';
 // @ts-expect-error: plain JavaScript
-import { readOptions } from '../chaos/sick/rows.mjs';
-// @ts-expect-error: plain JavaScript
-import { linesOf, totalsOf } from '../chaos/sick/table.mjs';
+import { rowsFor } from '../chaos/sick/rows.mjs';
 
 it('each lasting fault can be made here, and the manual names it', () => {
   const faults = new Set(LASTING_SCENARIOS.map(({ fault }) => fault));
@@ -16,7 +16,8 @@ it('each lasting fault can be made here, and the manual names it', () => {
 });
 
 it('a fault has a row for each pair of roles', () => {
-  expect(readOptions(['--only', 'hung-disk']).rows).toMatchObject([
+  const rows: { name: string }[] = rowsFor({ signer: 'quorumsign', cluster: '2-of-3', seconds: 60 });
+  expect(rows.filter(({ name }) => name.includes('hung-disk'))).toMatchObject([
     { whom: 'leader', isLeadApart: true },
     { whom: 'follower', isLeadApart: false },
     { whom: 'serving', isLeadApart: false },
@@ -25,10 +26,19 @@ it('a fault has a row for each pair of roles', () => {
 });
 
 it('Horcrux has no row that needs a patch', () => {
-  expect(() => readOptions(['--signer', 'horcrux', '--only', 'no-answers'])).toThrow('--only: no row');
+  const sick = fileURLToPath(new URL('../chaos/sick/sick.mjs', import.meta.url));
+  const list = (signer: string) => spawnSync(process.execPath, [sick, '--list', '--signer', signer, 'no-answers']);
+  expect([list('quorumsign').status, list('horcrux').status]).toEqual([0, 2]);
 });
 
 it('a skipped or exempt row has not passed', () => {
-  expect(totalsOf([{ verdict: 'skipped' }, { verdict: 'exempt' }])).toMatch(/\n0 passed, 0 failed$/);
-  expect(linesOf({ name: 'a', verdict: 'skipped' })).toMatch(/^!! SKIPPED/);
+  const code = `import { tell } from ${JSON.stringify(new URL('../chaos/sick/table.mjs', import.meta.url))};
+    for (const verdict of ['skipped', 'exempt', 'passed', 'failed']) tell({ name: verdict, verdict });`;
+  const { stdout } = spawnSync(process.execPath, ['--input-type=module', '-e', code], { encoding: 'utf8' });
+  expect(stdout.match(/^\S[^:\n]*/gm)).toEqual([
+    '!! SKIPPED skipped',
+    'exempt exempt',
+    'ok     passed',
+    'FAILED failed',
+  ]);
 });

@@ -1,6 +1,13 @@
 // The results of rows, as lines for a terminal and as a Markdown table.
 
-const WORDS = { passed: 'ok', failed: 'FAILED', skipped: '!! SKIPPED', exempt: 'exempt' };
+import { exempt, fail, pass, skip } from '../../support/suite.mjs';
+
+const VERDICTS = {
+  passed: pass,
+  failed: fail,
+  exempt,
+  skipped: (what) => skip(what, 'the control has missed too many blocks'),
+};
 
 function cellsOf({
   victims = [],
@@ -46,10 +53,11 @@ function markOf({ isSigned, isNil, hasControlMissed }) {
   return isSigned ? '.' : 'X';
 }
 
-export function linesOf(result) {
-  const { name, verdict, seconds, blocks = [], doubled = [], problem, logs } = result;
-  return [
-    `${WORDS[verdict]} ${name}, ${seconds} s${verdict === 'skipped' ? ': the control has missed too many blocks' : ''}`,
+/** Counts the row, and prints it. */
+export function tell(result) {
+  const { name, verdict, blocks = [], doubled = [], problem, logs } = result;
+  VERDICTS[verdict](name);
+  const lines = [
     Object.entries(cellsOf(result))
       .map((cell) => cell.join(' '))
       .join('; '),
@@ -58,9 +66,8 @@ export function linesOf(result) {
     problem,
     verdict === 'failed' && result.wasBusy && 'this machine was overloaded: run the row again alone',
     logs && `logs: ${logs}`,
-  ]
-    .filter(Boolean)
-    .join('\n    ');
+  ];
+  for (const line of lines.filter(Boolean)) console.log(`       ${line}`);
 }
 
 export function tableOf(results) {
@@ -72,9 +79,4 @@ export function tableOf(results) {
     ...columns.map((column) => cellsOf(result)[column] ?? '–'),
   ]);
   return [head, head.map(() => '---'), ...body].map((cells) => `| ${cells.join(' | ')} |\n`).join('');
-}
-
-export function totalsOf(results) {
-  const count = (wanted) => results.filter(({ verdict }) => verdict === wanted).length;
-  return `${count('skipped')} skipped, ${count('exempt')} exempt\n${count('passed')} passed, ${count('failed')} failed`;
 }
