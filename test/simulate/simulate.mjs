@@ -11,61 +11,53 @@
 
 import { spawnSync } from 'node:child_process';
 import { availableParallelism } from 'node:os';
-import { parseArgs } from 'node:util';
+import { stopAtEnd } from '../support/fixture.mjs';
+import { check, fail, number, oneOf, skip, suite, whole } from '../support/suite.mjs';
 import { WorkerProcess } from './worker-process.mjs';
 
-const { values } = parseArgs({
-  options: {
-    schedules: { type: 'string' },
-    minutes: { type: 'string' },
-    seed: { type: 'string', default: '1' },
-    raft: { type: 'string', default: 'sound' },
-    disk: { type: 'string' },
-    curve: { type: 'string' },
-    changes: { type: 'string' },
-    'lost-disks': { type: 'string' },
-    turns: { type: 'string' },
-    endpoints: { type: 'string' },
-    rotations: { type: 'string' },
-    removals: { type: 'string' },
-    resets: { type: 'string' },
-    recoveries: { type: 'string' },
-    careless: { type: 'string' },
-    sick: { type: 'string' },
-    explain: { type: 'boolean', default: false },
-    shrink: { type: 'boolean', default: false },
-    workers: { type: 'string', default: String(Math.min(availableParallelism(), 8)) },
+const share = number('a share of the schedules from 0 to 1', (value) => value >= 0 && value <= 1);
+/** The flags that change what a seed draws. */
+const PLAN = {
+  raft: oneOf(['sound', 'broken'], 'sound'),
+  disk: oneOf(['records', 'store']),
+  curve: oneOf(['fast', 'ed25519']),
+  changes: share,
+  'lost-disks': share,
+  turns: share,
+  endpoints: share,
+  rotations: share,
+  removals: share,
+  careless: share,
+  resets: share,
+  sick: share,
+  recoveries: share,
+};
+const { flags } = suite({
+  parts: ['schedules'],
+  flags: {
+    schedules: whole(1),
+    minutes: number('a number above 0', (value) => value > 0),
+    seed: 1,
+    ...PLAN,
+    explain: false,
+    shrink: false,
+    workers: whole(1, Math.min(availableParallelism(), 8)),
   },
 });
-const { raft, disk, curve } = values;
-const [changes, lostDisks, turns] = [values.changes, values['lost-disks'], values.turns].map(shareOf);
-const recoveries = shareOf(values.recoveries);
-const options = /** @type {import('@quorumsign/simulator').PlanOptions} */ ({
-  raft,
-  disk,
-  curve,
-  changes,
-  lostDisks,
-  turns,
-  endpoints: shareOf(values.endpoints),
-  rotations: shareOf(values.rotations),
-  removals: shareOf(values.removals),
-  resets: shareOf(values.resets),
-  recoveries,
-  sick: shareOf(values.sick),
-  careless: shareOf(values.careless),
-});
-const first = Number(values.seed);
+const options = /** @type {import('@quorumsign/simulator').PlanOptions} */ (
+  Object.fromEntries(Object.keys(PLAN).map((name) => [name === 'lost-disks' ? 'lostDisks' : name, flags[name]]))
+);
+const first = flags.seed;
 /** Number of seeds that a worker gets at once. */
 const SLICE = 100;
 const FAILURES_MAX = 5;
 
-if (values.explain) await explain();
+if (flags.explain) await explain();
 else await simulate();
 
 async function simulate() {
-  const schedules = values.schedules === undefined ? undefined : Number(values.schedules);
-  const endMs = values.minutes === undefined ? undefined : performance.now() + Number(values.minutes) * 60_000;
+  const { schedules, minutes, workers } = flags;
+  const endMs = minutes === undefined ? undefined : performance.now() + minutes * 60_000;
   const count = schedules ?? (endMs === undefined ? 1000 : Number.MAX_SAFE_INTEGER);
   const total = { schedules: 0, events: 0, simulatedMs: 0, signed: 0, denied: 0, shares: 0, cpuMs: 0 };
   const failures = [];
@@ -76,18 +68,16 @@ async function simulate() {
   const hasMore = () =>
     next < first + count && (endMs === undefined || performance.now() < endMs) && failures.length < FAILURES_MAX;
   await Promise.all(
-    Array.from({ length: Number(values.workers) }, async () => {
-      const worker = new WorkerProcess();
+    Array.from({ length: workers }, async () => {
+      const worker = stopAtEnd(new WorkerProcess());
       while (hasMore()) {
         const from = next;
         next = Math.min(next + SLICE, first + count);
         const result = await worker.run({ from, to: next, options });
         for (const key of Object.keys(total)) total[key] += result[key];
         for (const [name, times] of result.tallies) tally.set(name, (tally.get(name) ?? 0) + times);
-        for (const failure of result.failures) {
-          failures.push(failure);
-          tellFailure(failure);
-        }
+        failures.push(...result.failures);
+        for (const { seed, text } of result.failures) fail(`seed ${seed}: ${text}\n   ${commandFor(seed)}`);
         if (performance.now() - toldMs > 10_000) {
           toldMs = performance.now();
           console.log(
@@ -101,7 +91,6 @@ async function simulate() {
   const seconds = (performance.now() - startedMs) / 1000;
   const hours = total.simulatedMs / 3_600_000;
   for (const name of [...tally.keys()].sort()) console.log(`${String(tally.get(name)).padStart(9)}  ${name}`);
-  for (const failure of failures) tellFailure(failure);
   console.log(
     `seeds ${first} to ${next - 1}, commit ${commit()}, Raft ${options.raft}: ${total.schedules} schedules, ${total.events} events, ` +
       `${total.signed} signed, ${total.denied} denied, ${total.shares} shares released; ${hours.toFixed(2)} simulated hours in ` +
@@ -110,56 +99,26 @@ async function simulate() {
   );
   const undone = first + count - next;
   if (schedules !== undefined && undone > 0)
-    console.log(
-      `!! SKIPPED ${undone} of ${count} schedules: ${failures.length >= FAILURES_MAX ? 'enough have failed' : 'time is up'}`,
-    );
-  console.log(`\n${total.schedules - failures.length} passed, ${failures.length} failed`);
-  process.exitCode = failures.length === 0 && total.schedules > 0 ? 0 : 1;
-}
-
-function tellFailure({ seed, text }) {
-  console.log(`!! seed ${seed}: ${text}\n   npm run simulate -- --seed ${seed}${flags()} --explain --shrink`);
+    skip(`${undone} of ${count} schedules`, failures.length >= FAILURES_MAX ? 'enough have failed' : 'time is up');
+  if (failures.length === 0) check(`no rule is broken in ${total.schedules} schedules`, total.schedules > 0);
 }
 
 async function explain() {
   const { describePlan, drawPlan, runPlan, shrink, tellLine } = await import('@quorumsign/simulator');
   const drawn = drawPlan(first, options);
-  const plan = values.shrink ? await shrink(drawn) : drawn;
+  const plan = flags.shrink ? await shrink(drawn) : drawn;
   for (const line of describePlan(plan)) console.log(line);
   for (const fault of plan.faults) console.log(`  at ${fault.atMs.toFixed(0)}: ${JSON.stringify(fault)}`);
   const { violation } = await runPlan(plan, (event, atMs) => {
     const line = tellLine(event);
     if (line !== undefined) console.log(`${atMs.toFixed(1).padStart(9)}  ${line}`);
   });
-  console.log(violation === undefined ? 'no rule is broken' : `!! ${violation.text}`);
-  process.exitCode = violation === undefined ? 0 : 1;
+  check('no rule is broken', violation === undefined, violation?.text);
 }
 
-function shareOf(text) {
-  if (text === undefined) return undefined;
-  if (Number(text) >= 0 && Number(text) <= 1) return Number(text);
-  throw new Error(`expected a share of the schedules from 0 to 1, found ${text}`);
-}
-
-function flags() {
-  return Object.entries({
-    raft,
-    disk,
-    curve,
-    changes,
-    'lost-disks': lostDisks,
-    turns,
-    endpoints: values.endpoints,
-    rotations: values.rotations,
-    removals: values.removals,
-    careless: values.careless,
-    resets: values.resets,
-    sick: values.sick,
-    recoveries,
-  })
-    .filter(([key, value]) => value !== undefined && !(key === 'raft' && value === 'sound'))
-    .map(([key, value]) => ` --${key} ${value}`)
-    .join('');
+function commandFor(seed) {
+  const given = Object.keys(PLAN).filter((name) => flags[name] !== PLAN[name].byDefault);
+  return `npm run simulate -- --seed ${seed}${given.map((name) => ` --${name} ${flags[name]}`).join('')} --explain --shrink`;
 }
 
 function rate(schedules, startedMs) {

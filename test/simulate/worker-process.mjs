@@ -35,6 +35,6 @@ export class WorkerProcess {
   }
 
   stop() {
-    this.#process.disconnect();
+    this.#process.kill();
   }
 }
