@@ -1,14 +1,12 @@
 // Compares this checkout with other built checkouts in one run: `npm run bench:compare -- DIR…`.
 // Each has a 2-of-3 cluster, and they are asked in turn, a few votes at a time. So a slow minute of
-// the machine hits all of them alike. `--turns N`, default 10. `--after N`: each cluster signs so
-// many votes before it is measured, default 0.
+// the machine hits all of them alike. `--turns N`: how often. `--after N`: each cluster signs so
+// many votes before it is measured.
 
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { basename, join, resolve } from 'node:path';
-import { parseArgs } from 'node:util';
+import { basename, resolve } from 'node:path';
 import { percentile } from '../support/checker.mjs';
 import { root, sleep } from '../support/cluster.mjs';
+import { pass, refuse, suite, whole } from '../support/suite.mjs';
 import { buildClient, LEADER, Measured, REFERENCE, SMALL } from './measured.mjs';
 import { render } from './table.mjs';
 
@@ -22,37 +20,31 @@ const PACES = [
   [0, 100],
 ];
 
-const { values, positionals } = parseArgs({
-  options: { turns: { type: 'string', default: '10' }, after: { type: 'string', default: '0' } },
-  allowPositionals: true,
+const { flags, chosen: others } = suite({
+  // Whatever is named is a checkout.
+  parts: ({ only }) => only,
+  flags: { turns: whole(1, 10), after: whole(0, 0) },
 });
-const turns = Number(values.turns);
-const after = Number(values.after);
-if (!(turns >= 1 && after >= 0) || positionals.length === 0)
-  throw new Error('expected [--turns N] [--after N] and other built checkouts');
-const directory = mkdtempSync(join(tmpdir(), 'quorumsign-bench-'));
+const { turns, after } = flags;
+if (others.length === 0) refuse('expected other built checkouts');
 const clusters = [];
 const rows = [];
-try {
-  const client = buildClient(directory);
-  const starts = [];
-  for (const checkout of [...positionals, root]) {
-    const command = [resolve(checkout, 'packages/cli/bin/quorumsign.js')];
-    clusters.push(await Measured.start({ ...SMALL, client, command }));
-    starts.push(clusters.at(-1).cpuMs()[LEADER] / SMALL.names.length);
-  }
-  rows.push({ what: 'processor time of a start', unit: 'ms', found: starts });
-  if (after > 0) for (const measured of clusters) await measured.ask(0, after, [LEADER]);
-  const signers = clusters.map((measured) => ({ measured, at: LEADER, processes: SMALL.names.length }));
-  if (client.isReal) signers.push({ measured: clusters[0], at: REFERENCE, processes: 1 });
-  for (const [paceMs, count] of PACES) await measureVotes(signers, paceMs, count);
-  await measureIdle(signers);
-  const columns = [...positionals.map((each) => basename(each)), 'this checkout', 'one process, one key'];
-  console.log(render({ title: '2-of-3, node at the leader', columns: columns.slice(0, signers.length), rows }));
-} finally {
-  for (const measured of clusters) await measured.stop();
-  rmSync(directory, { recursive: true, force: true });
+const client = buildClient();
+const starts = [];
+for (const checkout of [...others, root]) {
+  const command = [resolve(checkout, 'packages/cli/bin/quorumsign.js')];
+  clusters.push(await Measured.start({ ...SMALL, client, command }));
+  starts.push(clusters.at(-1).cpuMs()[LEADER] / SMALL.names.length);
 }
+rows.push({ what: 'processor time of a start', unit: 'ms', found: starts });
+if (after > 0) for (const measured of clusters) await measured.ask(0, after, [LEADER]);
+const signers = clusters.map((measured) => ({ measured, at: LEADER, processes: SMALL.names.length }));
+if (client.isReal) signers.push({ measured: clusters[0], at: REFERENCE, processes: 1 });
+for (const [paceMs, count] of PACES) await measureVotes(signers, paceMs, count);
+await measureIdle(signers);
+const columns = [...others.map((each) => basename(each)), 'this checkout', 'one process, one key'];
+console.log(render({ title: '2-of-3, node at the leader', columns: columns.slice(0, signers.length), rows }));
+pass('all checkouts were measured');
 
 async function measureVotes(signers, paceMs, count) {
   const results = signers.map((signer) => ({ ...signer, took: [], cpuMs: 0 }));

@@ -1,9 +1,9 @@
 // One run of a 2-of-3 cluster with many chains, for tuning. Each chain asks a prevote and a
 // precommit with an extension at every block.
 //
-//   --chains N --seconds S   default 32 and 20
-//   --block-ms MS            default 1000
-//   --warm-seconds S         the same load before the measurement, default 0
+//   --chains N --seconds S   of the measurement
+//   --block-ms MS            from one block to the next
+//   --warm-seconds S         the same load before the measurement
 //   --apart-ms MS            a round trip between two cosigners
 //   --nodes spread|leader    which cosigners the nodes are at
 //   --profile DIR            each cosigner writes a V8 CPU profile of the measurement there
@@ -12,7 +12,7 @@
 
 import { once } from 'node:events';
 import { cpSync, lstatSync } from 'node:fs';
-import { parseArgs } from 'node:util';
+import { number, oneOf, pass, suite, whole } from '../support/suite.mjs';
 import { lead, NAMES, profiledInto, spread } from './fleet-cluster.mjs';
 import { summary, votesOf, withNodesProgram } from './nodes.mjs';
 import { withRig } from './rig.mjs';
@@ -21,25 +21,23 @@ import { residentMiB } from './usage.mjs';
 /** A large profile takes long to write. */
 const STOP_MS_MAX = 60_000;
 
-const { values } = parseArgs({
-  options: {
-    chains: { type: 'string', default: '32' },
-    seconds: { type: 'string', default: '20' },
-    'block-ms': { type: 'string', default: '1000' },
-    'warm-seconds': { type: 'string', default: '0' },
-    'apart-ms': { type: 'string', default: '0' },
-    nodes: { type: 'string', default: 'spread' },
-    profile: { type: 'string' },
-    allocations: { type: 'boolean' },
-    keep: { type: 'string' },
+const time = (byDefault) => number('a number from 0 on', (value) => value >= 0, byDefault);
+const { flags } = suite({
+  parts: ['the fleet'],
+  flags: {
+    chains: whole(1, 32),
+    seconds: number('a number above 0', (value) => value > 0, 20),
+    'block-ms': time(1000),
+    'warm-seconds': time(0),
+    'apart-ms': time(0),
+    nodes: oneOf(['spread', 'leader'], 'spread'),
+    profile: undefined,
+    allocations: false,
+    keep: undefined,
   },
 });
-const [count, seconds, blockMs] = [values.chains, values.seconds, values['block-ms']].map(Number);
-const [warmSeconds, apartMs] = [values['warm-seconds'], values['apart-ms']].map(Number);
-if (!(Number.isInteger(count) && count > 0 && seconds > 0 && blockMs >= 0 && warmSeconds >= 0 && apartMs >= 0))
-  throw new Error('expected a number after --chains, --seconds, --block-ms, --warm-seconds and --apart-ms');
-if (!['spread', 'leader'].includes(values.nodes)) throw new Error('expected spread or leader after --nodes');
-const dialledBy = values.nodes === 'spread' ? spread : () => NAMES[0];
+const { chains: count, seconds, 'block-ms': blockMs, 'warm-seconds': warmSeconds, 'apart-ms': apartMs } = flags;
+const dialledBy = flags.nodes === 'spread' ? spread : () => NAMES[0];
 
 await withNodesProgram('the fleet', (program) => withRig(program, run));
 
@@ -48,22 +46,23 @@ async function run(rig) {
   const { cluster, readyMs } = await rig.startCluster(chains, {
     dialledBy,
     apartMs,
-    commandOf: values.profile && profiledInto(values.profile, values.allocations ? 'heapprofile' : 'cpuprofile'),
+    commandOf: flags.profile && profiledInto(flags.profile, flags.allocations ? 'heapprofile' : 'cpuprofile'),
   });
-  if (values.nodes === 'leader') await lead(cluster, NAMES[0]);
+  if (flags.nodes === 'leader') await lead(cluster, NAMES[0]);
   console.log(
     `${count} chains, blocks of ${blockMs} ms, ${seconds} s; ready ${(readyMs / 1000).toFixed(1)} s after the start`,
   );
   const loads = votesOf(chains, blockMs);
   if (warmSeconds > 0) await rig.run(loads, warmSeconds);
   const children = [...cluster.processes.values()];
-  if (values.profile) for (const child of children) child.kill('SIGUSR2');
+  if (flags.profile) for (const child of children) child.kill('SIGUSR2');
   await measure(rig, cluster, loads);
   const ended = children.map((child) => once(child, 'exit', { signal: AbortSignal.timeout(STOP_MS_MAX) }));
   for (const child of children) child.kill('SIGTERM');
   await Promise.all(ended);
-  if (values.keep !== undefined)
-    cpSync(cluster.directory, values.keep, { recursive: true, filter: (path) => !lstatSync(path).isSocket() });
+  if (flags.keep !== undefined)
+    cpSync(cluster.directory, flags.keep, { recursive: true, filter: (path) => !lstatSync(path).isSocket() });
+  pass('the fleet was measured');
 }
 
 async function measure(rig, cluster, loads) {

@@ -1,32 +1,28 @@
 // What the history costs one cosigner of three: CPU and bytes for a vote, and the time of a search.
 // Votes with random hashes and signatures go through the real observer, metrics and writer.
 //
-//   --chains N    of the cluster, default 256. This cosigner gets the votes of a third, at 1 s blocks
-//   --blocks N    default 300, at once; and then 10 at their real pace, for the CPU of the writes
+//   --chains N    of the cluster. This cosigner gets the votes of a third, at 1 s blocks
+//   --blocks N    at once; and then 10 at their real pace, for the CPU of the writes
 
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
 import { createMetrics } from '@quorumsign/console';
 import { findHeight, HistoryWriter, verifyHistory } from '@quorumsign/history';
 import { silentLogger, systemClock } from '@quorumsign/runtime';
 import { encodeVoteSignBytes } from '@quorumsign/sign-state';
 import { createObserver } from '../../packages/daemon/dist/history/observer.js';
 import { Recent } from '../../packages/daemon/dist/history/recent.js';
+import { checkNone, suite, temporaryDirectory, whole } from '../support/suite.mjs';
 
 const PACED_BLOCKS = 10;
 const BLOCKS_A_DAY = 86_400;
 const FIRST_HEIGHT = 20_000_000;
-const { values } = parseArgs({
-  options: { chains: { type: 'string', default: '256' }, blocks: { type: 'string', default: '300' } },
-});
-const [count, blocks] = [Math.ceil(Number(values.chains) / 3), Number(values.blocks)];
-if (!(count > 0 && blocks > 0)) throw new Error('expected a number after --chains and --blocks');
+const { flags } = suite({ parts: ['the history'], flags: { chains: whole(1, 256), blocks: whole(1, 300) } });
+const [count, blocks] = [Math.ceil(flags.chains / 3), flags.blocks];
 
-const directory = mkdtempSync(join(tmpdir(), 'quorumsign-history-'));
+const directory = temporaryDirectory('history');
 const chains = Array.from({ length: count }, (_, at) => ({
   chainId: `some-chain-${at}`,
   node: `tcp://10.0.0.${at}:26659`,
@@ -46,25 +42,21 @@ const add = (event) => {
 const nothing = () => {};
 const observer = createObserver(createMetrics(), { add }, { asked: nothing }, { signed: nothing, failed: nothing });
 
-try {
-  const atOnce = await play(FIRST_HEIGHT, blocks, (at) => (at % 500 === 0 ? sleep(110) : undefined));
-  const pause = () => sleep(500 / count);
-  const paced = await play(FIRST_HEIGHT + blocks, PACED_BLOCKS, pause);
-  const idle = await play(FIRST_HEIGHT, PACED_BLOCKS, pause, nothing);
-  await writer.close();
-  console.log(
-    `CPU for a vote: ${(paced - idle).toFixed(0)} µs at its pace; ${atOnce.toFixed(0)} µs at once, with packing`,
-  );
-  printSizes();
-  const beganMs = performance.now();
-  const wanted = { chain: chains.at(-1).chainId, height: BigInt(FIRST_HEIGHT + 5), span: undefined };
-  const found = await findHeight(directory, wanted);
-  console.log(`an old height: ${found.length} entries in ${(performance.now() - beganMs).toFixed(0)} ms`);
-  const { entries, problems } = await verifyHistory(directory);
-  console.log(`verified ${entries} entries: ${problems.join(', ') || 'whole'}`);
-} finally {
-  rmSync(directory, { recursive: true });
-}
+const atOnce = await play(FIRST_HEIGHT, blocks, (at) => (at % 500 === 0 ? sleep(110) : undefined));
+const pause = () => sleep(500 / count);
+const paced = await play(FIRST_HEIGHT + blocks, PACED_BLOCKS, pause);
+const idle = await play(FIRST_HEIGHT, PACED_BLOCKS, pause, nothing);
+await writer.close();
+console.log(
+  `CPU for a vote: ${(paced - idle).toFixed(0)} µs at its pace; ${atOnce.toFixed(0)} µs at once, with packing`,
+);
+printSizes();
+const beganMs = performance.now();
+const wanted = { chain: chains.at(-1).chainId, height: BigInt(FIRST_HEIGHT + 5), span: undefined };
+const found = await findHeight(directory, wanted);
+console.log(`an old height: ${found.length} entries in ${(performance.now() - beganMs).toFixed(0)} ms`);
+const { entries, problems } = await verifyHistory(directory);
+checkNone(`the ${entries} entries are whole`, problems);
 
 /** @returns CPU for a vote, in µs */
 async function play(from, heights, pause, signed = observer.signed) {

@@ -1,13 +1,13 @@
 // A cluster under measurement, with the nodes that ask it and a single-key signer that is asked
-// beside it.
+// beside it. All of them last until the end of the test, or else of the run.
 
 import { spawn, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { Cluster, freePorts } from '../support/cluster.mjs';
+import { stopAtEnd } from '../support/fixture.mjs';
+import { onEnd, skip, temporaryDirectory } from '../support/suite.mjs';
 import { startReference } from './other-signers.mjs';
 import { cpuMs } from './usage.mjs';
 
@@ -21,13 +21,13 @@ export const SMALL = { names: ['alpha', 'beta', 'gamma'], threshold: 2 };
  *
  * @returns how it is started, and whether it has CometBFT's own client
  */
-export function buildClient(directory) {
-  const program = join(directory, 'client');
+export function buildClient() {
+  const program = join(temporaryDirectory('bench'), 'client');
   const source = fileURLToPath(new URL('client', import.meta.url));
   const made = spawnSync('go', ['build', '-mod=readonly', '-o', program, '.'], { cwd: source, encoding: 'utf8' });
   if (made.status === 0) return { command: [program], isReal: true };
   const reason = /** @type {NodeJS.ErrnoException} */ (made.error)?.code === 'ENOENT' ? 'no Go here' : made.stderr;
-  console.log(`!! SKIPPED the single-key signer and CometBFT's own client: ${reason}`);
+  skip("the single-key signer and CometBFT's own client", reason);
   console.log('A client in Node asks instead. Compare its figures with its own only.');
   return { command: [process.execPath, join(source, 'in-node.mjs')], isReal: false };
 }
@@ -40,23 +40,23 @@ export class Measured {
     const addresses = (await freePorts(3)).map((port) => `tcp://127.0.0.1:${port}`);
     const [first, second] = names;
     const nodesOf = { [first]: [addresses[LEADER]], [second]: [addresses[FOLLOWER]] };
-    const cluster = await Cluster.create({ chainId: CHAIN, names, threshold, nodesOf, command });
+    const cluster = stopAtEnd(await Cluster.create({ chainId: CHAIN, names, threshold, nodesOf, command }));
     const measured = new Measured(cluster, client, addresses);
     await measured.#begin();
     return measured;
   }
 
-  #home = mkdtempSync(join(tmpdir(), 'quorumsign-reference-'));
   #reference;
   #client;
   #answers;
 
   constructor(cluster, client, addresses) {
     this.cluster = cluster;
-    if (client.isReal) this.#reference = startReference(this.#home, CHAIN, addresses[REFERENCE]);
+    if (client.isReal) this.#reference = startReference(temporaryDirectory('reference'), CHAIN, addresses[REFERENCE]);
     const [file, ...args] = client.command;
     const listens = client.isReal ? addresses : addresses.slice(0, REFERENCE);
     this.#client = spawn(file, [...args, ...listens], { stdio: ['pipe', 'pipe', 'inherit'] });
+    for (const child of [this.#reference, this.#client]) onEnd(() => child?.kill('SIGKILL'));
     this.#answers = createInterface({ input: this.#client.stdout })[Symbol.asyncIterator]();
   }
 
@@ -96,12 +96,5 @@ export class Measured {
   cpuMs() {
     const cosigners = cpuMs([...this.cluster.processes.values()]);
     return [cosigners, cosigners, this.hasReference ? cpuMs([this.#reference]) : 0];
-  }
-
-  async stop() {
-    this.#client.kill('SIGKILL');
-    this.#reference?.kill('SIGKILL');
-    await this.cluster.stop();
-    rmSync(this.#home, { recursive: true, force: true });
   }
 }

@@ -2,13 +2,11 @@
 // client, verifies every signature and looks for double signs.
 
 import { spawn, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { percentile } from '../support/checker.mjs';
-import { skip } from '../support/suite.mjs';
+import { skip, temporaryDirectory } from '../support/suite.mjs';
 
 export const EXTENSION_BYTES = 256;
 
@@ -37,19 +35,14 @@ export const EXTENSION_BYTES = 256;
  * @property {boolean} [isAskedAgain]
  */
 
-/** Builds the program for the time of `work`. Without Go it says that `what` is skipped. */
+/** Builds the program for `work`. Without Go it says that `what` is skipped. */
 export async function withNodesProgram(what, work) {
-  const directory = mkdtempSync(join(tmpdir(), 'quorumsign-bench-'));
-  const program = join(directory, 'fleet');
+  const program = join(temporaryDirectory('bench'), 'fleet');
   const cwd = fileURLToPath(new URL('client', import.meta.url));
-  try {
-    const made = spawnSync('go', ['build', '-mod=readonly', '-o', program, './fleet'], { cwd, encoding: 'utf8' });
-    if (made.status === 0) await work(program);
-    else if (/** @type {NodeJS.ErrnoException} */ (made.error)?.code === 'ENOENT') skip(what, 'no go on this machine');
-    else throw new Error(`go could not build ${cwd}: ${made.error?.message ?? made.stderr}`);
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
+  const made = spawnSync('go', ['build', '-mod=readonly', '-o', program, './fleet'], { cwd, encoding: 'utf8' });
+  if (made.status === 0) await work(program);
+  else if (/** @type {NodeJS.ErrnoException} */ (made.error)?.code === 'ENOENT') skip(what, 'no go on this machine');
+  else throw new Error(`go could not build ${cwd}: ${made.error?.message ?? made.stderr}`);
 }
 
 /** Each chain asks a prevote and a precommit at every block, at a phase of its own. @returns {Load[]} */

@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Links } from '../chaos/links.mjs';
+import { onEnd } from '../support/suite.mjs';
 import { createFleet } from './fleet-cluster.mjs';
 import { commonReasons, Nodes, summary } from './nodes.mjs';
 import { cpuMs, mainThreadMs } from './usage.mjs';
@@ -15,11 +16,11 @@ import { cpuMs, mainThreadMs } from './usage.mjs';
  */
 export async function withRig(program, work) {
   const rig = new Rig(program);
-  try {
-    return await work(rig);
-  } finally {
-    await rig.end();
-  }
+  let ended;
+  const end = () => (ended ??= rig.end());
+  // After a signal, `work` may never return.
+  onEnd(end);
+  return Promise.resolve(rig).then(work).finally(end);
 }
 
 class Rig {

@@ -4,13 +4,13 @@
 import { fork } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { percentile } from '../support/checker.mjs';
 import { Cluster, sleep } from '../support/cluster.mjs';
+import { stopAtEnd } from '../support/fixture.mjs';
 import { MockChain, MockEndpoint } from '../support/mock-rpc.mjs';
+import { onEnd, pass, suite, temporaryDirectory, test } from '../support/suite.mjs';
 import { buildClient, LEADER, Measured, SMALL } from './measured.mjs';
 import { render } from './table.mjs';
 
@@ -20,96 +20,86 @@ const WATCHED = 'watched-1';
 const FLOOR = 1_000_000;
 const NAMES = ['alpha', 'beta', 'gamma', 'delta', 'epsilon'];
 
-const { quick } = parseArgs({ options: { quick: { type: 'boolean', default: false } } }).values;
-const directory = mkdtempSync(join(tmpdir(), 'quorumsign-bench-'));
+const { quick } = suite({ flags: { quick: false } }).flags;
 const { privateKey } = generateKeyPairSync('ed25519');
-try {
-  await measureCpu();
-  await measureRequests();
-  await measureLatency();
-} finally {
-  rmSync(directory, { recursive: true, force: true });
+await test('CPU', measureCpu);
+await test('requests', measureRequests);
+await test('latency', measureLatency);
+
+function show(table) {
+  console.log(render(table));
+  pass('it was measured');
 }
 
 /** In a process of its own, so that the mock's work does not count. */
 async function measureCpu() {
   const [warm, counted] = quick ? [10, 20] : [600, 300];
-  const { mock, stop } = await startChain(WATCHED, 100);
+  const { mock } = await startChain(WATCHED, 100);
   const publicKey = Buffer.from(mock.chain.publicKey).toString('hex');
   const child = fork(new URL('rpc-watcher.mjs', import.meta.url), [WATCHED, mock.url, publicKey]);
+  onEnd(() => child.kill());
   const after = async (blocks) => {
     const calls = mock.calls.length;
     child.send(blocks);
     const [cpuMs] = await once(child, 'message', { signal: AbortSignal.timeout(blocks * 100 + 60_000) });
     return { block: cpuMs / blocks, commit: cpuMs / (mock.calls.length - calls) };
   };
-  try {
-    // The first look does not count.
-    await after(1);
-    const found = [await after(warm), await after(counted)];
-    const rows = [
-      { what: 'CPU of all threads for a commit that is read', unit: 'ms', found: found.map(({ commit }) => commit) },
-      { what: 'for a block, with all its requests', unit: 'ms', found: found.map(({ block }) => block) },
-    ];
-    const columns = [`first ${warm} blocks`, `next ${counted}`];
-    console.log(`${render({ title: `Watching ${VALIDATORS} validators (goal: 3 ms a commit)`, columns, rows })}\n`);
-  } finally {
-    child.kill();
-    await stop();
-  }
+  // The first look does not count.
+  await after(1);
+  const found = [await after(warm), await after(counted)];
+  const rows = [
+    { what: 'CPU of all threads for a commit that is read', unit: 'ms', found: found.map(({ commit }) => commit) },
+    { what: 'for a block, with all its requests', unit: 'ms', found: found.map(({ block }) => block) },
+  ];
+  const columns = [`first ${warm} blocks`, `next ${counted}`];
+  show({ title: `Watching ${VALIDATORS} validators (goal: 3 ms a commit)`, columns, rows });
 }
 
 async function measureRequests() {
   const [blockMs, blocks] = quick ? [500, 10] : [1000, 80];
   const found = [];
   for (const size of [3, 5]) {
-    const { mock, stop } = await startChain(WATCHED, blockMs);
+    const { mock, pause } = await startChain(WATCHED, blockMs);
     const cluster = await Cluster.create({ chainId: 'idle-1', names: NAMES.slice(0, size), threshold: (size + 1) / 2 });
-    try {
-      await addWatched(cluster, mock);
-      for (const name of cluster.names) setRpc(cluster, name, mock);
-      await cluster.startAll();
-      // Each cosigner takes its first look itself.
-      await sleep(5000);
-      const [height, calls] = [mock.chain.height, mock.calls.length];
-      await sleep(blocks * blockMs);
-      found.push((mock.calls.length - calls) / (mock.chain.height - height));
-    } finally {
-      await cluster.stop();
-      await stop();
-    }
+    stopAtEnd(cluster);
+    await addWatched(cluster, mock);
+    for (const name of cluster.names) setRpc(cluster, name, mock);
+    await cluster.startAll();
+    // Each cosigner takes its first look itself.
+    await sleep(5000);
+    const [height, calls] = [mock.chain.height, mock.calls.length];
+    await sleep(blocks * blockMs);
+    found.push((mock.calls.length - calls) / (mock.chain.height - height));
+    // The next size has the machine to itself.
+    await cluster.stop();
+    pause();
   }
   const rows = [{ what: `to one endpoint, with blocks of ${blockMs} ms`, unit: 'for a block', found }];
-  console.log(`${render({ title: 'Requests (goal: about 3)', columns: ['3 cosigners', '5 cosigners'], rows })}\n`);
+  show({ title: 'Requests (goal: about 3)', columns: ['3 cosigners', '5 cosigners'], rows });
 }
 
 /** Three clusters are asked in turn. The two without `rpc` show the noise. */
 async function measureLatency() {
-  const client = buildClient(directory);
+  const client = buildClient();
   const chains = [await startChain(WATCHED, 1000), await startChain('bench-1', 1000, 'outside')];
   const clusters = [];
-  try {
-    for (const hasRpc of [false, true, false]) {
-      const measured = await whileAsked(clusters, Measured.start({ ...SMALL, client }));
-      clusters.push({ measured, took: [] });
-      await whileAsked(clusters, reloadWith(measured.cluster, chains, hasRpc));
-    }
-    for (let turn = quick ? 1 : 10; turn > 0; turn--)
-      for (const { measured } of clusters) await measured.ask(0, 50, [LEADER]);
-    for (let turn = quick ? 2 : 30; turn > 0; turn--)
-      for (const { measured, took } of clusters) took.push(...(await measured.ask(25, 40, [LEADER]))[LEADER]);
-    if (chains.some(({ mock }) => mock.calls.length === 0)) throw new Error('the cluster with rpc has not polled');
-    const rows = [0.5, 0.9, 0.99].map((part) => ({
-      what: `a vote every 25 ms, p${part * 100}`,
-      unit: 'ms',
-      found: clusters.map(({ took }) => percentile(took, part)),
-    }));
-    const columns = ['without rpc', 'with rpc', 'without, again'];
-    console.log(render({ title: 'Signing, 2-of-3, two chains watched', columns, rows }));
-  } finally {
-    for (const { measured } of clusters) await measured.stop();
-    for (const { stop } of chains) await stop();
+  for (const hasRpc of [false, true, false]) {
+    const measured = await whileAsked(clusters, Measured.start({ ...SMALL, client }));
+    clusters.push({ measured, took: [] });
+    await whileAsked(clusters, reloadWith(measured.cluster, chains, hasRpc));
   }
+  for (let turn = quick ? 1 : 10; turn > 0; turn--)
+    for (const { measured } of clusters) await measured.ask(0, 50, [LEADER]);
+  for (let turn = quick ? 2 : 30; turn > 0; turn--)
+    for (const { measured, took } of clusters) took.push(...(await measured.ask(25, 40, [LEADER]))[LEADER]);
+  if (chains.some(({ mock }) => mock.calls.length === 0)) throw new Error('the cluster with rpc has not polled');
+  const rows = [0.5, 0.9, 0.99].map((part) => ({
+    what: `a vote every 25 ms, p${part * 100}`,
+    unit: 'ms',
+    found: clusters.map(({ took }) => percentile(took, part)),
+  }));
+  const columns = ['without rpc', 'with rpc', 'without, again'];
+  show({ title: 'Signing, 2-of-3, two chains watched', columns, rows });
 }
 
 async function reloadWith(cluster, chains, hasRpc) {
@@ -141,11 +131,10 @@ async function startChain(chainId, blockMs, inclusion = 'signed') {
   chain.addPast(30, blockMs, inclusion);
   const mock = await new MockEndpoint(chain).listen();
   const timer = setInterval(() => chain.add(inclusion), blockMs);
-  const stop = () => {
-    clearInterval(timer);
-    return mock.close();
-  };
-  return { mock, stop };
+  const pause = () => clearInterval(timer);
+  onEnd(() => mock.close());
+  onEnd(pause);
+  return { mock, pause };
 }
 
 async function addWatched(cluster, { chain: { address, publicKey } }) {
@@ -155,7 +144,7 @@ async function addWatched(cluster, { chain: { address, publicKey } }) {
     pub_key: { type: 'tendermint/PubKeyEd25519', value: Buffer.from(publicKey).toString('base64') },
     priv_key: { type: 'tendermint/PrivKeyEd25519', value: Buffer.concat([seed, publicKey]).toString('base64') },
   };
-  const keyFile = join(directory, 'priv_validator_key.json');
+  const keyFile = join(temporaryDirectory('bench'), 'priv_validator_key.json');
   writeFileSync(keyFile, JSON.stringify(key), { mode: 0o600 });
   await cluster.addChain(WATCHED, [], keyFile);
   for (const name of cluster.names)
