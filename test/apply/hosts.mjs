@@ -5,12 +5,11 @@ import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { appendFileSync, copyFileSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { sleep } from '../support/cluster.mjs';
+import { untilWithin } from '../support/until.mjs';
 
 /** Where the hosts reach the nodes. */
 export const OWN_ADDRESS = '10.77.0.1';
 export const HOST_ENV = { PATH: '/usr/sbin:/usr/bin' };
-const WAIT_MS_MAX = 120_000;
 const PERMIT = ['auth', 'account', 'session'].map((kind) => `${kind} required pam_permit.so\n`).join('');
 const ETC = {
   passwd: 'root:x:0:0::/root:/bin/bash\nsshd:x:100:100::/run/sshd:/bin/false\nadmin:x:1000:100::/:/bin/sh\n',
@@ -33,10 +32,7 @@ export const childOf = (pid) => Number.parseInt(readFileSync(`/proc/${pid}/task/
 const ip = (words) => execFileSync('ip', words.split(' '));
 const makeKey = (file) => execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', file]);
 
-export async function until(what, isTrue) {
-  for (const endMs = performance.now() + WAIT_MS_MAX; !(await isTrue()); await sleep(250))
-    if (performance.now() > endMs) throw new Error(`expected ${what} within ${WAIT_MS_MAX} ms`);
-}
+export const until = untilWithin(120_000, 250);
 
 export class Hosts {
   /** By name: its address, and the id of its first process. */
