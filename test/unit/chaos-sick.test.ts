@@ -32,8 +32,8 @@ it('Horcrux has no row that needs a patch', () => {
 });
 
 it('a skipped or exempt row has not passed', () => {
-  const code = `import { tell } from ${JSON.stringify(new URL('../chaos/sick/table.mjs', import.meta.url))};
-    for (const verdict of ['skipped', 'exempt', 'passed', 'failed']) tell({ name: verdict, verdict });`;
+  const code = `import { count } from ${JSON.stringify(new URL('../chaos/sick/table.mjs', import.meta.url))};
+    for (const verdict of ['skipped', 'exempt', 'passed', 'failed']) count({ name: verdict, verdict });`;
   const { stdout } = spawnSync(process.execPath, ['--input-type=module', '-e', code], { encoding: 'utf8' });
   expect(stdout.match(/^\S[^:\n]*/gm)).toEqual([
     '!! SKIPPED skipped',

@@ -25,7 +25,7 @@ import { buildRelease, RELEASES } from '../../support/releases.mjs';
 import { onEnd, oneOf, refuse, skipAllIf, suite, temporaryDirectory, test, whole } from '../../support/suite.mjs';
 import { NAMES } from '../machines.mjs';
 import { rowsFor } from './rows.mjs';
-import { tableOf, tell } from './table.mjs';
+import { count, linesOf, tableOf } from './table.mjs';
 
 const NODE = 'CometBFT 0.38.25';
 const HORCRUX = 'Horcrux 3.3.2';
@@ -106,9 +106,10 @@ async function runRows(programs) {
       let result;
       await test(row.name, async () => {
         result = await runRow(row, programs);
-        tell(result);
+        count(result);
       });
-      // An interrupted row does not get here, so the report has no failure that the signal has caused.
+      // An interrupted row does not get here, so nothing tells of a failure that the signal has caused.
+      console.log(linesOf(result));
       results.set(row, result);
       write();
     }

@@ -53,11 +53,11 @@ function markOf({ isSigned, isNil, hasControlMissed }) {
   return isSigned ? '.' : 'X';
 }
 
-/** Counts the row, and prints it. */
-export function tell(result) {
-  const { name, verdict, blocks = [], doubled = [], problem, logs } = result;
-  VERDICTS[verdict](name);
-  const lines = [
+export const count = ({ name, verdict }) => VERDICTS[verdict](name);
+
+export function linesOf(result) {
+  const { verdict, blocks = [], doubled = [], problem, logs } = result;
+  return [
     Object.entries(cellsOf(result))
       .map((cell) => cell.join(' '))
       .join('; '),
@@ -66,8 +66,10 @@ export function tell(result) {
     problem,
     verdict === 'failed' && result.wasBusy && 'this machine was overloaded: run the row again alone',
     logs && `logs: ${logs}`,
-  ];
-  for (const line of lines.filter(Boolean)) console.log(`       ${line}`);
+  ]
+    .filter(Boolean)
+    .join('\n')
+    .replace(/^/gm, '    ');
 }
 
 export function tableOf(results) {
