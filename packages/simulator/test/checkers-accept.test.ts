@@ -45,6 +45,10 @@ describe('a history is accepted', () => {
     ]);
   });
 
+  it('in which a later term proposes another message at the same place', () => {
+    judge([{ kind: 'synced', cosigner: 'c1', records: [entryRecordOf(A), entryRecordOf(LATER_A, 2n)] }]);
+  });
+
   it('in which a new height hangs because fewer than t are up', () => {
     judge([starts('c1'), { kind: 'asked', node: PROBE_NEW, cosigner: 'c1', message: A, extension: undefined }]);
   });

@@ -93,6 +93,11 @@ describe('a history is refused', () => {
       /one leader a term/,
     ],
     [
+      'when two messages are proposed at one place in a term',
+      [synced('c1', entryRecordOf(A)), synced('c2', entryRecordOf(B))],
+      /one message a term/,
+    ],
+    [
       "when a signature goes out that its leader's disk does not know",
       [
         { kind: 'synced', cosigner: 'c1', records: [entryRecordOf(vote(4n, 1))] },

@@ -20,9 +20,9 @@ export function markRecordOf(message: Uint8Array): CoreRecord {
   return { type: RECORD_MARK, payload: encodeMarkRecord({ chainId, height, round, step, signBytes, timeMs: 1 }) };
 }
 
-export function entryRecordOf(message: Uint8Array): CoreRecord {
+export function entryRecordOf(message: Uint8Array, term = 1n): CoreRecord {
   const data = EntryData.encode({ kind: { $case: 'intent', intent: { signBytes: message } } }).finish();
-  return { type: RECORD_ENTRY, payload: LogEntry.encode({ index: 1n, term: 1n, data, kind: 0 }).finish() };
+  return { type: RECORD_ENTRY, payload: LogEntry.encode({ index: 1n, term, data, kind: 0 }).finish() };
 }
 
 /** A position in a store that is always the same. */

@@ -22,6 +22,7 @@ import { NoncesOnce } from './nonces-once.js';
 import { NothingImpossible } from './nothing-impossible.js';
 import { OlderDiskRefused } from './older-disk-refused.js';
 import { OneLeaderPerTerm } from './one-leader-per-term.js';
+import { OneMessagePerTerm } from './one-message-per-term.js';
 import { QuickWhenHealed } from './quick-when-healed.js';
 import { RaftTrace } from './raft-trace.js';
 import { RefusalsDue } from './refusals-due.js';
@@ -79,6 +80,7 @@ function checkersOfChains(plan: Plan, verify: VerifySignature): Checker[] {
   if (plan.faulty.length + struckBy(plan, 'disk-lost').size > 0) return always;
   const honest = [
     new OneLeaderPerTerm(plan),
+    new OneMessagePerTerm(plan),
     new RefusalsDue(plan, marks),
     // Dealers may have marked different messages at one HRS. After a change of epoch, that HRS is
     // skipped.
