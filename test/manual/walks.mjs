@@ -117,8 +117,7 @@ async function moveByHand(lab) {
     await net.end(`node${node}`);
     rmSync(net.keyFile);
     net.setSigner(node, 'tcp://10.0.1.9:26659');
-    await net.start([node]);
-    await alpha.run(page.next('quorumsign resume'));
+    await Promise.all([alpha.run(page.next('quorumsign resume')), net.start([node])]);
     await until('votes of the cluster', votes);
     match(await alpha.run(page.next('quorumsign status')), /served by/);
     match(await alpha.run(page.next('quorumsign backup')), /alpha-epoch-1/);
