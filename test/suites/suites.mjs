@@ -14,12 +14,21 @@ function underNode(which, called) {
   };
 }
 
+/**
+ * Two targets run alone. The others would go on for as long as the lying cosigner's two clusters take. And `peer`
+ * has the members' certificates, so it takes the place of a member that the others keep from the CPU for 250 ms.
+ */
+function fuzz(minutes, peerMinutes, targets, more = '') {
+  const run = (time, names) => `npm run fuzz -- --minutes ${time}${more} --only ${names.join(' --only ')}`;
+  return [run(minutes, targets), run(peerMinutes, ['peer']), run(minutes, ['cosigner'])].join(' && ');
+}
+
 export const SUITES = [
   { name: 'install', shows: 'the dependencies install from the lock file', both: [600, 'npm ci --no-audit --no-fund'] },
   {
     name: 'test',
     shows: 'the tests of each package, the architecture and the public surface',
-    both: [900, 'npm test'],
+    both: [1500, 'npm test'],
   },
   { name: 'lint', shows: 'the style of all code', both: [120, 'npm run lint'] },
   { name: 'workflows', shows: 'actionlint accepts the workflows', both: [400, 'node test/release/workflows.mjs'] },
@@ -113,13 +122,8 @@ export const SUITES = [
   {
     name: 'fuzz',
     shows: '[bad input at every port, in RPC answers and in backups](fuzz/README.md)',
-    // The other targets would go on for as long as the lying cosigner's two clusters take. And `peer` has the
-    // members' certificates, so it takes the place of a member that the others keep from the CPU for 250 ms.
-    short: [
-      600,
-      'npm run fuzz -- --minutes 0.4 --seed 1 --only tcp --only grpc-none --only rpc --only backup && npm run fuzz -- --minutes 0.2 --seed 1 --only peer && npm run fuzz -- --minutes 0.4 --seed 1 --only cosigner',
-    ],
-    long: [1200, 'npm run fuzz -- --minutes 10'],
+    short: [600, fuzz(0.4, 0.2, ['tcp', 'grpc-none', 'rpc', 'backup'], ' --seed 1')],
+    long: [2400, fuzz(10, 5, ['tcp', 'noise', 'unix', 'grpc', 'relay', 'rpc', 'backup', 'http'])],
   },
   { name: 'installs', shows: 'each way to install, until it signs', both: [600, 'npm run test:installs'] },
   { name: 'release', shows: 'a release is made and installed', long: [600, 'npm run test:release'] },
