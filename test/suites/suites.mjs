@@ -179,7 +179,7 @@ export const SUITES = [
   },
   {
     name: 'refreshes',
-    shows: '[an hour of new key shares](../docs/reports/changes.md) on real chains, under that Node',
+    shows: '[an hour of new key shares](interop/README.md#changes-of-epoch-at-length) on real chains, under that Node',
     long: [4500, 'node test/suites/with-node.mjs pinned npm run test:changes -- --only hour'],
   },
   {
