@@ -124,7 +124,7 @@ async function secureBoot({ operator, on, pid }) {
 async function hungLogin({ hosts, operator }) {
   writeFileSync(hosts.path('sealed', 'root/.bashrc'), 'sleep 200');
   const startMs = performance.now();
-  match(await operator.looks('pause', 'rented-1', ...FILE), /sealed is away: it answers much later.*is paused/s);
+  match(await operator.looks('pause', 'rented-1', ...FILE), /sealed was not waited for.*is paused/s);
   console.log(`    With its backups, that took ${Math.round((performance.now() - startMs) / 1000)} s`);
   writeFileSync(hosts.path('sealed', 'root/.bashrc'), '');
 }
