@@ -11,7 +11,7 @@ import { check, onEnd, suite, temporaryDirectory, test } from '../support/suite.
 import { MUTANTS } from './list.mjs';
 
 const TREE = ['packages', 'test', 'package.json', 'tsconfig.json', 'tsconfig.base.json', 'vitest.config.ts'];
-const UNCHANGED_SECONDS_MAX = 1200;
+const SECONDS_MAX = 180;
 const { chosen } = suite({ parts: MUTANTS.map(({ rule }) => rule) });
 const waiting = MUTANTS.filter(({ rule }) => chosen.includes(rule));
 /** By test file: its run without a mutant. */
@@ -22,8 +22,8 @@ await Promise.all(Array.from({ length: Math.min(availableParallelism(), waiting.
 /** Takes one mutant after the other, in a copy of its own. */
 async function work() {
   const copy = temporaryDirectory('mutants');
-  // Built packages are out of date once a source is changed.
-  copyTree(copy, TREE, (path) => !(path[0] === 'packages' && path[2] === 'dist'));
+  // Some tests start the built program. It has no mutant, so it can find none, but without it they would fail.
+  copyTree(copy, TREE);
   for (let mutant = waiting.shift(); mutant !== undefined; mutant = waiting.shift())
     await test(mutant.rule, () => plant(copy, mutant));
 }
@@ -33,15 +33,13 @@ async function plant(copy, { rule, file, from, to, tests }) {
   const original = readFileSync(path, 'utf8');
   const found = original.split(from).length - 1;
   if (found !== 1) throw new Error(`${rule}: expected its line once in ${file}, found it ${found} times`);
-  // A mutant may run for ever. The tests take from seconds to minutes, so their own time sets the limit.
-  let secondsMax = 180;
-  for (const each of tests) secondsMax += 2 * (await secondsToPass(copy, each));
+  for (const each of tests) await assertPasses(copy, each);
   onEnd(() => writeFileSync(path, original));
   writeFileSync(
     path,
     original.replace(from, () => to),
   );
-  const { status, output } = await runTests(copy, tests, secondsMax);
+  const { status, output } = await runTests(copy, tests);
   const failing = /FAIL\s+(.+)/.exec(output)?.[1];
   check(
     `a test finds it: ${failing ?? 'none'}`,
@@ -51,18 +49,16 @@ async function plant(copy, { rule, file, from, to, tests }) {
 }
 
 /** A test that fails in the copy anyway would seem to find every mutant. */
-async function secondsToPass(copy, test) {
-  if (!unchanged.has(test)) unchanged.set(test, runTests(copy, [test], UNCHANGED_SECONDS_MAX));
-  const { status, output, seconds } = await unchanged.get(test);
+async function assertPasses(copy, test) {
+  if (!unchanged.has(test)) unchanged.set(test, runTests(copy, [test]));
+  const { status, output } = await unchanged.get(test);
   if (status !== 0) throw new Error(`${test} fails without a mutant: ${output}`);
-  return seconds;
 }
 
-/** `timeout` ends the test runner's own processes too. */
-function runTests(cwd, tests, secondsMax) {
-  const startMs = performance.now();
+/** A mutant may run for ever: `timeout` ends the test runner's own processes too. */
+function runTests(cwd, tests) {
   return new Promise((resolve, reject) => {
-    const child = spawn('timeout', [`${secondsMax}`, 'npx', 'vitest', 'run', '--bail', '1', ...tests], {
+    const child = spawn('timeout', [`${SECONDS_MAX}`, 'npx', 'vitest', 'run', '--bail', '1', ...tests], {
       cwd,
       env: { ...process.env, NO_COLOR: '1' },
       stdio: ['ignore', 'pipe', 'pipe'],
@@ -72,8 +68,6 @@ function runTests(cwd, tests, secondsMax) {
       stream.on('data', (bytes) => {
         output += bytes;
       });
-    child
-      .once('error', reject)
-      .once('close', (status) => resolve({ status, output, seconds: Math.ceil((performance.now() - startMs) / 1000) }));
+    child.once('error', reject).once('close', (status) => resolve({ status, output }));
   });
 }
