@@ -28,7 +28,7 @@ export const SUITES = [
   {
     name: 'test',
     shows: 'the tests of each package, the architecture and the public surface',
-    both: [1500, 'npm test'],
+    both: [900, 'npm test'],
   },
   { name: 'lint', shows: 'the style of all code', both: [120, 'npm run lint'] },
   { name: 'workflows', shows: 'actionlint accepts the workflows', both: [400, 'node test/release/workflows.mjs'] },
@@ -123,7 +123,7 @@ export const SUITES = [
     name: 'fuzz',
     shows: '[bad input at every port, in RPC answers and in backups](fuzz/README.md)',
     short: [600, fuzz(0.4, 0.2, ['tcp', 'grpc-none', 'rpc', 'backup'], ' --seed 1')],
-    long: [2400, fuzz(10, 5, ['tcp', 'noise', 'unix', 'grpc', 'relay', 'rpc', 'backup', 'http'])],
+    long: [2400, fuzz(10, 10, ['tcp', 'noise', 'unix', 'grpc', 'relay', 'rpc', 'backup', 'http'])],
   },
   { name: 'installs', shows: 'each way to install, until it signs', both: [600, 'npm run test:installs'] },
   { name: 'release', shows: 'a release is made and installed', long: [600, 'npm run test:release'] },
