@@ -1,6 +1,6 @@
 // The calls on one HTTP/2 connection: the data that came for each, and whether it is over. The
-// signer may answer a call before it sees the reset of that call. So every call is remembered until
-// the connection ends.
+// signer may answer a call before it sees the reset of that call. So a call is remembered until its
+// answer is read.
 
 import { takeFrames } from './http2.mjs';
 
@@ -10,12 +10,17 @@ const END_STREAM = 1;
 export class Conversation {
   #calls = new Map();
   #stray;
-  goneAway = false;
+  /** A signer that goes away names the last call that it may still answer (RFC 9113, 6.8). */
+  #lastTaken = Number.POSITIVE_INFINITY;
 
-  /** @param stray - called when data comes for a call that was never made */
+  /** @param stray - called when data comes for a call that was never made, or is over */
   constructor(stream, stray) {
     this.stream = stream;
     this.#stray = stray;
+  }
+
+  get goneAway() {
+    return Number.isFinite(this.#lastTaken);
   }
 
   /** @param what - any value; `answer` returns it with the reply */
@@ -27,7 +32,7 @@ export class Conversation {
   async over(id, withinMs) {
     const isOver = () => {
       this.#read();
-      return this.goneAway || this.#calls.get(id)?.over === true;
+      return id > this.#lastTaken || this.#calls.get(id)?.over === true;
     };
     return this.stream.until(isOver, withinMs);
   }
@@ -51,7 +56,7 @@ export class Conversation {
 
   #read() {
     for (const { type, flags, stream, payload } of takeFrames(this.stream)) {
-      if (type === GOAWAY) this.goneAway = true;
+      if (type === GOAWAY) this.#lastTaken = payload.readUInt32BE(0);
       const call = this.#calls.get(stream);
       if (type === DATA && payload.length > 0 && call === undefined) this.#stray(stream);
       if (call === undefined) continue;

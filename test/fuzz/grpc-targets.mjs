@@ -128,7 +128,7 @@ class GrpcLane {
     const stream = await this.#options.secured();
     if (stream === undefined) return this.#target.blame(this.#target.cases, 'a good handshake was refused');
     stream.write(Buffer.concat([PREFACE, SETTINGS, frame('window', 0, 0, Buffer.of(0x3f, 255, 0, 0))]));
-    const stray = (id) => this.#target.blame(this.#target.cases, `data for call ${id}, which nobody made`);
+    const stray = (id) => this.#target.blame(this.#target.cases, `data for call ${id}, which is not open`);
     const conversation = new Conversation(stream, stray);
     for (let id = 1; id < 2 * CALLS_PER_CONNECTION && goesOn() && !stream.ended && !conversation.goneAway; id += 2) {
       await this.#call(conversation, id, this.#target.next());
