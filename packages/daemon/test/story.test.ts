@@ -190,3 +190,13 @@ it('knows a refusal by the mark from its code, and not from its words', () => {
   expect(told({ reason: 'other words' })).toContain('state reset');
   expect(told({ code: 'HELD' })).not.toContain('state reset');
 });
+
+it('knows that refusal by its words in a history of release 0.3.0, which has no codes', () => {
+  const told = (reason: string) =>
+    storyOf(12n, [by('alpha', entry(0, { ...refused(), reason, code: undefined }))]).verdicts.join();
+  expect(told('height-regression: last signed height 900')).toContain('state reset');
+  expect(told('2 cosigners have signed other data at or above 12/0/prevote, or have a floor there')).toContain(
+    'state reset',
+  );
+  expect(told('the chain is paused')).not.toContain('state reset');
+});

@@ -11,6 +11,9 @@ export const LATE_MS = 1000;
 /** A sentry that lags asks within this time. A later request is for another run of the chain. */
 const LAG_MS_MAX = 600_000;
 
+/** Release 0.3.0 and older wrote no code beside these reasons. */
+const BELOW_MARK = /^height-regression|have a floor there$/;
+
 const LOST_LATER =
   'all of it was signed in time. If a vote is not in the block all the same, it was lost after it had left the signer: look at the node and its peers';
 
@@ -109,12 +112,17 @@ function adviceAfterReset(refused: readonly Request[]): string {
 
 /** A validator that has moved here has no history of the first heights of its chain. */
 function adviceBelowMark(wanted: readonly Request[]): string[] {
-  const refused = wanted.find((each) => each.kind === 'refused' && each.code === 'MARK');
+  const refused = wanted.find(isRefusedByMark);
   // A request that was not refused shows that the mark passed this height only later.
   if (refused === undefined || wanted.some(({ kind }) => kind !== 'refused')) return [];
   return [
     `a higher height was signed before. If the chain has begun again under the same id, see quorumsign state reset ${shellWord(refused.chain)}. Otherwise the node is behind, and must catch up`,
   ];
+}
+
+function isRefusedByMark(request: Request): boolean {
+  if (request.kind !== 'refused') return false;
+  return request.code === undefined ? BELOW_MARK.test(request.reason) : request.code === 'MARK';
 }
 
 function byVote(requests: readonly Request[]): (readonly Request[])[] {
