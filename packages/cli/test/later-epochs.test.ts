@@ -322,18 +322,62 @@ it('show names a cosigner whose message was refused, and its words stay in one l
   expect(context.out).toContain('start each old member that has not closed');
 });
 
-it('apply says that a cosigner is out if that has ended already', async () => {
-  const without = { ...change, members: change.members.filter(({ name }) => name !== 'alpha') };
+/** Runs `members apply` with a cosigner that shows the first epoch, and after the approval these in turn. */
+async function applying(applied: EpochChange, ...after: (object | 'stops')[]): Promise<number> {
+  let isApproved = false;
   const server = await answering({
+    '/members/show': async () => ({ ...SHOWN, ...(isApproved && (after.length > 1 ? after.shift() : after[0])) }),
     '/members/apply': async () => {
-      setImmediate(() => void server.stop());
+      isApproved = true;
+      if (after[0] === 'stops') setImmediate(() => void server.stop());
       return {};
     },
   });
   const file = join(directory, 'change.json');
-  await writeFile(file, renderChangeFile({ id: idOf(without), change: without, configuration: '' }, ''));
-  expect(await run(['members', 'apply', file, '--yes', '--home', home()], context), context.err).toBe(0);
+  await writeFile(file, renderChangeFile({ id: idOf(applied), change: applied, configuration: '' }, ''));
+  return run(['members', 'apply', file, '--yes', '--home', home()], context).finally(() => server.stop());
+}
+const WITHOUT_ALPHA = { ...change, members: change.members.filter(({ name }) => name !== 'alpha') };
+const NEXT = { epoch: 2, epochName: id.slice(0, 16), connected: ['beta'] };
+
+it('apply says that a cosigner is out if that has ended already', async () => {
+  await removed(WITHOUT_ALPHA);
+  expect(await applying(WITHOUT_ALPHA, 'stops'), context.err).toBe(0);
   expect(context.out).toContain('this cosigner is out');
+});
+
+it('apply does not say that a cosigner is out if it was only stopped', async () => {
+  expect(await applying(WITHOUT_ALPHA, 'stops')).toBe(4);
+  expect(context.out).not.toContain('this cosigner is out');
+});
+
+it('apply waits for a slow disk to store that a cosigner is out', async () => {
+  expect(await applying(WITHOUT_ALPHA, { isEnding: true }, { epoch: 0 }), context.err).toBe(0);
+  expect(context.err).toContain('not destroyed yet');
+  expect(context.out).toContain('this cosigner is out');
+});
+
+it('apply and show say that old shares are still on the disk', async () => {
+  const shown = { ...NEXT, notDestroyed: 'EACCES' };
+  expect(await applying(change, shown)).toBe(1);
+  expect(context.err).toContain('old shares are still on its disk: EACCES');
+  expect(context.out).not.toContain('are destroyed');
+  expect(await members(shown, 'show')).toBe(0);
+  expect(context.out).toContain('old shares are still on its disk: EACCES');
+});
+
+it('apply names a removed member that was away, also if the change is over at the first look', async () => {
+  expect(await applying(change, NEXT), context.err).toBe(0);
+  expect(context.out).not.toContain('was not reached');
+  const withoutBeta = { ...change, members: [member('alpha', 1), member('gamma', 3)], dealers: ['alpha', 'gamma'] };
+  expect(await applying(withoutBeta, { epoch: 2, epochName: idOf(withoutBeta).slice(0, 16) }), context.err).toBe(0);
+  expect(context.out).toContain('beta was not reached');
+});
+
+it('apply does not succeed if its wait is interrupted', async () => {
+  context = testContext(directory, { stopRequested: async () => 'SIGINT' });
+  expect(await applying(change, NEXT)).toBe(1);
+  expect(context.err).toContain('Your approval stands');
 });
 
 it('another passphrase for a home whose shares are in the clear does not say that they have it', async () => {

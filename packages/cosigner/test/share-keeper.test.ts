@@ -50,3 +50,13 @@ it('new shares do not overtake a removal, which could destroy them', async () =>
   await vi.advanceTimersByTimeAsync(1);
   expect(write).toHaveBeenCalledOnce();
 });
+
+it('a removal counts as under way until it has ended, and its failure is kept', async () => {
+  const remove = () => new Promise<void>((_, reject) => setTimeout(reject, LONG_MS, new Error('EACCES')));
+  const keeper = new ShareKeeper({ files: { remove }, logger: silentLogger, kept: () => {} });
+  keeper.remove({ number: 1, name: '' }, ['chain']);
+  await vi.advanceTimersByTimeAsync(LONG_MS - 1);
+  expect([keeper.isRemoving, keeper.removalProblem]).toEqual([true, undefined]);
+  await vi.advanceTimersByTimeAsync(1);
+  expect([keeper.isRemoving, keeper.removalProblem]).toEqual([false, 'EACCES']);
+});

@@ -59,6 +59,7 @@ export class EpochedCore {
   readonly #refusals = new Refusals();
   #parties = '';
   #isSliceAsked = false;
+  #endsUnderWay = 0;
 
   /** @throws Error if the store is of an epoch that there are no shares of */
   constructor(options: EpochedOptions, deps: CoreDeps & SealedSeeds, restored: RestoredStore) {
@@ -408,6 +409,7 @@ export class EpochedCore {
       sharedChainIds: chains.map(({ chainId }) => chainId),
       pooledRecovery: this.#current.pooledRecovery,
       isClosed: this.#current.closedFor !== '',
+      isEnding: this.#endsUnderWay > 0,
       change: named && {
         epoch: named.change.epoch,
         id: named.id,
@@ -488,7 +490,13 @@ export class EpochedCore {
             this.#proposals.forgetUntil(number);
             durable();
           }),
-        leaveOldEpoch: (change, record, hasBegun, durable) => this.#leaveOldEpoch(change, record, hasBegun, durable),
+        leaveOldEpoch: (change, record, hasBegun, durable) => {
+          this.#endsUnderWay++;
+          this.#leaveOldEpoch(change, record, hasBegun, () => {
+            this.#endsUnderWay--;
+            durable();
+          });
+        },
         stop: (reason) => emit({ kind: 'stop-for-safety', reason: fencedMessage(name, reason) }),
         event: (event) => emit({ kind: 'event', event }),
       },

@@ -52,6 +52,8 @@ export interface EpochedStatus extends CoreStatus {
   readonly pooledRecovery?: { readonly gone: readonly string[] } | undefined;
   /** No share of this epoch leaves any more, because the next one begins. */
   readonly isClosed: boolean;
+  /** The end of the last change is on its way to the disk. Only then are the old shares destroyed. */
+  readonly isEnding?: boolean;
   /** The change that is under way. */
   readonly change:
     | {

@@ -67,8 +67,8 @@ export interface Cosigner {
    * @throws Error with the chains and the remedy if it would not
    */
   assertNoKeyAside?(): Promise<void>;
-  /** Resolves when each removal of old shares that is due has ended. */
-  sharesRemoved?(): Promise<void>;
+  /** Whether the shares of past epochs are still being destroyed, and why that has failed. */
+  oldShares?(): { readonly areGoing: boolean; readonly problem: string | undefined };
   /**
    * An operator authorises a change of epoch on this cosigner.
    *

@@ -342,8 +342,9 @@ class CosignerShell implements Cosigner {
     return this.#shares.assertNoKeyAside();
   }
 
-  sharesRemoved(): Promise<void> {
-    return this.#shares.removed();
+  oldShares(): { readonly areGoing: boolean; readonly problem: string | undefined } {
+    const { isRemoving, removalProblem: problem } = this.#shares;
+    return { areGoing: isRemoving || this.#core.status().isEnding === true, problem };
   }
 
   async authoriseChange(change: EpochChange): Promise<void> {

@@ -56,6 +56,7 @@ export class ShareKeeper {
   #wanted: string | undefined;
   #removals: Promise<void> = Promise.resolve();
   #removalsLeft = 0;
+  #removalProblem: string | undefined;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(deps: ShareKeeperDeps) {
@@ -88,8 +89,14 @@ export class ShareKeeper {
     this.#removalsLeft++;
     this.#removals = this.#removals
       .then(async () => {
-        this.#removalsLeft--;
-        await files.remove(epoch, chainIds, inUse);
+        try {
+          await files.remove(epoch, chainIds, inUse);
+        } catch (error) {
+          this.#removalProblem = reasonOf(error);
+          throw error;
+        } finally {
+          this.#removalsLeft--;
+        }
         if (chainIds.length > 0) logger.info({ epoch: epoch.number, chainIds }, 'shares destroyed');
         if (this.#removalsLeft === 0) for (const text of await this.keysAside()) logger.warn({}, text);
       })
@@ -99,6 +106,15 @@ export class ShareKeeper {
           'old shares not removed; fix the cause, and restart this cosigner',
         ),
       );
+  }
+
+  get isRemoving(): boolean {
+    return this.#removalsLeft > 0;
+  }
+
+  /** Why shares that were to be removed are still on the disk. */
+  get removalProblem(): string | undefined {
+    return this.#removalProblem;
   }
 
   /** See {@link ShareFiles.keysAside}. */

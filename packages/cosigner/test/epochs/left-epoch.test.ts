@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { EpochCluster } from './epoch-cluster.js';
+import { CHAIN, EpochCluster } from './epoch-cluster.js';
 
 const OLD = ['a', 'b', 'c'];
 const NEXT = ['d', 'e', 'f'];
@@ -38,4 +38,18 @@ it('a member that has left an epoch takes part in no other change from it', () =
   cluster.authorise(cluster.change(NEXT, 2, ['a', 'b']), [...OLD, ...NEXT]);
   cluster.until(() => cluster.epochs().join() === '0,0,0,2,2,2');
   expect(cluster.input('a', (core) => core.changeEpoch(late, () => {}))).toMatch(/epoch 1 is over/);
+});
+
+it.each([
+  ['stays', 'a'],
+  ['leaves', 'c'],
+])('a member that %s shows a change as ending until it asks to destroy its old shares', (_, name) => {
+  const cluster = new EpochCluster(OLD, 2, ['d']);
+  cluster.authorise(cluster.change(['a', 'b', 'd'], 2, ['a', 'b']), [...OLD, 'd']);
+  const status = () => cluster.core(name).status();
+  cluster.until(() => status().change !== undefined);
+  cluster.until(() => status().change === undefined);
+  expect([status().isEnding, cluster.member(name).destroyed]).toEqual([true, []]);
+  cluster.until(() => !status().isEnding);
+  expect(cluster.member(name).destroyed).toEqual([CHAIN]);
 });

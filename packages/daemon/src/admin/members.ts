@@ -7,6 +7,7 @@ import { z } from 'zod';
 
 /** A disk may hang, and clients give up after five seconds. */
 const REMOVAL_MS_MAX = 3000;
+const LOOK_MS = 20;
 
 const names = z.array(z.string()).default([]);
 const wanted = z.strictObject({
@@ -55,6 +56,10 @@ export const membersSchema = z.object({
     })
     .nullable(),
   proposals: z.array(proposalSchema),
+  /** The last change is over, but the disk has not yet stored that, or destroyed the old shares. */
+  isEnding: z.boolean().optional(),
+  /** Why old shares could not be destroyed. */
+  notDestroyed: z.string().optional(),
 });
 export type MembersJson = z.infer<typeof membersSchema>;
 export type PartyJson = z.infer<typeof partySchema>;
@@ -72,16 +77,20 @@ export function memberCommands(
   shares: string,
   cosigner: Pick<
     Cosigner,
-    'epochStatus' | 'sharesRemoved' | 'assertNoKeyAside' | 'proposeChange' | 'authoriseChange' | 'withdrawFromChange'
+    'epochStatus' | 'oldShares' | 'assertNoKeyAside' | 'proposeChange' | 'authoriseChange' | 'withdrawFromChange'
   >,
   assertHasKey: () => void = () => {},
 ): Readonly<Record<'show' | 'change' | 'apply' | 'withdraw', Command>> {
   return {
     show: async () => {
-      const status = cosigner.epochStatus();
       // A member is backed up when its change has ended, and that backup must not have the old shares.
-      if (status.change === undefined && status.epoch.number > 0) await removalOf(cosigner);
-      return membersJson(name, status);
+      for (let waitedMs = 0; ; waitedMs += LOOK_MS) {
+        const [status, old] = [cosigner.epochStatus(), cosigner.oldShares?.()];
+        const isEnding = status.change === undefined && status.epoch.number > 0 && old?.areGoing === true;
+        if (!isEnding || waitedMs >= REMOVAL_MS_MAX)
+          return { ...membersJson(name, status), isEnding, notDestroyed: old?.problem };
+        await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
+      }
     },
     change: async (body) => {
       const { threshold, ...rest } = wanted.parse(body);
@@ -104,14 +113,6 @@ export function memberCommands(
       return {};
     },
   };
-}
-
-async function removalOf(cosigner: Pick<Cosigner, 'sharesRemoved'>): Promise<void> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise((resolve) => {
-    timer = setTimeout(resolve, REMOVAL_MS_MAX);
-  });
-  await Promise.race([cosigner.sharesRemoved?.(), late]).finally(() => clearTimeout(timer));
 }
 
 /** `members apply` asks five times a second, and a large change takes milliseconds of the signing thread. */

@@ -3,12 +3,10 @@
  * cosigner.
  */
 
-import { ConsoleError } from '@quorumsign/console';
-import { type MembersJson, membersSchema, proposalSchema } from '@quorumsign/daemon';
+import { proposalSchema } from '@quorumsign/daemon';
 import {
   decodeChange,
   encodeChange,
-  loadUsableConfig,
   peerAddress,
   planProposalFile,
   readChangeFile,
@@ -17,11 +15,10 @@ import {
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { CliError, usageError } from '../../errors.js';
 import { ask } from '../admin.js';
-import { repeatUntilStopped } from '../repeat.js';
 import { describeChange, ID_SHOWN } from './describe-change.js';
-import { endText, membersText, OUT, partiesText } from './members-text.js';
+import { follow, readMembers } from './follow-change.js';
+import { membersText } from './members-text.js';
 
-const LOOK_MS = 200;
 const ID_PATTERN = /^[0-9a-f]{1,64}$/;
 /** A cosigner answers a command when it is on disk. */
 const COMMAND_MS_MAX = 30_000;
@@ -135,14 +132,16 @@ export async function membersApply(
     if (!/^y(es)?$/i.test(answer.trim())) throw new CliError({ code: 'REFUSED', problem: 'nothing was changed' });
   }
   const body = { change: encodeChange(change) };
-  await ask(options, { method: 'POST', path: '/members/apply', body, timeoutMs: COMMAND_MS_MAX });
+  const approve = () => ask(options, { method: 'POST', path: '/members/apply', body, timeoutMs: COMMAND_MS_MAX });
   if (flags.detach) {
+    await approve();
     printAnswer(context, options, { json: { id }, text: 'authorised; see quorumsign members show' });
     return;
   }
-  const { cosigner } = (await loadUsableConfig(options.home)).config;
-  const leaves = !change.members.some(({ name }) => name === cosigner);
-  await follow(id, leaves, options, context);
+  // With this approval, the change can be over before the next look.
+  const before = await readMembers(options);
+  await approve();
+  await follow({ id, change, before }, options, context);
 }
 
 /** @throws CliError `REFUSED` */
@@ -153,48 +152,6 @@ export async function membersWithdraw(options: GlobalOptions, context: CommandCo
     text: 'this cosigner takes no part in the change any more',
     next: [{ text: 'Do the same on the others, and then make another change if one is needed', onlyByHand: true }],
   });
-}
-
-/**
- * Shows each step until this cosigner needs nothing more for the change.
- *
- * @param leaves - the change takes this cosigner out, which then ends
- */
-async function follow(id: string, leaves: boolean, options: GlobalOptions, context: CommandContext): Promise<void> {
-  let shown = '';
-  // A removed cosigner ends before the others see the end of the change.
-  const heard = new Set<string>();
-  const unreached = new Set<string>();
-  const isOver = async (): Promise<boolean> => {
-    const found = await readMembers(options).catch((error: unknown) => {
-      const hasEnded = error instanceof ConsoleError && error.detail.code === 'ADMIN_UNREACHABLE';
-      if (leaves && hasEnded) return undefined;
-      throw error;
-    });
-    if (found?.change?.id !== id) {
-      printAnswer(context, options, {
-        json: { id, epoch: found?.epoch ?? 0 },
-        text: found === undefined ? OUT : endText(found, { id, leaves, unreached: [...unreached] }),
-      });
-      return true;
-    }
-    // A cosigner that is connected follows the change, even if its own yes was never seen here.
-    for (const name of found.connected) heard.add(name);
-    for (const { name, role, isHeard } of found.change.parties) {
-      if (isHeard) heard.add(name);
-      if (role === 'leaves' && !heard.has(name)) unreached.add(name);
-      else unreached.delete(name);
-    }
-    const text = partiesText(found.change.parties);
-    if (text !== shown) context.stderr.write(`${text}\n`);
-    shown = text;
-    return false;
-  };
-  await repeatUntilStopped(context, LOOK_MS, isOver);
-}
-
-async function readMembers(options: GlobalOptions): Promise<MembersJson> {
-  return membersSchema.parse(await ask(options, { method: 'POST', path: '/members/show', body: {} }));
 }
 
 async function findProposal(start: string, options: GlobalOptions) {

@@ -22,6 +22,8 @@ export function membersText(found: MembersJson): string {
       lines.push('', `${name}: a scheduled refresh, given up. The next try follows by itself`);
     else lines.push('', `${name}: this cosigner has withdrawn from it`, partiesText(change.parties));
   }
+  if (found.isEnding) lines.push('', ENDING);
+  if (found.notDestroyed !== undefined) lines.push('', `!! ${notDestroyedText(found)}`);
   for (const { id, change: encoded } of proposals) {
     const proposed = decodeChange(encoded);
     if (id === change?.id || proposed.epoch <= epoch) continue;
@@ -73,6 +75,12 @@ function refusalLines({ name, role, refusal }: PartyJson, parties: readonly Part
     `!! a message of ${name} was refused: ${words}`,
     `   Look at that machine. If the change stands still, ${remedy}.`,
   ];
+}
+
+export const ENDING = 'The change is over, but the disk is slow. The old shares are not destroyed yet.';
+
+export function notDestroyedText({ epoch, notDestroyed }: MembersJson): string {
+  return `This cosigner is in epoch ${epoch}, but old shares are still on its disk: ${notDestroyed}. Fix the cause, and restart it`;
 }
 
 /** A cosigner is out when it has left the epoch, or has ended for that. */

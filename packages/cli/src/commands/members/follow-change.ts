@@ -1,0 +1,83 @@
+/** The wait of `members apply`. It reports only an end that the cosigner or its store has shown. */
+
+import { ConsoleError } from '@quorumsign/console';
+import type { EpochChange } from '@quorumsign/cosigner';
+import { type MembersJson, membersSchema } from '@quorumsign/daemon';
+import { HomeError, loadUsableConfig, readCurrentEpoch } from '@quorumsign/home';
+import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
+import { CliError } from '../../errors.js';
+import { ask } from '../admin.js';
+import { repeatUntilStopped } from '../repeat.js';
+import { ENDING, endText, notDestroyedText, OUT, partiesText } from './members-text.js';
+
+const LOOK_MS = 200;
+
+export interface Approved {
+  readonly id: string;
+  readonly change: EpochChange;
+  /** What the cosigner showed just before the approval. */
+  readonly before: MembersJson;
+}
+
+export async function readMembers(options: GlobalOptions): Promise<MembersJson> {
+  return membersSchema.parse(await ask(options, { method: 'POST', path: '/members/show', body: {} }));
+}
+
+/**
+ * Shows each step until this cosigner needs nothing more for the change.
+ *
+ * @throws CliError `REFUSED` if it is interrupted, or old shares stay on the disk; ConsoleError
+ */
+export async function follow(
+  { id, change, before }: Approved,
+  options: GlobalOptions,
+  context: CommandContext,
+): Promise<void> {
+  const stays = (name: string): boolean => change.members.some((member) => member.name === name);
+  const leaves = !stays(before.cosigner);
+  // A removed cosigner ends before the others see the end of the change, so one look is enough to have reached it.
+  const unreached = new Set(change.fromMembers.map(({ name }) => name).filter((name) => !stays(name)));
+  const hear = (found: MembersJson): void => {
+    const heard = found.change?.parties.filter(({ isHeard }) => isHeard).map(({ name }) => name) ?? [];
+    // A cosigner that is connected follows the change, even if its own yes was never seen here.
+    for (const name of [...found.connected, ...heard]) unreached.delete(name);
+  };
+  hear(before);
+  let shown = '';
+  let isOver = false;
+  await repeatUntilStopped(context, LOOK_MS, async () => {
+    const found = await readMembers(options).catch(async (error: unknown) => {
+      const hasEnded = error instanceof ConsoleError && error.detail.code === 'ADMIN_UNREACHABLE';
+      if (leaves && hasEnded && (await isOut(options.home))) return undefined;
+      throw error;
+    });
+    if (found?.change?.id === id || found?.isEnding) {
+      hear(found);
+      const text = found.change === null ? ENDING : partiesText(found.change.parties);
+      if (text !== shown) context.stderr.write(`${text}\n`);
+      shown = text;
+      return false;
+    }
+    if (found?.notDestroyed !== undefined) throw unconfirmed(notDestroyedText(found));
+    printAnswer(context, options, {
+      json: { id, epoch: found?.epoch ?? 0 },
+      text: found === undefined ? OUT : endText(found, { id, leaves, unreached: [...unreached] }),
+    });
+    isOver = true;
+    return true;
+  });
+  if (!isOver) throw unconfirmed('The wait was interrupted. Your approval stands: see quorumsign members show');
+}
+
+/** A cosigner that was only stopped cannot be reached either. */
+async function isOut(home: string): Promise<boolean> {
+  const { config } = await loadUsableConfig(home);
+  return await readCurrentEpoch(home, config).then(
+    () => false,
+    (error: unknown) => error instanceof HomeError && error.detail.code === 'REMOVED',
+  );
+}
+
+function unconfirmed(problem: string): CliError {
+  return new CliError({ code: 'REFUSED', problem, reason: 'UNCONFIRMED' });
+}
