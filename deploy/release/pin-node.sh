@@ -7,7 +7,7 @@
 #   pin-node.sh VERSION
 set -euo pipefail
 cd "$(dirname "$0")"
-get() { curl --fail --silent --show-error --max-time 300 "${NODEJS_ORG_MIRROR:-https://nodejs.org/dist}/$1"; }
+get() { curl --fail --location --silent --show-error --max-time 300 "${NODEJS_ORG_MIRROR:-https://nodejs.org/dist}/$1"; }
 
 pinned=$(jq -r .version node.json)
 version=${1:-$pinned}
@@ -26,7 +26,12 @@ for platform in $(jq -r '.sha256 | keys[]' node.json); do
   sum=$(node --input-type=module -e '
     import { signedNode } from "./official-node.mjs";
     const [platform, work, pin] = process.argv.slice(1);
-    console.log((await signedNode(platform, { work, pin: JSON.parse(pin) })).sha256);' "$platform" "$work" "$pin")
+    try {
+      console.log((await signedNode(platform, { work, pin: JSON.parse(pin) })).sha256);
+    } catch (error) {
+      console.error(`The pin is unchanged: ${error.message}`);
+      process.exitCode = 1;
+    }' "$platform" "$work" "$pin")
   pin=$(jq --arg platform "$platform" --arg sum "$sum" '.sha256[$platform] = $sum' <<<"$pin")
 done
 echo "$pin" >node.json
