@@ -79,8 +79,8 @@ function refusalLines({ name, role, refusal }: PartyJson, parties: readonly Part
 
 export const ENDING = 'The change is over, but the disk is slow. The old shares are not destroyed yet.';
 
-export function notDestroyedText({ epoch, notDestroyed }: MembersJson): string {
-  return `This cosigner is in epoch ${epoch}, but old shares are still on its disk: ${notDestroyed}. Fix the cause, and restart it`;
+export function notDestroyedText({ notDestroyed }: MembersJson): string {
+  return `This cosigner has left an epoch, but old shares are still on its disk: ${notDestroyed}. Fix the cause, and restart it`;
 }
 
 /** A cosigner is out when it has left the epoch, or has ended for that. */
