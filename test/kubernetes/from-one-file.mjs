@@ -4,7 +4,7 @@ import { deepEqual, equal, match } from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
-import { allReady, kubectl, must, NAMESPACE, pods, run, status, tryKubectl, until } from './kube.mjs';
+import { allReady, inPod, kubectl, must, NAMESPACE, pods, run, status, tryKubectl, until } from './kube.mjs';
 
 export function edit(path, change) {
   const content = parse(readFileSync(path, 'utf8'));
@@ -13,7 +13,7 @@ export function edit(path, change) {
 }
 
 /** @param story `cluster`: the directory with Helm's values */
-export function eventsFromOneFile({ program, cluster, names, upgrade, emptyVolume }) {
+export function eventsFromOneFile({ program, cluster, names, upgrade }) {
   const file = join(cluster, 'cluster.yaml');
   const sameImage = async () => ['--set', `image.tag=${(await pods())[0].image.split(':').at(-1)}`];
   const apply = async (expected) => {
@@ -53,12 +53,22 @@ export function eventsFromOneFile({ program, cluster, names, upgrade, emptyVolum
     await apply(0);
     deepEqual(await uids(), before);
   };
+  const resume = async () => {
+    const side = async () => (await status('beta'))?.chains.find(({ chainId }) => chainId === 'side-1');
+    await inPod('alpha', ['pause', 'side-1', '--yes']);
+    await until('beta to hold side-1', async () => (await side())?.pause?.cause !== undefined);
+    const state = JSON.stringify({ height: '70', round: 0, step: 3 });
+    await inPod('alpha', ['resume', 'side-1', '--state', '/dev/stdin', '--yes'], state);
+    await until('beta to have that floor', async () => (await side())?.height === '70');
+    equal((await side()).pause?.cause, undefined);
+  };
   const replace = async () => {
     const [{ epoch }, image] = [await status('alpha'), await sameImage()];
     await kubectl('delete', 'secret', '--ignore-not-found', 'gamma-shares');
     await upgrade(...image, '--set', 'cosigners.paused={gamma}');
-    await emptyVolume('gamma');
-    await kubectl('delete', 'pod', 'gamma-0');
+    await kubectl('scale', 'statefulset', 'gamma', '--replicas=0');
+    await kubectl('delete', 'pvc', 'home-gamma-0');
+    await kubectl('scale', 'statefulset', 'gamma', '--replicas=1');
     await until('gamma to be paused', async () => (await tryKubectl('logs', 'gamma-0')).stdout.includes('paused:'));
     match(await apply(1), /LATER: Start gamma/);
     await upgrade(...image);
@@ -70,5 +80,6 @@ export function eventsFromOneFile({ program, cluster, names, upgrade, emptyVolum
     { what: 'from one file: a further chain', happens: addChain },
     { what: 'from one file: a next key for that chain', happens: nextKey },
     { what: "from one file: gamma's volume is replaced", happens: replace },
+    { what: 'the further chain is paused, and resumed with a state on standard input', happens: resume },
   ];
 }

@@ -43,6 +43,9 @@ export async function must(program, args, options) {
 
 export const kubectl = (...args) => must('kubectl', ['--namespace', NAMESPACE, ...args]);
 export const tryKubectl = (...args) => run('kubectl', ['--namespace', NAMESPACE, ...args]);
+/** The program in a cosigner's pod. @param {string | Uint8Array} [input] */
+export const inPod = (name, args, input = undefined) =>
+  must('kubectl', ['--namespace', NAMESPACE, 'exec', '-i', `${name}-0`, '--', 'quorumsign', ...args], { input });
 export const helm = (...args) => must('helm', ['--namespace', NAMESPACE, ...args]);
 export const apply = (text) => must('kubectl', ['apply', '--server-side', '-f', '-'], { input: text });
 

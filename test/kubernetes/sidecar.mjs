@@ -10,7 +10,7 @@ import { SENTRIES } from '../support/chain/net.mjs';
 import { configure } from '../support/chain/settings.mjs';
 import { root } from '../support/cluster.mjs';
 import { edit } from './from-one-file.mjs';
-import { apply, diskFolder, kubectl, must, NAMESPACE, pods, tryKubectl, until } from './kube.mjs';
+import { apply, diskFolder, inPod, kubectl, must, NAMESPACE, pods, tryKubectl, until } from './kube.mjs';
 
 const { IMAGE } = process.env;
 const PODS = ['sentry-0', 'sentry-1'];
@@ -60,17 +60,7 @@ export function sidecarEvents({ program, cluster, names, upgrade, ownAddress }) 
   const move = async (net) => {
     const cosigners = [];
     for (const name of names) {
-      const shown = await kubectl(
-        'exec',
-        `${name}-0`,
-        '--',
-        'quorumsign',
-        'keys',
-        'show',
-        '--node-identity',
-        '-o',
-        'json',
-      );
+      const shown = await inPod(name, ['keys', 'show', '--node-identity', '-o', 'json']);
       cosigners.push({ name, id: JSON.parse(shown).secretConnectionId });
     }
     const chains = [{ chainId: net.chainId, listen: '0.0.0.0:26670', node: 'tcp://127.0.0.1:26669' }];

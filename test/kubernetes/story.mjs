@@ -2,6 +2,7 @@
 // event, the chain's blocks show which votes of our validator are missing. `kubernetes.mjs` starts
 // this inside the machine.
 
+import { randomBytes } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { generateHomeKey } from '../../packages/keystore/dist/home-key.js';
@@ -21,6 +22,7 @@ import {
   describeFailure,
   diskFolder,
   helm,
+  inPod,
   kubectl,
   leader,
   must,
@@ -48,12 +50,14 @@ const WARM_UP_MS_MAX = 120_000;
 const HEIGHT_MS_MAX = 5000;
 /** Heights that are checked after each event. */
 const AFTER = 5;
+const POD_PASSPHRASE = ['--passphrase-file', '/run/quorumsign/passphrase'];
 
 const chart = join(root, 'deploy', 'helm', 'quorumsign');
 const cluster = join(STATE, 'tmp', 'cluster');
 const program = join(STATE, 'program', 'bin', 'quorumsign');
 const values = ['-f', join(cluster, 'values.yaml'), '--set', 'image.pullPolicy=Never'];
 const rows = [];
+const passphraseOf = (name) => join(STATE, 'tmp', `${name}.pass`);
 
 async function upgrade(...more) {
   await helm('upgrade', 'signer', chart, ...values, '--timeout', '5m', ...more);
@@ -92,17 +96,30 @@ to end it:         rm ${file}`);
   await until('an end', restart, BY_HAND_MS_MAX);
 }
 
+/** @returns the flag that encrypts this cosigner's shares */
+async function newHomeKey(name) {
+  const file = join(STATE, 'tmp', `${name}.json`);
+  rmSync(file, { force: true });
+  await must(program, ['keys', 'init', '--passphrase-file', passphraseOf(name), '--out', file]);
+  return `--home-key=${name}=${file}`;
+}
+
 async function install(net) {
   const addresses = await startOthers(net);
+  for (const name of COSIGNERS) writeFileSync(passphraseOf(name), randomBytes(24).toString('base64'), { mode: 0o600 });
   await must(program, [
     ...['cluster', 'create', '--chain-id', net.chainId, '--threshold', '2', '--helm', cluster],
     ...COSIGNERS.flatMap((name) => ['--cosigner', `${name}=${name}:7070`]),
     ...addresses.flatMap((address) => ['--node', address]),
-    ...['--key', net.keyFile, '--never-signed', '--plaintext-shares'],
+    ...['--key', net.keyFile, '--never-signed'],
+    ...(await Promise.all(COSIGNERS.map(newHomeKey))),
   ]);
   await kubectl('create', 'namespace', NAMESPACE);
   await kubectl('label', 'namespace', NAMESPACE, 'pod-security.kubernetes.io/enforce=restricted');
-  for (const name of COSIGNERS) await kubectl('apply', '--server-side', '-f', join(cluster, `${name}.yaml`));
+  for (const name of COSIGNERS) {
+    await kubectl('apply', '--server-side', '-f', join(cluster, `${name}.yaml`));
+    await kubectl('create', 'secret', 'generic', `${name}-passphrase`, `--from-file=passphrase=${passphraseOf(name)}`);
+  }
   await helm('install', 'signer', chart, ...values);
   await until('all cosigners to be ready', allReady);
   await net.start(SENTRIES);
@@ -210,10 +227,10 @@ const EVENTS = [
       const alpha = ['--set', `cosigners.members.alpha.config.keys.backup={${recipient}}`];
       await upgrade(...same, ...alpha, '--set', 'cosigners.members.alpha.backupVolume.emptyDir.sizeLimit=10Mi');
       await until('alpha to have a backup', async () => (await status('alpha'))?.backup?.current === true);
-      const text = await kubectl('exec', 'alpha-0', '--', 'quorumsign', 'backup', '--out', '-');
+      const text = await inPod('alpha', ['backup', '--out', '-']);
       const { content: input } = await unsealFile('the backup', Buffer.from(text), { identity });
-      const restore = ['quorumsign', 'backup', 'restore', '-', '--home', '/var/lib/quorumsign-backup/tried'];
-      await must('kubectl', ['--namespace', NAMESPACE, 'exec', '-i', 'alpha-0', '--', ...restore], { input });
+      const home = ['--home', '/var/lib/quorumsign-backup/tried'];
+      await inPod('alpha', ['backup', 'restore', '-', ...home, ...POD_PASSPHRASE], input);
       await upgrade(...same);
     },
   },
@@ -232,30 +249,25 @@ const EVENTS = [
     mayMiss: true,
     async happens(net) {
       const others = ['--set', 'image.tag=next'];
-      const backup = join(STATE, 'tmp', 'shares');
-      const mask = process.umask(0o077);
-      await kubectl('cp', 'alpha-0:/var/lib/quorumsign/shares', backup);
-      process.umask(mask);
+      const backup = await inPod('alpha', ['backup', '--out', '-', ...POD_PASSPHRASE]);
       await upgrade(...others, '--set', `cosigners.paused={${COSIGNERS}}`);
-      // alpha has only the backup of its shares.
+      // alpha has only its backup.
       await emptyVolume('alpha');
       await kubectl('delete', 'pod', '-l', 'app.kubernetes.io/component=cosigner');
       const isPaused = async (name) => (await tryKubectl('logs', `${name}-0`)).stdout.includes('paused');
       await until('every cosigner to be paused', async () =>
         (await Promise.all(COSIGNERS.map(isPaused))).every(Boolean),
       );
-      await kubectl('cp', backup, 'alpha-0:/var/lib/quorumsign/shares');
-      await kubectl('exec', 'alpha-0', '--', 'chmod', '-R', 'go=', '/var/lib/quorumsign/shares');
+      await inPod('alpha', ['backup', 'restore', '-', ...POD_PASSPHRASE], backup);
       const floor = (await net.height()) + 2;
       await net.untilHeight(floor, 2 * HEIGHT_MS_MAX);
-      const recover = (name, ...flags) =>
-        kubectl('exec', `${name}-0`, '--', 'quorumsign', 'recover', '--yes', ...flags);
+      const recover = (name, ...flags) => inPod(name, ['recover', '--yes', ...flags]);
       await Promise.all([recover('alpha'), recover('beta', '--floor', String(floor)), recover('gamma')]);
       await upgrade(...others);
       await until('all cosigners to be ready', allReady);
     },
   },
-  ...eventsFromOneFile({ program, cluster, names: COSIGNERS, upgrade, emptyVolume }),
+  ...eventsFromOneFile({ program, cluster, names: COSIGNERS, upgrade }),
   ...sidecarEvents({ program, cluster, names: COSIGNERS, upgrade, ownAddress: OWN_ADDRESS }),
 ];
 
@@ -279,23 +291,20 @@ async function loseVolume(name) {
   await until(`${name} to say at its fourth start that it must be replaced`, isOut);
 }
 
-/** As docs/operation/kubernetes.md has it. */
+/** As "In pods" of docs/by-hand/README.md has it. */
 async function replace(name) {
   const others = COSIGNERS.filter((each) => each !== name);
   const [first] = others;
-  const change = await kubectl(
-    ...['exec', `${first}-0`, '--', 'quorumsign', 'members', 'change', '--renew', name, '--out', '-'],
-  );
+  const change = await inPod(first, ['members', 'change', '--renew', name, '--out', '-']);
   const file = changedCopy(join(cluster, 'README.txt'), 'change.json', () => change);
   const made = join(STATE, 'tmp', 'new');
-  await must(program, ['members', 'admit', file, '--ca', join(cluster, 'ca'), '--helm', made, '--plaintext-shares']);
+  await must(program, ['members', 'admit', file, '--ca', join(cluster, 'ca'), '--helm', made, await newHomeKey(name)]);
   await kubectl('scale', 'statefulset', name, '--replicas=0');
   await kubectl('delete', 'pvc', `home-${name}-0`);
   await kubectl('apply', '--server-side', '--force-conflicts', '-f', join(made, `${name}.yaml`));
   await kubectl('scale', 'statefulset', name, '--replicas=1');
   const id = JSON.parse(change).id.slice(0, 8);
-  for (const each of others)
-    await kubectl('exec', `${each}-0`, '--', 'quorumsign', 'members', 'apply', id, '--detach', '--yes');
+  for (const each of others) await inPod(each, ['members', 'apply', id, '--detach', '--yes']);
 }
 
 /** What Kubernetes and Helm say about the chart itself. */
