@@ -148,7 +148,7 @@ export const SUITES = [
   },
   {
     name: 'apply',
-    shows: '[each job from one file](../docs/reports/jobs.md), through a real sshd and systemd',
+    shows: '[each job from one file](apply/README.md), through a real sshd and systemd',
     short: [600, 'npm run test:apply -- --only move'],
     long: [3600, 'npm run test:apply'],
   },
