@@ -74,6 +74,11 @@ export function silenceLogins(hosts, name) {
   return insert(hosts, name, rules);
 }
 
+/** @returns the repair */
+export function refuseLogins(hosts, name) {
+  return insert(hosts, name, [`${LOGIN} -j REJECT`]);
+}
+
 /** Its cosigner hears nothing from the others. @returns the repair */
 export function cutOffPeers(hosts, name) {
   return insert(hosts, name, ['INPUT -p tcp --dport 7070 -j DROP', 'INPUT -p tcp --sport 7070 -j DROP']);

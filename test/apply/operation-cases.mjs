@@ -25,6 +25,7 @@ import { HOME, NAMES } from './twin.mjs';
  * @property {Function} [waits] - tells whether the command has come to its wait, where the mishap meets it
  * @property {Function} [stall] - makes it wait. It returns the repairs, which follow the mishap
  * @property {boolean} [isCancelled] - the mishap must end it on the machine
+ * @property {boolean} [staysAway] - after the mishap, the machines take no new login either
  * @property {RegExp} [warns] - the command with the file prints it
  */
 
@@ -173,7 +174,8 @@ export const CASES = [
     waits: async (twin, printed) =>
       (twin.label === 'hand' || printed.includes('Waiting for epoch')) &&
       (await twin.stores()).every(({ approved }) => approved.endsWith('open')),
-    ...(mishap === 'silent' && { warns: /is away.*The refresh is not cancelled/s }),
+    // With a second login, a command whose next request had not begun would see the refresh to its end.
+    ...(mishap === 'silent' && { staysAway: true, warns: /is away.*The refresh is not cancelled/s }),
     leaves: { epoch: 3 + at, approved: '' },
   })),
   ...MISHAPS.map((mishap) => ({

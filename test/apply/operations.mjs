@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { TABLE } from '../../packages/cluster-file/dist/commands/table.js';
 import { sleep } from '../support/cluster.mjs';
 import { MockChain, MockEndpoint } from '../support/mock-rpc.mjs';
-import { closeLogins, silenceLogins } from './firewall.mjs';
+import { closeLogins, refuseLogins, silenceLogins } from './firewall.mjs';
 import { childOf, OWN_ADDRESS, until } from './hosts.mjs';
 import { CASES } from './operation-cases.mjs';
 import { NAMES, Twin } from './twin.mjs';
@@ -122,7 +122,7 @@ const inHomes = {
 
 const withFile = {
   start: (_given, twin, line) => [twin.operator.start([...line.split(' '), ...FILE])],
-  async disturb({ mishap, isCancelled }, twin, [{ child }]) {
+  async disturb({ mishap, isCancelled, staysAway }, twin, [{ child }]) {
     const { hosts, machines } = twin;
     const serving = () => processes(hosts, machines[0], /^node.*cluster.serve/);
     const [first] = await serving();
@@ -131,7 +131,8 @@ const withFile = {
     if (mishap === 'Ctrl-C') process.kill(-child.pid, 'SIGINT');
     // The first machine is last, or the cuts would follow a pause from one to the next.
     if (mishap === 'closed') for (const machine of machines.toReversed()) closeLogins(hosts, machine);
-    const repairs = mishap === 'silent' ? machines.map((machine) => silenceLogins(hosts, machine)) : [];
+    const cuts = [...(staysAway ? [refuseLogins] : []), ...(mishap === 'silent' ? [silenceLogins] : [])];
+    const repairs = cuts.flatMap((cut) => machines.map((machine) => cut(hosts, machine)));
     if (isCancelled) await until('the machine to cancel', async () => !(await serving()).includes(first));
     return repairs;
   },
