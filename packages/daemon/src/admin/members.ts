@@ -84,10 +84,10 @@ export function memberCommands(
   return {
     show: async () => {
       // A member is backed up when its change has ended, and that backup must not have the old shares.
-      for (let waitedMs = 0; ; waitedMs += LOOK_MS) {
+      for (const endMs = performance.now() + REMOVAL_MS_MAX; ; ) {
         const [status, old] = [cosigner.epochStatus(), cosigner.oldShares?.()];
         const isEnding = status.change === undefined && status.epoch.number > 0 && old?.areGoing === true;
-        if (!isEnding || waitedMs >= REMOVAL_MS_MAX)
+        if (!isEnding || performance.now() >= endMs)
           return { ...membersJson(name, status), isEnding, notDestroyed: old?.problem };
         await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
       }
