@@ -374,6 +374,16 @@ it('apply names a removed member that was away, also if the change is over at th
   expect(context.out).toContain('beta was not reached');
 });
 
+it('apply names no removed member if the change was over before, because that member has ended anyway', async () => {
+  const show = async () => ({ ...SHOWN, ...NEXT });
+  const server = await answering({ '/members/show': show, '/members/apply': async () => ({}) });
+  const file = join(directory, 'change.json');
+  await writeFile(file, renderChangeFile({ id, change, configuration: '' }, ''));
+  expect(await run(['members', 'apply', file, '--yes', '--home', home()], context), context.err).toBe(0);
+  await server.stop();
+  expect(context.out).toMatch(/Over: .* destroyed\.\n$/);
+});
+
 it('apply does not succeed if its wait is interrupted', async () => {
   context = testContext(directory, { stopRequested: async () => 'SIGINT' });
   expect(await applying(change, NEXT)).toBe(1);

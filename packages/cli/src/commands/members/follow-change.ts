@@ -43,6 +43,8 @@ export async function follow(
     for (const name of [...found.connected, ...heard]) unreached.delete(name);
   };
   hear(before);
+  // Given again after the end, the command cannot know who was reached.
+  if (before.epoch >= change.epoch && before.change?.id !== id) unreached.clear();
   let shown = '';
   let isOver = false;
   await repeatUntilStopped(context, LOOK_MS, async () => {
