@@ -1,6 +1,7 @@
 /** Whole clusters with one node and 1 s blocks, by a virtual clock. */
 
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { ClusterView } from '../../src/core/cluster/cluster-view.js';
 import { CoreCluster } from '../core-cluster.js';
 
 const HANGS_MS = 1e9;
@@ -161,4 +162,17 @@ it('a new sickness begins with the short pauses again', async () => {
     blocks(leader, 70);
   }
   expect(cluster.member(leader).passed).toHaveLength(6);
+});
+
+it('a request that is given up names a sick member, without a look at the other chains', async () => {
+  const { cluster, leader, first, second, blocks } = await voting();
+  cluster.slowDisks.set(first, HANGS_MS);
+  blocks(leader, 3);
+  cluster.kill(second);
+  // Under overload each chain's request is given up, so the work would grow with the square of the chains.
+  const scans = vi.spyOn(ClusterView.prototype, 'sick');
+  onTestFinished(() => scans.mockRestore());
+  const outcome = cluster.ask(leader, cluster.vote({ height: 9n }));
+  expect(outcome).toMatchObject({ kind: 'gave-up', reason: expect.stringContaining(`${first} is sick (disk)`) });
+  expect(scans).not.toHaveBeenCalled();
 });

@@ -188,22 +188,22 @@ export class ClusterView {
 
   /** Whether a member is sick, and t much quicker ones can do its work; with a chain, sign that chain. */
   isSidelined(member: string, chainId?: string): boolean {
-    const standIns = this.#ailments.standIns(member);
-    const able = chainId === undefined ? standIns : standIns.filter((name) => this.canSign(name, chainId, member).ok);
-    return able.length >= this.#deps.options.threshold;
+    return this.#canReplace(this.#ailments.standIns(member), member, chainId);
   }
 
   /** Whether this cosigner's links stall at this moment, and t others could sign. It is no verdict yet. */
   isOutOfReach(chainId: string): boolean {
-    const able = this.#ailments.beyondReach(this.#self).filter((name) => this.canSign(name, chainId).ok);
-    return able.length >= this.#deps.options.threshold;
+    return this.#canReplace(this.#ailments.beyondReach(this.#self), this.#self, chainId);
   }
 
+  /** It looks at every chain, so it is too slow for a single request. */
   sick(): SickMember[] {
     return this.#ailments.all().map((each) => {
       const { name } = each;
+      const standIns = this.#ailments.standIns(name);
       const isNeeded =
-        !this.isSidelined(name) || this.#signable(name).some((chainId) => !this.isSidelined(name, chainId));
+        !this.#canReplace(standIns, name) ||
+        this.#signable(name).some((chainId) => !this.#canReplace(standIns, name, chainId));
       return { ...each, needed: isNeeded };
     });
   }
@@ -326,6 +326,11 @@ export class ClusterView {
     for (const { identifier, features } of this.#records.values())
       if ((features & feature) === 0 && identifiers.includes(identifier)) return false;
     return true;
+  }
+
+  #canReplace(standIns: readonly string[], member: string, chainId?: string): boolean {
+    const able = chainId === undefined ? standIns : standIns.filter((name) => this.canSign(name, chainId, member).ok);
+    return able.length >= this.#deps.options.threshold;
   }
 
   #signable(leader: string, among?: readonly string[]): string[] {

@@ -114,7 +114,10 @@ export function createRequests(given: CreateRequestsDeps): RequestComponents {
 /** Tells the operator why a request was not signed in time. */
 function whyUnsigned({ options, connections, log, view }: CreateRequestsDeps, chainId: string): string {
   const others = [...connections.keys()].join(' and ') || 'no other cosigner';
-  const sick = view.sick().map(({ name, cause }) => `; ${name} is sick (${cause})`);
+  const sick = options.members.flatMap(({ name }) => {
+    const ailment = view.ailment(name);
+    return ailment === undefined ? [] : `; ${name} is sick (${ailment.cause})`;
+  });
   const seen = `${options.name} reaches ${others}, and needs ${options.threshold - 1}${sick.join('')}`;
   if (!log.hasLeader) return `no leader; ${seen}`;
   return (

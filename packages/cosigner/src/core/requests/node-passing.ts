@@ -104,14 +104,20 @@ export class NodePassing {
     }
     if (!this.#view.isSidelined(this.#self)) return;
     for (const node of this.#nodes.values())
-      if (this.#view.isSidelined(this.#self, node.chainId)) this.#pass(node, 'sick', nowMs);
+      if (isDue(node, 'sick', nowMs) && this.#view.isSidelined(this.#self, node.chainId))
+        this.#pass(node, 'sick', nowMs);
   }
 
   #pass(node: Node, cause: Cause, nowMs: number): void {
-    const { count = 0, atMs = Number.NEGATIVE_INFINITY } = node.tries.get(cause) ?? {};
-    if (node.askedMs <= atMs || nowMs - atMs < (AGAIN_MS[count - 1] ?? AGAIN_MS_MAX)) return;
-    node.tries.set(cause, { count: count + 1, atMs: nowMs });
+    if (!isDue(node, cause, nowMs)) return;
+    node.tries.set(cause, { count: (node.tries.get(cause)?.count ?? 0) + 1, atMs: nowMs });
     node.prompt = [];
     this.#emit({ kind: 'disconnect-nodes', reason: REASONS[cause], only: { chainId: node.chainId, node: node.name } });
   }
+}
+
+/** Whether the node has come back since the last try, and the pause after that try is over. */
+function isDue({ tries, askedMs }: Node, cause: Cause, nowMs: number): boolean {
+  const last = tries.get(cause);
+  return last === undefined || (askedMs > last.atMs && nowMs - last.atMs >= (AGAIN_MS[last.count - 1] ?? AGAIN_MS_MAX));
 }
