@@ -131,9 +131,15 @@ export function parseBatch(bytes: Uint8Array, offset: number, seed: number): Bat
   return { kind: 'intact', batch };
 }
 
+const ZEROS = Buffer.alloc(BLOCK_BYTES);
+
 /** Whether `bytes[start..end)` are all zero. */
 export function isZero(bytes: Uint8Array, start: number, end: number): boolean {
-  for (let at = start; at < end; at += 1) if (bytes[at] !== 0) return false;
+  // A start looks at tens of megabytes of them, which is too many for a loop over bytes.
+  for (let at = start; at < end; at += ZEROS.length) {
+    const length = Math.min(ZEROS.length, end - at);
+    if (at + length > bytes.length || ZEROS.compare(bytes, at, at + length, 0, length) !== 0) return false;
+  }
   return true;
 }
 
