@@ -33,8 +33,9 @@ await build({
   cwd: root,
   input: join(dist, 'bin.js'),
   platform: 'node',
-  // They look for their compiled parts beside themselves.
-  external: ['fs-native-extensions', 'sodium-native'],
+  // They look for their compiled parts beside themselves. gRPC needs its loader only for channelz and load
+  // reports, which are off.
+  external: ['fs-native-extensions', 'sodium-native', '@grpc/proto-loader'],
   plugins: [threads],
   // A name from a package's index then brings only its own module.
   treeshake: { moduleSideEffects: (file) => (ourPackage(file) && !/(bin|-main)\.js$/.test(file) ? false : undefined) },
