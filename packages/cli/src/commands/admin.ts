@@ -17,10 +17,12 @@ type Answer = Awaited<ReturnType<typeof adminRequest>>;
 const WATCH_MS = 1000;
 /** Opening an encrypted share takes seconds. */
 const RELOAD_MS_MAX = 60_000;
+/** zod would compile a checker for each schema, which takes longer than checking one answer without it. */
+const ONCE = { jitless: true };
 
 /** @throws ConsoleError `ADMIN_UNREACHABLE`; CliError `FILE` if the folder is no home */
 async function readStatus(options: GlobalOptions): Promise<Reported> {
-  return reportedSchema.parse(await ask(options, { method: 'GET', path: '/status' }));
+  return reportedSchema.parse(await ask(options, { method: 'GET', path: '/status' }), ONCE);
 }
 
 /**
@@ -29,7 +31,7 @@ async function readStatus(options: GlobalOptions): Promise<Reported> {
  */
 export async function readCluster(options: GlobalOptions): Promise<Cluster> {
   try {
-    return clusterSchema.parse(await ask(options, { method: 'POST', path: '/cluster', body: {} }));
+    return clusterSchema.parse(await ask(options, { method: 'POST', path: '/cluster', body: {} }), ONCE);
   } catch (error) {
     if (!(error instanceof CliError) || error.detail.code !== 'REFUSED') throw error;
     const own = await readStatus(options);
