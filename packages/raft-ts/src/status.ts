@@ -18,7 +18,7 @@ export function statusOf(state: RaftState): RaftStatus {
     firstIndex,
     lastIndex,
     transferTarget: leading?.transferTarget,
-    progress: leading === undefined ? [] : Array.from(leading.progress.values(), (peer) => peer.toStatus()),
+    progress: leading === undefined ? [] : [...leading.progress.values()].map((peer) => peer.toStatus()),
     configuration: configurations.current,
     configurationIndex: configurations.index,
     ignored,

@@ -366,18 +366,18 @@ export class ReplicatedState {
 
   /** Drops everything that is far below the highest result. */
   #prune(chain: ChainLog): void {
-    const highest = chain.highest?.message.height ?? 0n;
-    chain.unverified = chain.unverified.filter(({ message: { height } }) => height + RESULT_HEIGHTS_KEPT >= highest);
+    const lowest = (chain.highest?.message.height ?? 0n) - RESULT_HEIGHTS_KEPT;
+    chain.unverified = chain.unverified.filter(({ message: { height } }) => height >= lowest);
     // Do not stop at the first one that is high enough. A liar may have put it there, with old ones
     // behind it.
-    for (const [key, result] of chain.results) {
-      if (result.message.height + RESULT_HEIGHTS_KEPT < highest) chain.results.delete(key);
-    }
-    for (const list of chain.intents.values()) {
+    chain.results.forEach(({ message }, key) => {
+      if (message.height < lowest) chain.results.delete(key);
+    });
+    chain.intents.forEach((list) => {
       const first = list[0];
-      if (first === undefined || first.message.height + RESULT_HEIGHTS_KEPT >= highest) continue;
+      if (first === undefined || first.message.height >= lowest) return;
       for (const intent of [...list]) this.#removeIntent(intent);
-    }
+    });
   }
 }
 

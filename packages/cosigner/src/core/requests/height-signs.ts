@@ -86,8 +86,8 @@ export class HeightSigns {
       liveUntilMs,
       distrustedUntilMs: before?.distrustedUntilMs ?? 0,
     });
-    const [oldest] = nodes.keys();
-    if (nodes.size > NODES_MAX && oldest !== undefined) nodes.delete(oldest);
+    const oldest = nodes.size > NODES_MAX ? nodes.keys().next().value : undefined;
+    if (oldest !== undefined) nodes.delete(oldest);
     return true;
   }
 

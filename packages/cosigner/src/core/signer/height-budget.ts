@@ -63,7 +63,7 @@ class Line {
   }
 
   get room(): number {
-    return Math.max(this.#room, ...this.#pauses.map(({ room }) => room));
+    return this.#pauses.reduce((most, { room }) => Math.max(most, room), this.#room);
   }
 
   /**

@@ -182,7 +182,6 @@ export function readRecord({ chainId, life, foreign, suspect, resumed, permit }:
   if (permit === undefined)
     return { ...NO_RECORD, ...paused, hold: undefined, number: resumed === undefined ? 0 : 1, entry: 'unknown' };
   return {
-    ...paused,
     hold: permit.hold < HOLDS.length ? HOLDS[permit.hold] : 'operator',
     number: Math.min(Number(permit.number), Number.MAX_SAFE_INTEGER),
     entry: ENTRIES[permit.entry] ?? 'unknown',
@@ -198,5 +197,6 @@ export function readRecord({ chainId, life, foreign, suspect, resumed, permit }:
     nextKeyHeight: permit.nextKeyHeight,
     isUntried: permit.isUntried,
     isEveryKey: permit.isEveryKey,
+    ...paused,
   };
 }

@@ -210,7 +210,7 @@ export function foldRecords(records: readonly CoreRecord[]): RestoredStore {
     ...(pauses.size === 0 ? {} : { pauses }),
     ...(wasRecovered ? { wasRecovered } : {}),
   };
-  return { ...state, raft, marks: [...marks.values()], heights, changes, ...rare };
+  return { raft, marks: [...marks.values()], heights, changes, ...state, ...rare };
 }
 
 function byCosigner({ positions }: KnownStores): Map<string, StorePosition> {
