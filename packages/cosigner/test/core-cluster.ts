@@ -3,7 +3,6 @@
  * partitions, disks whose unsynced writes are lost by a crash. The curve is the real one.
  */
 
-import { createPublicKey, verify } from 'node:crypto';
 import { type Frost, type GroupPublic, loadFrost, type SigningShare } from '@quorumsign/frost';
 import {
   encodeProposalSignBytes,
@@ -34,6 +33,7 @@ import type {
 import { FRAME_BYTES_MAX } from '../src/core/wire/outbox.js';
 import { EntryData, Frame } from '../src/gen/cosigner/cosigner.js';
 import { hashes } from '../src/shell/hashes.js';
+import { createVerifier } from '../src/shell/verifier.js';
 
 export const CHAIN = 'chain-1';
 const TICK_MS = 10;
@@ -125,6 +125,8 @@ export class CoreCluster {
   readonly released = new Map<string, Map<string, Set<string>>>();
   #queue: { readonly atMs: number; readonly order: number; readonly run: () => void }[] = [];
   #order = 0;
+  /** The disks that have grown in this run, also those that a snapshot has replaced since. */
+  readonly #written = new Set<CoreRecord[]>();
   #links = new Map<string, string>();
   #link = 0;
   readonly #frost: Frost;
@@ -233,7 +235,7 @@ export class CoreCluster {
         here((core) => {
           for (const record of records) member.disk.push(record);
           member.batches++;
-          foldRecords(member.disk);
+          this.#written.add(member.disk);
           if (dump !== undefined) member.disk = dump;
           core.persisted(ticket);
         }),
@@ -330,6 +332,14 @@ export class CoreCluster {
 
   /** Runs for a time, or until the condition holds; the condition is asked after every event. */
   run(forMs: number, until?: () => boolean): boolean {
+    const isMet = this.#runEvents(forMs, until);
+    // A replay fails at the first bad record, so one replay checks all the batches of a disk.
+    for (const disk of this.#written) foldRecords(disk);
+    this.#written.clear();
+    return isMet;
+  }
+
+  #runEvents(forMs: number, until?: () => boolean): boolean {
     const endMs = this.nowMs + forMs;
     for (let steps = 0; steps < 2_000_000; steps++) {
       if (until?.() === true) return true;
@@ -586,17 +596,7 @@ function pair(a: string, b: string): string {
   return a < b ? `${a}-${b}` : `${b}-${a}`;
 }
 
-const keys = new Map<string, ReturnType<typeof createPublicKey>>();
-
-function verifyNatively(groupKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean {
-  const hex = Buffer.from(groupKey).toString('hex');
-  let key = keys.get(hex);
-  if (key === undefined) {
-    key = createPublicKey({ key: Buffer.from(`302a300506032b6570032100${hex}`, 'hex'), format: 'der', type: 'spki' });
-    keys.set(hex, key);
-  }
-  return verify(null, message, key, signature);
-}
+const verifyNatively = createVerifier();
 
 export function parse(bytes: Uint8Array) {
   return parseSignBytes(bytes);

@@ -36,16 +36,16 @@ function lie(raft: Raft, to: string, draw: Draw): Message {
   const reply = { index, accepted: draw(3) > 0, hintIndex: near(index, draw), hintTerm: near(logTerm, draw) };
   const commit = near(raft.lastIndex, draw);
   const lies: Message[] = [
-    { ...head, ...vote, type: 'vote' },
-    { ...head, ...vote, type: 'pre-vote' },
-    { ...head, type: 'vote-reply', granted: true },
-    { ...head, type: 'pre-vote-reply', granted: true, term: raft.term + 1n },
-    { ...head, type: 'append', previousIndex: index, previousTerm: logTerm, entries, commit },
-    { ...head, ...reply, type: 'append-reply' },
-    { ...head, type: 'heartbeat', commit },
-    { ...head, type: 'heartbeat-reply' },
-    { ...head, type: 'snapshot', snapshot: { index, term: logTerm, data: new Uint8Array(1) } },
-    { ...head, type: 'timeout-now' },
+    { type: 'vote', ...head, ...vote },
+    { type: 'pre-vote', ...head, ...vote },
+    { type: 'vote-reply', ...head, granted: true },
+    { type: 'pre-vote-reply', ...head, granted: true, term: raft.term + 1n },
+    { type: 'append', ...head, previousIndex: index, previousTerm: logTerm, entries, commit },
+    { type: 'append-reply', ...head, ...reply },
+    { type: 'heartbeat', ...head, commit },
+    { type: 'heartbeat-reply', ...head },
+    { type: 'snapshot', ...head, snapshot: { index, term: logTerm, data: new Uint8Array(1) } },
+    { type: 'timeout-now', ...head },
   ];
   return lies[draw(lies.length)] ?? { ...head, type: 'timeout-now' };
 }

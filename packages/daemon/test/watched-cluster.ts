@@ -164,8 +164,9 @@ export class WatchedCluster {
       if (!this.#reaches(name, peer)) return { name: peer, answer: undefined, problem: 'not connected' };
       const asked = this.old.has(name) ? Buffer.from('{"status":true}') : question;
       const bytes = await answerOther(asked, { status: () => this.status(peer), history: '', now });
+      if (!this.old.has(peer) && !this.old.has(name)) return { name: peer, answer: bytes, problem: undefined };
       const told = JSON.parse(Buffer.from(bytes).toString(), (key, value) =>
-        (this.old.has(peer) || this.old.has(name)) && (key === 'silence' || key === 'progress') ? undefined : value,
+        key === 'silence' || key === 'progress' ? undefined : value,
       );
       return { name: peer, answer: Buffer.from(JSON.stringify(told)), problem: undefined };
     };

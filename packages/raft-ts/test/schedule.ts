@@ -170,7 +170,7 @@ export class Schedule {
 
   #propose(member: Member): ProposeResult {
     this.#proposals += 1;
-    return member.raft.propose(new TextEncoder().encode(`p${this.#proposals}`));
+    return member.raft.propose(Buffer.from(`p${this.#proposals}`));
   }
 
   #crashOrStart(member: Member): void {
