@@ -7,9 +7,12 @@
 
 import { expect } from 'vitest';
 
-expect.addEqualityTesters([
-  (found: unknown, expected: unknown) =>
-    expected instanceof RegExp && !(found instanceof RegExp)
-      ? typeof found === 'string' && expected.test(found)
-      : undefined,
-]);
+function matches(found: unknown, expected: unknown): boolean | undefined {
+  if (!(expected instanceof RegExp) || found instanceof RegExp) return undefined;
+  return typeof found === 'string' && expected.test(found);
+}
+
+// This file runs before each test file of a process. Every compared byte would go through hundreds of testers.
+const ADDED = Symbol.for('quorumsign.matchPatterns');
+if (!(ADDED in globalThis)) expect.addEqualityTesters([matches]);
+Object.assign(globalThis, { [ADDED]: true });
