@@ -3,6 +3,7 @@
  * partitions, disks whose unsynced writes are lost by a crash. The curve is the real one.
  */
 
+import { createPublicKey, verify } from 'node:crypto';
 import { type Frost, type GroupPublic, loadFrost, type SigningShare } from '@quorumsign/frost';
 import {
   encodeProposalSignBytes,
@@ -33,7 +34,6 @@ import type {
 import { FRAME_BYTES_MAX } from '../src/core/wire/outbox.js';
 import { EntryData, Frame } from '../src/gen/cosigner/cosigner.js';
 import { hashes } from '../src/shell/hashes.js';
-import { createVerifier } from '../src/shell/verifier.js';
 
 export const CHAIN = 'chain-1';
 const TICK_MS = 10;
@@ -596,7 +596,17 @@ function pair(a: string, b: string): string {
   return a < b ? `${a}-${b}` : `${b}-${a}`;
 }
 
-const verifyNatively = createVerifier();
+const keys = new Map<string, ReturnType<typeof createPublicKey>>();
+
+function verifyNatively(groupKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean {
+  const hex = Buffer.from(groupKey).toString('hex');
+  let key = keys.get(hex);
+  if (key === undefined) {
+    key = createPublicKey({ key: Buffer.from(`302a300506032b6570032100${hex}`, 'hex'), format: 'der', type: 'spki' });
+    keys.set(hex, key);
+  }
+  return verify(null, message, key, signature);
+}
 
 export function parse(bytes: Uint8Array) {
   return parseSignBytes(bytes);
