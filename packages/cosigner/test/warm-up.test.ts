@@ -9,7 +9,7 @@ const random = (length: number) => crypto.getRandomValues(new Uint8Array(length)
 
 describe('the warm-up', () => {
   it('signs every vote with a cluster of its own', () => {
-    expect(warmUp(frost, { threshold: 2, members: 3, verify: createVerifier(), nowMs: () => 0 })).toBe(10);
+    expect(warmUp(frost, { threshold: 2, members: 3, verify: createVerifier(), nowMs: () => 0 })).toBe(4);
   });
 
   it('releases the memory for prepared commitments', () => {
@@ -30,7 +30,7 @@ describe('the warm-up', () => {
   it('ends when its time is up', () => {
     let nowMs = 0;
     const signed = warmUp(frost, { threshold: 2, members: 3, verify: createVerifier(), nowMs: () => (nowMs += 500) });
-    expect(signed).toBeLessThan(10);
+    expect(signed).toBeLessThan(4);
   });
 
   it('ends when a signature does not come, instead of waiting for it', () => {

@@ -19,8 +19,8 @@ import { hashes } from './hashes.js';
 import { createVerifier } from './verifier.js';
 
 const CHAIN = 'warm-up';
-/** So many votes run all the code. More of them delay the start, and make no real vote faster. */
-const VOTES = 10;
+/** So many votes run all the code. Each further one delays the start by more than it saves the first real vote. */
+const VOTES = 4;
 /** The warm-up ends after this time, even if a slow machine has not signed all votes. */
 const WARM_UP_MS_MAX = 2000;
 const TICK_MS = 10;
@@ -74,6 +74,7 @@ class WarmUpCluster {
             deadlineMs: 60_000,
             tickMs: TICK_MS,
             heartbeatMs: 50,
+            noncesReady: VOTES,
             electionMs: ELECTION_MS,
           },
           {
