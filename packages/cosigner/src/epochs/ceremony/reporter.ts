@@ -58,13 +58,15 @@ export class Reporter {
     send({ state: { position, takesPart, received, holds, begun: isBegun(), ...known, over: false, complete: false } });
     const { proof } = holders;
     if (proof === undefined || !(this.#lacksSome(peer) || this.#isStuck(peer))) return;
+    // The end has every key's commitments. A peer that follows this change needs it only once.
+    const hasEnd = this.#justSent(peer) !== undefined && this.#context.peers.of(peer)?.takesPart === true;
     const news = this.#closingsFor(peer);
     this.#sent.set(peer, {
       count: agreements.size + closings.size,
       closings: closings.size,
       atMs: this.#deps.monotonicMs(),
     });
-    const end: EpochEnd = { change: named.change, holders: proof };
+    const end: EpochEnd | undefined = hasEnd ? undefined : { change: named.change, holders: proof };
     const messages = endMessages(named.idBytes, { end, agreements: agreements.all, closings: news });
     for (const message of messages) this.#deps.send(peer, message);
   }
