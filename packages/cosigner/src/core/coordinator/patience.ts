@@ -48,6 +48,16 @@ export class Patience {
   }
 
   /**
+   * A second set costs as much as a new vote, so it waits as long, until its first session counts as lost.
+   * In an overloaded cluster every session is slow, and second sets would halve what gets signed.
+   */
+  yieldsToQueue({ chain, lastSessionMs }: SigningTask, nowMs: number, queuedMs: number): boolean {
+    return (
+      chain.priority !== 'high' && queuedMs > 0 && nowMs - lastSessionMs < Math.min(LOST_MS, HEDGE_MS_MAX + queuedMs)
+    );
+  }
+
+  /**
    * Who holds up the incomplete sessions of a task: their silent peers, or else this cosigner. Members
    * answer in order, so another request to one of them would only add to its work.
    */

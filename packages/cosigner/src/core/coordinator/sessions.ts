@@ -133,8 +133,9 @@ export class Sessions {
    *
    * @param hasWaiters - whether someone still waits for the task
    * @param lateMs - for so long this cosigner has not read its frames. The shares may be among them
+   * @param queuedMs - for so long new votes wait at this leader
    */
-  tick(hasWaiters: (task: SigningTask) => boolean, lateMs = 0): void {
+  tick(hasWaiters: (task: SigningTask) => boolean, lateMs = 0, queuedMs: number = 0): void {
     const now = this.#deps.deps.monotonicMs();
     for (const task of [...this.#tasks.values()]) {
       task.isAbandoned = !hasWaiters(task);
@@ -142,7 +143,14 @@ export class Sessions {
       if (task.sessions.size === 0) {
         task.excluded.clear();
         this.#blameForNonces(task, now);
-      } else this.#hedge(task, now);
+      } else {
+        this.#rankSilent(task, now);
+        if (this.#patience.yieldsToQueue(task, now - lateMs, queuedMs)) continue;
+        this.#deps.deps.emit({
+          kind: 'event',
+          event: { kind: 'hedged', chainId: task.chain.chainId, label: task.label },
+        });
+      }
       this.#startSession(task);
     }
   }
@@ -165,8 +173,7 @@ export class Sessions {
    * Moves the silent members of slow sessions down in the ranking. They stay there until they
    * answer faster or reconnect.
    */
-  #hedge(task: SigningTask, now: number): void {
-    this.#deps.deps.emit({ kind: 'event', event: { kind: 'hedged', chainId: task.chain.chainId, label: task.label } });
+  #rankSilent(task: SigningTask, now: number): void {
     for (const session of task.sessions.values()) {
       for (const name of this.#patience.silent(session)) this.#ranking.tookAtLeast(name, now - session.startedMs);
     }

@@ -243,6 +243,10 @@ export class Requests {
     return this.#starts.wantsTurn;
   }
 
+  get behindMs(): number {
+    return this.#starts.behindMs;
+  }
+
   /** Begins some of the votes that wait in the {@link StartQueue}. */
   takeTurn(): void {
     if (!this.wantsTurn) return;

@@ -48,6 +48,16 @@ export class StartQueue {
     return this.#waiting.size > 0 && this.#hasRoom();
   }
 
+  /** How long the oldest vote has waited for its turn; 0: the leader keeps up. */
+  get behindMs(): number {
+    for (const request of this.#waiting) {
+      if (!this.#deps.isHeld(request) || isLarge(request)) continue;
+      const waitedMs = this.#deps.nowMs() - request.arrivedMs;
+      return waitedMs > FRESH_MS ? waitedMs : 0;
+    }
+    return 0;
+  }
+
   /**
    * @param held - number of requests that this cosigner holds, with this one
    * @returns whether the request waits for a turn now
