@@ -44,7 +44,7 @@ export function statusOf(
     Components,
     'log' | 'requests' | 'signer' | 'coordinator' | 'fence' | 'ownStore' | 'signs' | 'view' | 'lives' | 'permission'
   >,
-  chainIds: Iterable<string>,
+  chainIds: readonly string[],
   connected: Iterable<string>,
 ): CoreStatus {
   const noncesOf = coordinator.refill.available();
@@ -58,10 +58,10 @@ export function statusOf(
     position: ownStore.position(),
     hasLeader: log.hasLeader,
     sick: view.sick(),
-    signers: view.signers(),
+    signers: view.signers(chainIds),
     held: requests.size,
     nonces: signer.nonces.pairs.size(),
-    chains: [...chainIds].map((chainId) => ({
+    chains: chainIds.map((chainId) => ({
       chainId,
       mark: signer.marks.durable(chainId),
       nonces: noncesOf(chainId),

@@ -476,8 +476,8 @@ export class CosignerCore {
     return restorableOf(this.#components);
   }
 
-  status(): CoreStatus {
-    return statusOf(this.#components, this.#chains.keys(), this.#connections.keys());
+  status(withChains: boolean = true): CoreStatus {
+    return statusOf(this.#components, withChains ? [...this.#chains.keys()] : [], this.#connections.keys());
   }
 
   /** The fence admitted a peer. From now on it is connected for all other components. */

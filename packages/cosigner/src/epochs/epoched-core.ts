@@ -31,7 +31,7 @@ import type { SealedSeeds } from './ceremony/deals.js';
 import { ChainPolicies } from './chain-policies.js';
 import { CurrentCore } from './current-core.js';
 import { EpochChains } from './epoch-chains.js';
-import type { ConfiguredChain, EpochedOptions, EpochedStatus } from './epoched-types.js';
+import type { BriefStatus, ConfiguredChain, EpochedOptions, EpochedStatus } from './epoched-types.js';
 import { isOrphaned, KeyShareSets, keyIn } from './key-share-sets.js';
 import { statusOfNone } from './no-epoch.js';
 import { PendingRequests } from './pending-requests.js';
@@ -251,17 +251,17 @@ export class EpochedCore {
 
   /** What this cosigner says of its store in a hello (`store-seats.ts`). */
   claim(): Uint8Array {
-    return claimOf(this.status());
+    return claimOf(this.briefStatus());
   }
 
   /** Judges what a peer says of its store in a hello. It changes nothing. */
   standingOf(peer: string, claim: Uint8Array): Standing {
-    return judgeClaim({ peer, claim }, this.#core?.peerStores.get(peer), this.status());
+    return judgeClaim({ peer, claim }, this.#core?.peerStores.get(peer), this.briefStatus());
   }
 
   /** A peer has refused a connection, because it knows a later store of this cosigner. */
   superseded(peer: string): void {
-    const witnesses = this.#refusals.heard(peer, this.status(), this.#deps.monotonicMs());
+    const witnesses = this.#refusals.heard(peer, this.briefStatus(), this.#deps.monotonicMs());
     if (witnesses !== undefined)
       this.#deps.emit({ kind: 'stop-for-safety', reason: supersededMessage(this.#options.name, witnesses) });
   }
@@ -398,7 +398,12 @@ export class EpochedCore {
     return lifeOf(this.#current, chainId);
   }
 
-  status(): EpochedStatus {
+  /** With hundreds of chains, a whole status holds up the votes for milliseconds. */
+  briefStatus(): BriefStatus {
+    return this.status(false);
+  }
+
+  status(withChains: boolean = true): EpochedStatus {
     const { named, isWithdrawn, begun, isSettled, progress: parties } = this.#ceremony;
     const { members = [], threshold = 0, chains = [] } = this.#current.shareSet ?? {};
     return {
@@ -420,7 +425,7 @@ export class EpochedCore {
         parties,
       },
       proposals: this.#proposals.all,
-      ...(this.#core?.status() ?? statusOfNone(this.#current.storePosition, this.#requests.size)),
+      ...(this.#core?.status(withChains) ?? statusOfNone(this.#current.storePosition, this.#requests.size)),
     };
   }
 

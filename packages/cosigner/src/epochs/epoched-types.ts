@@ -70,3 +70,5 @@ export interface EpochedStatus extends CoreStatus {
   /** Changes that can be authorised. */
   readonly proposals: readonly NamedChange[];
 }
+
+export type BriefStatus = Omit<EpochedStatus, 'chains' | 'signers'>;

@@ -19,7 +19,7 @@ import { Ticker } from '../core/ticker.js';
 import type { CoreDeps, CoreRecord, Effect, KeyShareSet, SharedChain } from '../core/types.js';
 import type { SealedSeeds } from '../epochs/ceremony/deals.js';
 import { EpochedCore } from '../epochs/epoched-core.js';
-import type { EpochedStatus } from '../epochs/epoched-types.js';
+import type { BriefStatus, EpochedStatus } from '../epochs/epoched-types.js';
 import { Backlog } from './backlog.js';
 import type { CosignerConfig } from './config.js';
 import { hashes } from './hashes.js';
@@ -131,6 +131,10 @@ export class CoreHost {
 
   status(): EpochedStatus {
     return this.#driver.core.status();
+  }
+
+  briefStatus(): BriefStatus {
+    return this.#driver.core.briefStatus();
   }
 
   startTicks(): void {

@@ -168,7 +168,12 @@ class CosignerShell implements Cosigner {
       logger: deps.logger,
       nowMs: () => performance.now(),
       wallMs: () => Date.now(),
-      cosigner: this,
+      cosigner: {
+        epochStatus: () => this.#core.briefStatus(),
+        authoriseChange: (change) => this.authoriseChange(change),
+        withdrawFromChange: () => this.withdrawFromChange(),
+        assertNoKeyAside: () => this.assertNoKeyAside(),
+      },
       refreshWaitsFor: deps.refreshWaitsFor,
       propose: () => {
         // Propose the epoch's addresses. This cosigner's own overrides may not work for the others.
@@ -182,7 +187,7 @@ class CosignerShell implements Cosigner {
       identityKeySeed: config.nodeIdentitySeed,
       cosigner: config.cosigner,
       backendOf: (chainId, node) => this.#requests.backendOf(chainId, node),
-      connectedPeers: () => this.#core.status().connected,
+      connectedPeers: () => this.#core.briefStatus().connected,
     });
   }
 
@@ -344,12 +349,12 @@ class CosignerShell implements Cosigner {
 
   oldShares(): { readonly areGoing: boolean; readonly problem: string | undefined } {
     const { isRemoving, removalProblem: problem } = this.#shares;
-    return { areGoing: isRemoving || this.#core.status().isEnding === true, problem };
+    return { areGoing: isRemoving || this.#core.briefStatus().isEnding === true, problem };
   }
 
   async authoriseChange(change: EpochChange): Promise<void> {
     // An operator may apply a change again that the others have begun already.
-    if (change.epoch > this.#core.status().epoch.number) await this.assertNoKeyAside();
+    if (change.epoch > this.#core.briefStatus().epoch.number) await this.assertNoKeyAside();
     await this.#shares.readSeeds();
     await this.#command(
       (core, durable) => this.#peers.problemOfAddresses(change, core) ?? core.changeEpoch(change, durable),
@@ -422,7 +427,7 @@ class CosignerShell implements Cosigner {
   /** The operator of a new cosigner authorised its admission by starting it. */
   #joinBy(change: EpochChange): void {
     // A restart does not take a withdrawal back.
-    if (this.#core.status().change?.withdrawn === true) return;
+    if (this.#core.briefStatus().change?.withdrawn === true) return;
     this.authoriseChange(change).catch((error: unknown) => {
       const reason = error instanceof Error ? error.message : String(error);
       this.#logger.warn({ reason }, 'the change that admits this cosigner cannot be authorised; see members show');
@@ -456,7 +461,7 @@ class CosignerShell implements Cosigner {
   }
 
   #leads(): boolean {
-    return this.#core.status().role === 'leader';
+    return this.#core.briefStatus().role === 'leader';
   }
 
   #disconnected(connection: PeerConnection, reason: string): void {

@@ -13,7 +13,7 @@
 
 import type { Logger } from '@quorumsign/runtime';
 import { HUNG_MS } from '../core/cluster/ailments.js';
-import type { EpochedStatus } from '../epochs/epoched-types.js';
+import type { BriefStatus } from '../epochs/epoched-types.js';
 import type { NamedChange } from '../epochs/planning/epoch-change.js';
 import type { EpochChange } from '../gen/cosigner/cosigner.js';
 
@@ -38,7 +38,7 @@ export interface ScheduledRefreshDeps {
   nowMs(): number;
   wallMs(): number;
   readonly cosigner: {
-    epochStatus(): EpochedStatus;
+    epochStatus(): BriefStatus;
     authoriseChange(change: EpochChange): Promise<void>;
     withdrawFromChange(): Promise<void>;
     assertNoKeyAside?(): Promise<void>;
@@ -121,7 +121,7 @@ export class ScheduledRefresh {
   }
 
   /** Gives the change up when it takes too long. This works also after a restart. */
-  async #follow({ id, parties, content }: NonNullable<EpochedStatus['change']>, isClosed: boolean): Promise<void> {
+  async #follow({ id, parties, content }: NonNullable<BriefStatus['change']>, isClosed: boolean): Promise<void> {
     const nowMs = this.#deps.nowMs();
     this.#followed ??= { id, sinceMs: nowMs, tookPart: new Set() };
     const { tookPart } = this.#followed;
@@ -138,13 +138,13 @@ export class ScheduledRefresh {
     );
   }
 
-  async #refresh(status: EpochedStatus): Promise<void> {
-    const { epoch, change, proposals, role, members, connected, begunMs, chains, pooledRecovery } = status;
+  async #refresh(status: BriefStatus): Promise<void> {
+    const { epoch, change, proposals, role, members, connected, begunMs, pooledRecovery } = status;
     const everyMs = pooledRecovery === undefined ? this.#everyMs : 0;
     if (everyMs === undefined) return;
     const canFollow = change === undefined || change.withdrawn || change.isSettled;
     // Without a chain there is no key yet.
-    if (epoch.number === 0 || (status.sharedChainIds ?? chains).length === 0) return;
+    if (epoch.number === 0 || status.sharedChainIds?.length === 0) return;
     const ageMs = Math.max(0, this.#deps.wallMs() - begunMs);
     const gone = pooledRecovery?.gone ?? [];
     const proposed = proposals.find((named) => !this.#failed.ids.has(named.id) && isPermitted(named.change, status));
@@ -206,7 +206,7 @@ function replaceText(gone: readonly string[]): string {
  * Whether a schedule made the change, and it gives the same members new shares and changes nothing
  * else.
  */
-function isPermitted(change: EpochChange, { epoch, members, threshold }: EpochedStatus): boolean {
+function isPermitted(change: EpochChange, { epoch, members, threshold }: BriefStatus): boolean {
   const isSame = ({ name, identifier, address }: EpochChange['members'][number], at: number) =>
     name === members[at]?.name && identifier === members[at].identifier && address === members[at].address;
   return (

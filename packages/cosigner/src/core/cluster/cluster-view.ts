@@ -209,7 +209,7 @@ export class ClusterView {
   }
 
   /** A member whose disk hangs gives no share, so it is nobody's signer. */
-  signers(): Signers {
+  signers(chainIds: Iterable<string> = this.#deps.chains.keys()): Signers {
     const members = this.#names.filter((name) => this.#takesPart(name));
     const healthy = members.filter((name) => {
       const ailment = this.ailment(name);
@@ -217,7 +217,7 @@ export class ClusterView {
     });
     const writing = members.filter((name) => (this.#deps.delays(name)?.diskMs ?? 0) < HUNG_MS);
     const groups = new Map<string, { members: string[]; chainIds: string[] }>();
-    for (const chainId of this.#deps.chains.keys()) {
+    for (const chainId of chainIds) {
       const able = writing.filter((name) => this.canSign(name, chainId).ok);
       const key = able.join();
       const group = groups.get(key) ?? { members: able, chainIds: [] };
