@@ -116,8 +116,8 @@ export async function askOthers(cosigner: Pick<Cosigner, 'askOthers' | 'status'>
   const question = encodeMessage({ status: true, readsSilence: true, readsLarge: true });
   const answers = await cosigner.askOthers(question, ANSWER_MS_MAX);
   const halfMs = (now().getTime() - askedMs) / 2;
-  const isThere = ({ name, answer }: OthersAnswer) =>
-    answer !== undefined || cosigner.status().peers.some((peer) => peer.name === name);
+  const peers = answers.every(({ answer }) => answer !== undefined) ? [] : cosigner.status().peers;
+  const isThere = ({ name, answer }: OthersAnswer) => answer !== undefined || peers.some((peer) => peer.name === name);
   const read = async ({ name, answer, problem }: OthersAnswer): Promise<Heard> => {
     if (answer === undefined) return { name, status: undefined, problem, clockMs: undefined };
     const reported = await parse(await unpacked(answer), name);
