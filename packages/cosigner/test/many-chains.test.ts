@@ -71,7 +71,7 @@ it('an overloaded leader asks no second set for a slow vote, but begins the next
 
 it.each([
   ['high', 100],
-  ['normal', 1100],
+  ['normal', 850],
 ])('an overloaded leader gets a vote of %s priority around a hung member in %i ms', async (priority, ms) => {
   const { cluster, vote } = await behindAQueue(60_000, priority);
   cluster.run(ms);

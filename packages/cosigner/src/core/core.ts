@@ -289,7 +289,11 @@ export class CosignerCore {
         reason: 'no leader for a second: nodes go to cosigners that may have one',
       });
     }
-    coordinator.sessions.tick((task) => this.#hasWaiters(task), lateMs, requests.behindMs);
+    coordinator.sessions.tick(
+      (task) => this.#hasWaiters(task),
+      lateMs,
+      (chainId) => requests.isCrowded(chainId),
+    );
     this.#step.end(this.#housekeeping.tick(now));
   }
 

@@ -12,6 +12,11 @@ export const HEDGE_MS_MAX = 250;
 const BEHIND_MS_MAX = 500;
 /** A full connection drops frames. So a session counts as lost after this time for each one that its task has. */
 const LOST_MS = 1000;
+/**
+ * An overloaded leader waits this long. All its sessions are slow, and second sets would halve what it signs.
+ * It is less than `LOST_MS`, so the second set still leaves the silent members out.
+ */
+export const CROWDED_HEDGE_MS = 750;
 
 export class Patience {
   readonly #options: CoreOptions;
@@ -45,16 +50,6 @@ export class Patience {
     const stuckSinceMs = Math.max(lastSessionMs, Math.min(lastSessionMs + BEHIND_MS_MAX, ...movedMs));
     const usualMs = Math.max(...missing.map(({ name }) => this.#ranking.usualMs(name)));
     return nowMs - stuckSinceMs >= Math.min(HEDGE_MS_MAX, Math.max(HEDGE_MS_MIN, HEDGE_FACTOR * usualMs));
-  }
-
-  /**
-   * A second set costs as much as a new vote, so it waits as long, until its first session counts as lost.
-   * In an overloaded cluster every session is slow, and second sets would halve what gets signed.
-   */
-  yieldsToQueue({ chain, lastSessionMs }: SigningTask, nowMs: number, queuedMs: number): boolean {
-    return (
-      chain.priority !== 'high' && queuedMs > 0 && nowMs - lastSessionMs < Math.min(LOST_MS, HEDGE_MS_MAX + queuedMs)
-    );
   }
 
   /**

@@ -14,7 +14,7 @@ import { ANY_CHAIN } from '../signer/commitment-batch.js';
 import type { CoreDeps, CoreMember, CoreOptions, RefusalCode } from '../types.js';
 import { verifiedAggregate } from './aggregate.js';
 import type { CommitmentPool } from './commitment-pool.js';
-import { HEDGE_MS_MAX, HEDGE_MS_MIN, Patience } from './patience.js';
+import { CROWDED_HEDGE_MS, HEDGE_MS_MAX, HEDGE_MS_MIN, Patience } from './patience.js';
 import { Ranking } from './signer-ranking.js';
 import { signerSets } from './signer-sets.js';
 import { SESSIONS_PER_TASK_MAX, type SigningSession, type SigningTask } from './signing-task.js';
@@ -133,9 +133,9 @@ export class Sessions {
    *
    * @param hasWaiters - whether someone still waits for the task
    * @param lateMs - for so long this cosigner has not read its frames. The shares may be among them
-   * @param queuedMs - for so long new votes wait at this leader
+   * @param isCrowded - whether a second set would take this leader's time from other votes
    */
-  tick(hasWaiters: (task: SigningTask) => boolean, lateMs = 0, queuedMs: number = 0): void {
+  tick(hasWaiters: (task: SigningTask) => boolean, lateMs = 0, isCrowded?: (chainId: string) => boolean): void {
     const now = this.#deps.deps.monotonicMs();
     for (const task of [...this.#tasks.values()]) {
       task.isAbandoned = !hasWaiters(task);
@@ -145,7 +145,7 @@ export class Sessions {
         this.#blameForNonces(task, now);
       } else {
         this.#rankSilent(task, now);
-        if (this.#patience.yieldsToQueue(task, now - lateMs, queuedMs)) continue;
+        if (now - lateMs - task.lastSessionMs < CROWDED_HEDGE_MS && isCrowded?.(task.chain.chainId)) continue;
         this.#deps.deps.emit({
           kind: 'event',
           event: { kind: 'hedged', chainId: task.chain.chainId, label: task.label },

@@ -243,8 +243,8 @@ export class Requests {
     return this.#starts.wantsTurn;
   }
 
-  get behindMs(): number {
-    return this.#starts.behindMs;
+  isCrowded(chainId: string): boolean {
+    return this.#deps.isLeader() && this.#starts.isCrowded(chainId);
   }
 
   /** Begins some of the votes that wait in the {@link StartQueue}. */
