@@ -40,44 +40,6 @@ it('a member that is only behind causes no second session, and one that hangs do
   expect(hedges()).toBeGreaterThan(0);
 });
 
-/** One vote begins while others have waited at the leader for a second. */
-async function behindAQueue(slowMs, priority = undefined) {
-  const { cluster, chainIds, hedges } = await fleet(STARTS_PER_TURN + 2);
-  const [first, ...others] = chainIds;
-  cluster.input('c1', (core) => core.setChain({ ...cluster.chains.get('c1'), chainId: first, priority }));
-  const turns = vi.spyOn(StartQueue.prototype, 'wantsTurn', 'get').mockReturnValue(false);
-  onTestFinished(() => turns.mockRestore());
-  for (const chainId of others) cluster.begin('c1', cluster.vote({ height: 1n, chainId }));
-  cluster.run(1000);
-  const defers = vi.spyOn(StartQueue.prototype, 'defers').mockReturnValue(false);
-  onTestFinished(() => defers.mockRestore());
-  const asked = [];
-  cluster.tamper = (_from, to, { shareRequests }) => {
-    if (shareRequests.length > 0 && asked.push(to) === 1) cluster.slowDisks.set(to, slowMs);
-  };
-  const begin = (chainId) => cluster.begin('c1', cluster.vote({ height: 2n, chainId }));
-  return { cluster, hedges, asked, vote: begin(first), another: () => begin(others[0]) };
-}
-
-it('an overloaded leader asks no second set for a slow vote, but begins the next one elsewhere', async () => {
-  const { cluster, hedges, asked, vote, another } = await behindAQueue(400);
-  cluster.run(100);
-  const next = another();
-  cluster.run(50);
-  expect([vote.outcome, next.outcome?.kind]).toEqual([undefined, 'signed']);
-  cluster.run(800);
-  expect([vote.outcome?.kind, hedges(), asked.sort()]).toEqual(['signed', 0, ['c2', 'c3']]);
-});
-
-it.each([
-  ['high', 100],
-  ['normal', 850],
-])('an overloaded leader gets a vote of %s priority around a hung member in %i ms', async (priority, ms) => {
-  const { cluster, vote } = await behindAQueue(60_000, priority);
-  cluster.run(ms);
-  expect(vote.outcome?.kind).toBe('signed');
-});
-
 it('all chains at once are signed by a new leader, which has few nonces', async () => {
   const { cluster, chainIds } = await fleet(60);
   cluster.kill('c1');

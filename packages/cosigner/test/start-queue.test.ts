@@ -130,27 +130,3 @@ it.each([
   const taken = queue.take();
   expect([taken.includes(large), taken.length]).toEqual([joins, 8]);
 });
-
-it('a vote that has waited crowds the chains up to its own priority', () => {
-  const { world, queue, ask } = setUp((chainId) => chainId);
-  const crowded = () => ['low', 'normal', 'high'].filter((chainId) => queue.isCrowded(chainId));
-  ask('low');
-  expect(crowded()).toEqual([]);
-  world.nowMs = 200;
-  const normal = ask('normal');
-  expect(crowded()).toEqual(['low']);
-  world.nowMs = 400;
-  expect(crowded()).toEqual(['low', 'normal']);
-  world.held.delete(normal);
-  expect(crowded()).toEqual(['low']);
-});
-
-it('a queue that waits for a hung member crowds nothing', () => {
-  const { world, queue, ask } = setUp();
-  const [first] = Array.from({ length: 2 * UNDER_WAY_MAX }, (_, chainId) => ask(chainId));
-  while (queue.wantsTurn) queue.take();
-  world.nowMs = 200;
-  expect(queue.isCrowded(0)).toBe(false);
-  world.held.delete(first);
-  expect(queue.isCrowded(0)).toBe(true);
-});

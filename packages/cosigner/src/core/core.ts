@@ -289,11 +289,7 @@ export class CosignerCore {
         reason: 'no leader for a second: nodes go to cosigners that may have one',
       });
     }
-    coordinator.sessions.tick(
-      (task) => this.#hasWaiters(task),
-      lateMs,
-      (chainId) => requests.isCrowded(chainId),
-    );
+    coordinator.sessions.tick((task) => this.#hasWaiters(task), lateMs);
     this.#step.end(this.#housekeeping.tick(now));
   }
 

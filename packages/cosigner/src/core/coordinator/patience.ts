@@ -12,11 +12,6 @@ export const HEDGE_MS_MAX = 250;
 const BEHIND_MS_MAX = 500;
 /** A full connection drops frames. So a session counts as lost after this time for each one that its task has. */
 const LOST_MS = 1000;
-/**
- * An overloaded leader waits this long. All its sessions are slow, and second sets would halve what it signs.
- * It is less than `LOST_MS`, so the second set still leaves the silent members out.
- */
-export const CROWDED_HEDGE_MS = 750;
 
 export class Patience {
   readonly #options: CoreOptions;

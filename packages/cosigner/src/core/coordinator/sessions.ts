@@ -14,7 +14,7 @@ import { ANY_CHAIN } from '../signer/commitment-batch.js';
 import type { CoreDeps, CoreMember, CoreOptions, RefusalCode } from '../types.js';
 import { verifiedAggregate } from './aggregate.js';
 import type { CommitmentPool } from './commitment-pool.js';
-import { CROWDED_HEDGE_MS, HEDGE_MS_MAX, HEDGE_MS_MIN, Patience } from './patience.js';
+import { HEDGE_MS_MAX, HEDGE_MS_MIN, Patience } from './patience.js';
 import { Ranking } from './signer-ranking.js';
 import { signerSets } from './signer-sets.js';
 import { SESSIONS_PER_TASK_MAX, type SigningSession, type SigningTask } from './signing-task.js';
@@ -133,9 +133,8 @@ export class Sessions {
    *
    * @param hasWaiters - whether someone still waits for the task
    * @param lateMs - for so long this cosigner has not read its frames. The shares may be among them
-   * @param isCrowded - whether a second set would take this leader's time from other votes
    */
-  tick(hasWaiters: (task: SigningTask) => boolean, lateMs = 0, isCrowded?: (chainId: string) => boolean): void {
+  tick(hasWaiters: (task: SigningTask) => boolean, lateMs = 0): void {
     const now = this.#deps.deps.monotonicMs();
     for (const task of [...this.#tasks.values()]) {
       task.isAbandoned = !hasWaiters(task);
@@ -143,14 +142,7 @@ export class Sessions {
       if (task.sessions.size === 0) {
         task.excluded.clear();
         this.#blameForNonces(task, now);
-      } else {
-        this.#rankSilent(task, now);
-        if (now - lateMs - task.lastSessionMs < CROWDED_HEDGE_MS && isCrowded?.(task.chain.chainId)) continue;
-        this.#deps.deps.emit({
-          kind: 'event',
-          event: { kind: 'hedged', chainId: task.chain.chainId, label: task.label },
-        });
-      }
+      } else this.#hedge(task, now);
       this.#startSession(task);
     }
   }
@@ -173,7 +165,8 @@ export class Sessions {
    * Moves the silent members of slow sessions down in the ranking. They stay there until they
    * answer faster or reconnect.
    */
-  #rankSilent(task: SigningTask, now: number): void {
+  #hedge(task: SigningTask, now: number): void {
+    this.#deps.deps.emit({ kind: 'event', event: { kind: 'hedged', chainId: task.chain.chainId, label: task.label } });
     for (const session of task.sessions.values()) {
       for (const name of this.#patience.silent(session)) this.#ranking.tookAtLeast(name, now - session.startedMs);
     }

@@ -243,10 +243,6 @@ export class Requests {
     return this.#starts.wantsTurn;
   }
 
-  isCrowded(chainId: string): boolean {
-    return this.#deps.isLeader() && this.#starts.isCrowded(chainId);
-  }
-
   /** Begins some of the votes that wait in the {@link StartQueue}. */
   takeTurn(): void {
     if (!this.wantsTurn) return;

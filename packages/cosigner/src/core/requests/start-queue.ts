@@ -22,7 +22,6 @@ export const FRESH_MS = 150;
 export const LAST_CALL_MS = 500;
 /** A megabyte is hashed and sent several times, and costs as much as dozens of votes. */
 const SMALL_BYTES_MAX = 64 * 1024;
-const LEVELS: Readonly<Record<Priority, number>> = { low: 0, normal: 1, high: 2 };
 
 export interface StartQueueDeps {
   nowMs(): number;
@@ -47,20 +46,6 @@ export class StartQueue {
 
   get wantsTurn(): boolean {
     return this.#waiting.size > 0 && this.#hasRoom();
-  }
-
-  /**
-   * Whether more work for a chain would take this leader's time from votes that matter as much. Without
-   * room, they wait for a slow member instead.
-   */
-  isCrowded(chainId: string): boolean {
-    const { nowMs, isHeld, priorityOf } = this.#deps;
-    const levelOf = (id: string): number => LEVELS[priorityOf(id) ?? 'normal'];
-    for (const request of this.#waiting) {
-      if (!isHeld(request) || isLarge(request) || levelOf(request.message.chainId) < levelOf(chainId)) continue;
-      return nowMs() - request.arrivedMs > FRESH_MS && this.#hasRoom();
-    }
-    return false;
   }
 
   /**
