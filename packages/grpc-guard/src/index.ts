@@ -1,1 +1,3 @@
+export { bufferedSocket } from './buffered-socket.js';
 export { guardStreams } from './guarded-streams.js';
+export { createSocketInjector, type SocketInjector } from './socket-injector.js';

@@ -45,11 +45,6 @@ import { type PeerConnection, SEND_QUEUE_BYTES_MAX } from './transport.js';
 export const HANDSHAKE_TIMEOUT_MS = 3000;
 /** How long a goodbye may take to reach the peer. Then the socket is closed. */
 export const LINGER_MS = 250;
-/**
- * Time from a write to the check for a reset, see {@link PacketStream.lookForReset}. Writes that
- * are further apart need none.
- */
-const LOOK_FOR_RESET_MS = 20;
 const GOODBYE_MESSAGE_MAX = 500;
 
 export interface ConnectionOptions {
@@ -98,8 +93,6 @@ export class Connection implements PacketStreamEvents {
   #goodbye: string | undefined;
   #queueBytes = 0;
   #cancelTimer: () => void;
-  #cancelLook: (() => void) | undefined;
-  #wroteMs = Number.NEGATIVE_INFINITY;
 
   /** @param open - opens or adopts the stream, and delivers its events to the connection */
   constructor(
@@ -331,20 +324,11 @@ export class Connection implements PacketStreamEvents {
 
   #cancelTimers(): void {
     this.#cancelTimer();
-    this.#cancelLook?.();
     this.#liveness?.stop();
   }
 
   #write(packet: Buffer): void {
     this.#bundler?.flush();
-    const nowMs = this.#clock.nowMs();
-    // Only a write that closely follows another one can hang. An idle connection needs no look.
-    if (this.#queueBytes > 0 || nowMs - this.#wroteMs < LOOK_FOR_RESET_MS)
-      this.#cancelLook ??= this.#clock.setTimer(LOOK_FOR_RESET_MS, () => {
-        this.#cancelLook = undefined;
-        this.#stream.lookForReset();
-      });
-    this.#wroteMs = nowMs;
     this.#queueBytes += packet.length;
     this.#stream.write(packet, () => {
       this.#queueBytes -= packet.length;

@@ -10,7 +10,6 @@ import type { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import { Client, type ClientDuplexStream, type ServiceError } from '@grpc/grpc-js';
 import { CHANNEL_OPTIONS, EXCHANGE_PATH, passThrough } from './grpc-service.js';
-import { isReset } from './lost-reset.js';
 import type { PacketStream, PacketStreamEvents } from './packet-stream.js';
 import { PinnedCredentials } from './pinned-credentials.js';
 import type { PeerTlsIdentity } from './tls-settings.js';
@@ -26,7 +25,7 @@ export interface DialOptions {
 const LOST = 'the connection was lost';
 /**
  * In TLS 1.3 our end finishes the handshake before the listening end checks our certificate. If the
- * listening end refuses it, HTTP/2 loses the TLS alert that says why.
+ * listening end refuses it, this end may only see a write fail.
  */
 const UNANSWERED =
   "closed before the first answer: the peer may refuse this cosigner's certificate (CA, validity), or is starting or stopping; its log says";
@@ -81,10 +80,6 @@ class DialledStream implements PacketStream {
     setImmediate(run);
   }
 
-  lookForReset(): void {
-    if (!this.#closed && this.#socket !== undefined && isReset(this.#socket)) setImmediate(() => this.#lost());
-  }
-
   end(): void {
     if (!this.#closed) this.#call.end();
   }
@@ -101,11 +96,10 @@ class DialledStream implements PacketStream {
       return;
     }
     // This event reports a killed peer some milliseconds before gRPC reports it to the call.
-    socket.once('close', () => this.#lost());
-  }
-
-  #lost(): void {
-    this.#close(`reset: ${this.#failure ?? (this.#answered ? LOST : UNANSWERED)}`);
+    socket.once('close', () => {
+      const loss = this.#answered ? (socket.errored?.message ?? LOST) : UNANSWERED;
+      this.#close(`reset: ${this.#failure ?? loss}`);
+    });
   }
 
   #close(reason: string): void {

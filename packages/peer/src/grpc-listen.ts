@@ -10,15 +10,14 @@
 import type { X509Certificate } from 'node:crypto';
 import { type AddressInfo, isIPv6 } from 'node:net';
 import { createServer, type TLSSocket, type Server as TlsServer } from 'node:tls';
-import { Server, ServerCredentials, type ServerDuplexStream, status } from '@grpc/grpc-js';
-import { guardStreams } from '@quorumsign/grpc-guard';
+import { Server, type ServerDuplexStream, status } from '@grpc/grpc-js';
+import { createSocketInjector, guardStreams } from '@quorumsign/grpc-guard';
 import { ConnectionPlaces, peerKey } from '@quorumsign/port-guard';
 import type { Clock, Logger } from '@quorumsign/runtime';
 import { Throttle, ThrottledLog } from '@quorumsign/runtime/internal';
 import { HANDSHAKE_TIMEOUT_MS, LINGER_MS } from './connection.js';
 import { PeerError } from './errors.js';
 import { PEER_SERVICE, SERVER_OPTIONS, widenWindow } from './grpc-service.js';
-import { isReset } from './lost-reset.js';
 import type { PacketStream, PacketStreamEvents } from './packet-stream.js';
 import { ALPN_PROTOCOLS, type PeerTlsIdentity, secureContextOptions } from './tls-settings.js';
 
@@ -50,8 +49,6 @@ interface Guest {
 }
 
 type Call = ServerDuplexStream<Buffer, Buffer>;
-
-const LOST = 'reset: the connection was lost';
 
 export class PeerListener {
   readonly #options: ListenerOptions;
@@ -86,8 +83,7 @@ export class PeerListener {
       return true;
     });
     this.#grpc.addService(PEER_SERVICE, { Exchange: (call: Call) => this.#exchange(call) });
-    // TLS is already done when gRPC gets the socket. So gRPC sees a plain one.
-    const injector = this.#grpc.createConnectionInjector(ServerCredentials.createInsecure());
+    const injector = createSocketInjector(this.#grpc);
     this.#tls = createServer({
       ...secureContextOptions(options.identity),
       requestCert: true,
@@ -110,7 +106,7 @@ export class PeerListener {
       if ('code' in error && error.code === 'ERR_TLS_HANDSHAKE_TIMEOUT') socket.destroy();
     });
     this.#tls.on('secureConnection', (socket) => {
-      if (this.#welcome(socket)) injector.injectConnection(socket);
+      if (this.#welcome(socket)) injector.inject(socket);
     });
   }
 
@@ -223,7 +219,7 @@ class AcceptedStream implements PacketStream {
     );
     call.on('end', () => this.#close('closed: the peer ended the stream'));
     socket.once('error', (error) => this.#close(`reset: ${error.message}`));
-    socket.once('close', () => this.#close(LOST));
+    socket.once('close', () => this.#close('reset: the connection was lost'));
   }
 
   bytesRead(): number {
@@ -236,10 +232,6 @@ class AcceptedStream implements PacketStream {
 
   afterTurn(run: () => void): void {
     setImmediate(run);
-  }
-
-  lookForReset(): void {
-    if (!this.#closed && isReset(this.#socket)) setImmediate(() => this.#close(LOST));
   }
 
   end(): void {

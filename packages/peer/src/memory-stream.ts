@@ -88,9 +88,6 @@ export class MemoryEnd implements PacketStream {
     });
   }
 
-  /** Here no reset is ever missed. */
-  lookForReset(): void {}
-
   end(): void {
     this.#deliver(0, () => this.#far().lose('closed: the peer ended the stream'));
   }

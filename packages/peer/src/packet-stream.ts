@@ -15,11 +15,6 @@ export interface PacketStream {
    * up to 1 MiB for which `written` has been called.
    */
   write(packet: Buffer, written: () => void): void;
-  /**
-   * Call this a little after a write. It notices a reset that Node missed, after the data that came
-   * before the reset is read.
-   */
-  lookForReset(): void;
   /** Runs this when the event loop has read all that has arrived. Missing: frames are not bundled. */
   afterTurn?(run: () => void): void;
   /** Nothing more will be written. The data that is queued is still sent. */

@@ -11,6 +11,7 @@ import type { X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { connect, type TLSSocket } from 'node:tls';
 import { CallCredentials, ChannelCredentials } from '@grpc/grpc-js';
+import { bufferedSocket } from '@quorumsign/grpc-guard';
 import { ALPN_PROTOCOLS, type PeerTlsIdentity, secureContextOptions } from './tls-settings.js';
 
 export interface PinnedCredentialsOptions {
@@ -61,8 +62,9 @@ export class PinnedCredentials extends ChannelCredentials {
         // Host names mean nothing here. `checkPeer` below checks the cosigner's name.
         checkServerIdentity: () => undefined,
       });
+      let isSecured = false;
       const fail = (error: unknown): void => {
-        failed(error);
+        if (!isSecured) failed(error);
         reject(error);
         tls.destroy();
       };
@@ -75,7 +77,9 @@ export class PinnedCredentials extends ChannelCredentials {
           if (!tls.authorized || certificate === undefined) throw new Error('the peer showed no certificate');
           if (tls.alpnProtocol !== 'h2') throw new Error('the peer does not speak HTTP/2');
           checkPeer(certificate);
-          resolve({ socket: tls, secure: true });
+          isSecured = true;
+          // gRPC only passes it on to HTTP/2, which takes any stream.
+          resolve({ socket: bufferedSocket(tls) as Socket, secure: true });
         } catch (error) {
           fail(error);
         }

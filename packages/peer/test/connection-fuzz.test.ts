@@ -60,7 +60,6 @@ describe('a connection with a peer that sends anything at all', () => {
           },
           (events: PacketStreamEvents) => ({
             bytesRead: () => 0,
-            lookForReset: () => {},
             write: (_packet, written) => written(),
             end: () => undefined,
             destroy: () => {

@@ -53,8 +53,8 @@ describe.each([
     expect(reason).toMatch(/^(reset|closed)/);
   });
 
-  // The first answer meets the reset. The second one follows before the event loop polls, so it
-  // never completes. By then Node has stopped reading.
+  // The first answer meets the reset. The second one follows before the event loop polls. On a
+  // bare TLS socket it would never complete, and HTTP/2 would not read again.
   it.each([
     ['', 0],
     [', and is busy before each answer', 40],

@@ -33,7 +33,7 @@ function startLink(failure: ProbeFailure | undefined, { probeMs = 0, dialMs = 0 
       dial: ({ address }, events) => {
         peer.dialled.push({ address, atMs: clock.nowMs() });
         clock.setTimer(dialMs, () => events.closed('reset: nobody there'));
-        return { bytesRead: () => 0, write: () => {}, lookForReset: () => {}, end: () => {}, destroy: () => {} };
+        return { bytesRead: () => 0, write: () => {}, end: () => {}, destroy: () => {} };
       },
       probe: ({ address }, report) => {
         peer.looked.push({ address, atMs: clock.nowMs() });

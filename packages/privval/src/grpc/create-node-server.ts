@@ -1,7 +1,7 @@
 /** Creates the server for nodes from its components: files, port, gRPC, calls. */
 
-import { Server, ServerCredentials, type ServerUnaryCall, type ServiceDefinition, status } from '@grpc/grpc-js';
-import { guardStreams } from '@quorumsign/grpc-guard';
+import { Server, type ServerUnaryCall, type ServiceDefinition, status } from '@grpc/grpc-js';
+import { createSocketInjector, guardStreams, type SocketInjector } from '@quorumsign/grpc-guard';
 import { loadCertificateReader } from '@quorumsign/pki';
 import { parseHostPort } from '@quorumsign/runtime/internal';
 import { DEFAULT_REQUEST_BYTES_MAX } from '../dialer/dialer-options.js';
@@ -62,7 +62,7 @@ class GrpcNodeServer implements NodeServer {
   readonly #calls = new Set<(refusal: CallRefusal) => void>();
   readonly #files: TlsFiles | undefined;
   #listener: NodeListener | undefined;
-  #injector: ReturnType<Server['createConnectionInjector']> | undefined;
+  #injector: SocketInjector | undefined;
   #loaded: LoadedTls | undefined;
   #requests = 0;
   #stopping = false;
@@ -102,9 +102,8 @@ class GrpcNodeServer implements NodeServer {
       keepaliveMs: this.#options.keepaliveMs ?? KEEPALIVE_MS,
       read: tls.mode === 'mutual' ? await loadCertificateReader() : undefined,
       admit: (socket) => {
-        // The TLS handshake is done, so to gRPC the socket looks like a plain one.
-        this.#injector ??= this.#grpc.createConnectionInjector(ServerCredentials.createInsecure());
-        this.#injector.injectConnection(socket);
+        this.#injector ??= createSocketInjector(this.#grpc);
+        this.#injector.inject(socket);
       },
     });
     await listener.start();

@@ -1,0 +1,55 @@
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { connect, createServer } from 'node:net';
+import { buffer } from 'node:stream/consumers';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { bufferedSocket } from '../src/buffered-socket.js';
+
+/** More than the kernel holds for a connection. */
+const MANY = Buffer.alloc(48 * 2 ** 20, randomBytes(1009));
+
+async function connected() {
+  const server = createServer();
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const far = connect(server.address().port, '127.0.0.1').on('error', () => {});
+  const [socket] = await once(server, 'connection');
+  socket.on('error', () => {});
+  server.close();
+  onTestFinished(() => void far.destroy());
+  return { far, socket, stream: bufferedSocket(socket) };
+}
+
+it('stops reading the socket while nobody reads the stream, and loses nothing', async () => {
+  const { far, socket, stream } = await connected();
+  far.write(MANY);
+  await once(socket, 'pause');
+  expect(stream.readableLength).toBeLessThan(2 ** 20);
+  const pieces = [];
+  stream.on('data', (piece) => pieces.push(piece));
+  await vi.waitFor(() => expect(socket.bytesRead).toBe(MANY.length), 10_000);
+  expect(Buffer.concat(pieces).equals(MANY)).toBe(true);
+});
+
+it('holds a write back until the other end reads, and ends after it', async () => {
+  const { far, stream } = await connected();
+  const written = vi.fn();
+  stream.write(MANY, written);
+  stream.end();
+  await once(far, 'readable');
+  expect(written).not.toHaveBeenCalled();
+  expect((await buffer(far)).equals(MANY)).toBe(true);
+  expect(written).toHaveBeenCalledOnce();
+});
+
+it.each(['end', 'resetAndDestroy'])('closes when the other end calls %s', async (leave) => {
+  const { far, stream } = await connected();
+  far[leave]();
+  await once(stream, 'close');
+  expect(stream.errored).toBeNull();
+});
+
+it('closes the socket with itself', async () => {
+  const { socket, stream } = await connected();
+  stream.destroy();
+  expect(socket.destroyed).toBe(true);
+});
