@@ -43,6 +43,14 @@ async function badChains(): Promise<unknown> {
   return Object(body).badChains;
 }
 
+it('a cosigner that waits for the others does not make the status of all chains at each look', async () => {
+  await start();
+  const [looks, statuses] = ['isReady', 'status'].map((name) => vi.spyOn(cluster.cosigner('alpha'), name));
+  await vi.waitFor(() => expect(looks.mock.calls.length).toBeGreaterThan(20), PATIENCE);
+  expect(looks).not.toHaveReturnedWith(true);
+  expect(statuses.mock.calls.length).toBeLessThan(looks.mock.calls.length);
+});
+
 const reload = () => cluster.command('alpha', 'config', 'reload');
 
 describe('one bad entry of chains', () => {

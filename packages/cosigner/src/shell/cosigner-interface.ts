@@ -28,6 +28,8 @@ export interface Cosigner {
    */
   stop(): Promise<void>;
   status(): CosignerStatus;
+  /** The `ready` of the status, without the work for each chain. */
+  isReady?(): boolean;
   /** @returns undefined when the hand-over has begun, else why not */
   transferLeadership(to?: string): string | undefined;
   /**

@@ -6,7 +6,7 @@
  */
 
 import { type Frost, type KeyGenerator, loadFrost } from '@quorumsign/frost';
-import type { PeerConnection } from '@quorumsign/peer';
+import type { PeerConnection, PeerStatus } from '@quorumsign/peer';
 import type { Logger } from '@quorumsign/runtime';
 import { nextKeyId } from '@quorumsign/sign-state';
 import { type DurableLog, openStore } from '@quorumsign/store';
@@ -17,7 +17,7 @@ import { safetyMargin } from '../core/safety-margin.js';
 import { assertKnownRecords } from '../core/storage/replay.js';
 import type { CoreEvent, KeyShareSet, SharedChain } from '../core/types.js';
 import type { EpochedCore } from '../epochs/epoched-core.js';
-import type { EpochedStatus } from '../epochs/epoched-types.js';
+import type { BriefStatus, EpochedStatus } from '../epochs/epoched-types.js';
 import type { NamedChange } from '../epochs/planning/epoch-change.js';
 import type { WantedChange } from '../epochs/planning/plan-change.js';
 import type { EpochChange } from '../gen/cosigner/cosigner.js';
@@ -242,17 +242,29 @@ class CosignerShell implements Cosigner {
     await this.#log.close().finally(() => clearTimeout(timer));
   }
 
+  isReady(): boolean {
+    return this.#isReady(this.#core.briefStatus());
+  }
+
+  #isReady(status: BriefStatus): boolean {
+    const sick = status.sick?.find(({ name }) => name === this.#config.cosigner);
+    const peers = this.#peersOf(status);
+    return !this.#stopped && isReady(status, { threshold: status.threshold, peers, upMs: this.#upMs(), sick });
+  }
+
+  /** Some peers may be in another epoch only. */
+  #peersOf({ epoch, members }: BriefStatus): PeerStatus[] {
+    const isMember = (name: string) => epoch.number === 0 || members.some((member) => member.name === name);
+    return this.#peers.transport.status().filter((peer) => isMember(peer.name));
+  }
+
   status(): CosignerStatus {
     const status = this.#core.status();
     const { threshold, members, epoch } = status;
-    // Some peers may be in another epoch only.
-    const isMember = (name: string) => epoch.number === 0 || members.some((member) => member.name === name);
-    const peers = this.#peers.transport.status().filter((peer) => isMember(peer.name));
     const nodesOf = this.#nodes.statusByChain();
     const byId = new Map(status.chains.map((chain) => [chain.chainId, chain]));
-    const sick = status.sick?.find(({ name }) => name === this.#config.cosigner);
     return {
-      ready: !this.#stopped && isReady(status, { threshold, peers, upMs: this.#upMs(), sick }),
+      ready: this.#isReady(status),
       sick: status.sick,
       signers: status.signers,
       joining: status.isJoining,
@@ -263,7 +275,7 @@ class CosignerShell implements Cosigner {
       epoch: epoch.number,
       threshold,
       safetyMargin: epoch.number === 0 ? 0 : safetyMargin(threshold, members.length),
-      peers: peers.map(({ name, connected, rttMs, lastError }) => {
+      peers: this.#peersOf(status).map(({ name, connected, rttMs, lastError }) => {
         const fenced = status.fenced.includes(name);
         return { name, connected, rttMs, lastError, fenced };
       }),

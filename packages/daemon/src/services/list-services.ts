@@ -88,10 +88,9 @@ function logStart(
   logger.info({ version: options.version, http, peer: config.peer.listen }, 'started');
   for (const chainId of opened.shares.keyless) if (!bad.has(chainId)) logger.warn({ chainId }, noKeyYet(chainId));
   const cancel = context.every(READY_POLL_MS, () => {
-    const { ready, leader } = cosigner.status();
-    if (!ready) return;
+    if (!(cosigner.isReady?.() ?? cosigner.status().ready)) return;
     cancel();
-    logger.info({ leader }, 'ready');
+    logger.info({ leader: cosigner.status().leader }, 'ready');
   });
   return cancel;
 }
