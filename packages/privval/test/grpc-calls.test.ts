@@ -183,7 +183,7 @@ describe('a stop', () => {
     const reply = call(client, `${PATH}SignVote`, signVote());
     await until(() => lab.backend.signals.length > before);
     await other.stop();
-    expect(await reply).toMatchObject({ code: status.UNAVAILABLE });
+    expect(await reply).toMatchObject({ code: status.UNAVAILABLE, details: 'this signer is stopping' });
     expect(await call(client, `${PATH}GetPubKey`, pubKey(CHAIN_ID), { deadlineMs: 500 })).toHaveProperty('code');
     expect(other.status().connections).toBe(0);
   });

@@ -128,13 +128,9 @@ class GrpcNodeServer implements NodeServer {
     this.#health.stop();
     this.#listener?.stopListening();
     this.giveUp('this signer is stopping');
-    await new Promise<void>((resolve) => {
-      const cancel = this.#deps.clock.setTimer(STOP_MS_MAX, resolve);
-      this.#grpc.tryShutdown(() => {
-        cancel();
-        resolve();
-      });
-    });
+    // Under Node 24 it calls back before the last answers have left.
+    this.#grpc.tryShutdown(() => {});
+    await this.#listener?.drained(STOP_MS_MAX);
     this.#grpc.forceShutdown();
     this.#listener?.close();
   }

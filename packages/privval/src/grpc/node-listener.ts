@@ -138,6 +138,17 @@ export class NodeListener {
     this.#turnAway = { left: this.#admitted.size, untilMs: this.#deps.clock.nowMs() + TURN_AWAY_MS };
   }
 
+  /** Resolves when the admitted connections have closed, or after `timeoutMs`. */
+  async drained(timeoutMs: number): Promise<void> {
+    const closed = [...this.#admitted].map((socket) => new Promise((resolve) => socket.once('close', resolve)));
+    let cancel = (): void => {};
+    const late = new Promise<void>((resolve) => {
+      cancel = this.#deps.clock.setTimer(timeoutMs, resolve);
+    });
+    await Promise.race([Promise.all(closed), late]);
+    cancel();
+  }
+
   /** Ends every connection. */
   close(): void {
     this.#places.clear();
