@@ -12,13 +12,19 @@
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 
+/** HTTP/2 gets this much after it has paused. Then the socket is not read. */
+const BACKLOG_BYTES_MAX = 256 * 1024;
+/** What a TLS record takes in memory, even if it has only one byte. */
+const RECORD_BYTES = 128;
+
 /** The bytes of `socket` as a stream. Each closes with the other. Errors stay with the socket's own listeners. */
 export function bufferedSocket(socket: Socket): Duplex {
   const stream = new Duplex({
-    read: (): void => void socket.resume(),
+    read(): void {},
     writev(pieces, written): void {
-      if (socket.write(Buffer.concat(pieces.map(({ chunk }) => chunk)))) written();
-      else socket.once('drain', written);
+      if (socket.writable) socket.write(Buffer.concat(pieces.map(({ chunk }) => chunk)));
+      if (socket.writableNeedDrain) socket.once('drain', written);
+      else written();
     },
     final: (ended): void => void socket.end(() => ended()),
     destroy(error, destroyed): void {
@@ -26,9 +32,31 @@ export function bufferedSocket(socket: Socket): Duplex {
       destroyed(error);
     },
   });
-  socket.on('data', (bytes: Buffer) => {
-    if (!stream.push(bytes)) socket.pause();
-  });
+  passRecords(socket, stream);
   socket.once('close', () => stream.destroy());
   return stream;
+}
+
+/**
+ * HTTP/2 pauses for a turn of the event loop after each answer. If the records waited for that, a busy process
+ * would read one in each turn, and fall ever further behind. So they go on at once, as TLS itself would pass them.
+ */
+function passRecords(socket: Socket, stream: Duplex): void {
+  let backlogBytes = 0;
+  socket.pause();
+  socket.on('data', (record: Buffer) => {
+    // An answer that fails closes the socket, so first read all that has arrived. It may end with a goodbye.
+    if (socket.writableCorked === 0) {
+      socket.cork();
+      setImmediate(() => socket.uncork());
+    }
+    stream.emit('data', record);
+    if (stream.isPaused()) backlogBytes += RECORD_BYTES + record.length;
+    if (backlogBytes > BACKLOG_BYTES_MAX) socket.pause();
+  });
+  stream.on('resume', () => {
+    if (stream.isPaused()) return;
+    backlogBytes = 0;
+    socket.resume();
+  });
 }

@@ -19,13 +19,14 @@ async function connected() {
   return { far, socket, stream: bufferedSocket(socket) };
 }
 
-it('stops reading the socket while nobody reads the stream, and loses nothing', async () => {
+it('stops reading the socket soon after the stream has paused, and loses nothing', async () => {
   const { far, socket, stream } = await connected();
+  const pieces = [];
+  stream.on('data', (piece) => pieces.push(piece)).once('data', () => stream.pause());
   far.write(MANY);
   await once(socket, 'pause');
-  expect(stream.readableLength).toBeLessThan(2 ** 20);
-  const pieces = [];
-  stream.on('data', (piece) => pieces.push(piece));
+  expect(Buffer.concat(pieces).length).toBeLessThan(2 ** 20);
+  stream.resume();
   await vi.waitFor(() => expect(socket.bytesRead).toBe(MANY.length), 10_000);
   expect(Buffer.concat(pieces).equals(MANY)).toBe(true);
 });
@@ -43,6 +44,7 @@ it('holds a write back until the other end reads, and ends after it', async () =
 
 it.each(['end', 'resetAndDestroy'])('closes when the other end calls %s', async (leave) => {
   const { far, stream } = await connected();
+  stream.resume();
   far[leave]();
   await once(stream, 'close');
   expect(stream.errored).toBeNull();

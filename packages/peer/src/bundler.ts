@@ -1,21 +1,18 @@
 /**
- * Sends the frames of one turn of the event loop as one packet. gRPC writes a stream's messages one
- * by one, and each costs both ends more than the signature that it carries. A busy process has long
- * turns, so the cost of a frame falls as the load rises. A frame on a quiet connection leaves at once.
+ * Gathers frames into one packet while an earlier packet is being written. gRPC writes a stream's
+ * messages one by one, about one in each turn of the event loop, and each costs both ends more than the
+ * signature that it carries. A busy process that made more packets than that would fall ever further behind.
  */
 
 import { BUNDLE_BYTES_MAX, encodeBundle } from './packet.js';
 
 export class Bundler {
   readonly #write: (packet: Buffer) => void;
-  readonly #afterTurn: (run: () => void) => void;
   #waiting: Buffer[] = [];
   #bytes = 0;
-  #hasWritten = false;
 
-  constructor(write: (packet: Buffer) => void, afterTurn: (run: () => void) => void) {
+  constructor(write: (packet: Buffer) => void) {
     this.#write = write;
-    this.#afterTurn = afterTurn;
   }
 
   /** Length of the packets that wait. */
@@ -24,15 +21,14 @@ export class Bundler {
   }
 
   /** @param packet - an encoded frame */
-  send(packet: Buffer): void {
+  add(packet: Buffer): void {
     if (this.#bytes + packet.length > BUNDLE_BYTES_MAX) this.flush();
     this.#waiting.push(packet);
     this.#bytes += packet.length;
-    if (!this.#hasWritten) this.#endTurn();
-    else if (packet.length > BUNDLE_BYTES_MAX) this.flush();
+    if (packet.length > BUNDLE_BYTES_MAX) this.flush();
   }
 
-  /** Call it before any other packet is written, so that their order stays. */
+  /** Call it when nothing is being written, and before any other packet, so that their order stays. */
   flush(): void {
     const packets = this.#waiting;
     const [first, second] = packets;
@@ -40,12 +36,5 @@ export class Bundler {
     this.#waiting = [];
     this.#bytes = 0;
     this.#write(second === undefined ? first : encodeBundle(packets));
-  }
-
-  #endTurn(): void {
-    this.#hasWritten = this.#waiting.length > 0;
-    if (!this.#hasWritten) return;
-    this.flush();
-    this.#afterTurn(() => this.#endTurn());
   }
 }

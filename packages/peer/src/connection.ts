@@ -163,7 +163,8 @@ export class Connection implements PacketStreamEvents {
     const queueBytes = this.#queueBytes + (this.#bundler?.bytes ?? 0);
     if (this.#state !== 'open' || queueBytes + packet.length > SEND_QUEUE_BYTES_MAX) return false;
     if (this.#bundler === undefined) this.#write(packet);
-    else this.#bundler.send(packet);
+    else this.#bundler.add(packet);
+    this.#flushIfIdle();
     return true;
   }
 
@@ -290,11 +291,10 @@ export class Connection implements PacketStreamEvents {
     this.#cancelTimer();
     this.#state = 'open';
     this.#info = { peer, connectionId, bootId, protocolVersion };
-    const afterTurn = this.#stream.afterTurn?.bind(this.#stream);
-    if (protocolVersion >= BUNDLES_SINCE && afterTurn !== undefined) {
+    if (protocolVersion >= BUNDLES_SINCE && this.#stream.wantsBundles) {
       this.#bundler = new Bundler((packet) => {
         if (this.#state === 'open') this.#write(packet);
-      }, afterTurn);
+      });
     }
     this.#liveness = new Liveness(this.#clock, silenceMs, {
       sendPing: (sequence) => this.#write(encodePing(sequence)),
@@ -332,6 +332,11 @@ export class Connection implements PacketStreamEvents {
     this.#queueBytes += packet.length;
     this.#stream.write(packet, () => {
       this.#queueBytes -= packet.length;
+      this.#flushIfIdle();
     });
+  }
+
+  #flushIfIdle(): void {
+    if (this.#queueBytes === 0) this.#bundler?.flush();
   }
 }

@@ -40,6 +40,7 @@ export function dialPeer(options: DialOptions, events: PacketStreamEvents): Pack
 }
 
 class DialledStream implements PacketStream {
+  readonly wantsBundles: boolean = true;
   readonly #events: PacketStreamEvents;
   readonly #client: Client;
   readonly #call: ClientDuplexStream<Buffer, Buffer>;
@@ -74,10 +75,6 @@ class DialledStream implements PacketStream {
 
   write(packet: Buffer, written: () => void): void {
     if (!this.#closed) this.#call.write(packet, written);
-  }
-
-  afterTurn(run: () => void): void {
-    setImmediate(run);
   }
 
   end(): void {

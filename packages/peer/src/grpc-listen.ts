@@ -203,6 +203,7 @@ export class PeerListener {
 }
 
 class AcceptedStream implements PacketStream {
+  readonly wantsBundles: boolean = true;
   readonly #call: Call;
   readonly #socket: TLSSocket;
   readonly #events: PacketStreamEvents;
@@ -218,8 +219,8 @@ class AcceptedStream implements PacketStream {
       this.#close('reset: the stream was dropped, by the peer or for a message above the limit'),
     );
     call.on('end', () => this.#close('closed: the peer ended the stream'));
-    socket.once('error', (error) => this.#close(`reset: ${error.message}`));
-    socket.once('close', () => this.#close('reset: the connection was lost'));
+    // Not at the error itself: what came before it is still being read, and may end with a goodbye.
+    socket.once('close', () => this.#close(`reset: ${socket.errored?.message ?? 'the connection was lost'}`));
   }
 
   bytesRead(): number {
@@ -228,10 +229,6 @@ class AcceptedStream implements PacketStream {
 
   write(packet: Buffer, written: () => void): void {
     if (!this.#closed) this.#call.write(packet, written);
-  }
-
-  afterTurn(run: () => void): void {
-    setImmediate(run);
   }
 
   end(): void {

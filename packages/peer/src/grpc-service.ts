@@ -53,6 +53,8 @@ export const CHANNEL_OPTIONS: ChannelOptions = {
   // There is one stream, and gRPC never repeats it. If a frame is lost, the caller must send it
   // again.
   'grpc.enable_retries': 0,
+  // Otherwise gRPC calls a packet written while it still waits there, and frames would not be bundled.
+  'grpc.per_rpc_retry_buffer_size': 0,
   // Each dial has its own channel and socket. So gRPC's backoff never delays ours.
   'grpc.use_local_subchannel_pool': 1,
   'grpc.service_config_disable_resolution': 1,

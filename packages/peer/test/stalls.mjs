@@ -40,7 +40,7 @@ async function start(name, address, answerBytes) {
   return { transport, connected, lost, send };
 }
 
-async function stall({ frames, frameBytes, answerBytes, close }) {
+async function stall({ frames, frameBytes, answerBytes, close, saysGoodbye }) {
   const sockets = {};
   const proxy = createServer({ noDelay: true }, (socket) => {
     sockets.alpha = socket;
@@ -63,6 +63,7 @@ async function stall({ frames, frameBytes, answerBytes, close }) {
     fast.send(frameBytes);
     await sleep(1);
   }
+  if (saysGoodbye) await fast.transport.stop();
   sockets[stalled].write(Buffer.concat(backlog));
   sockets[stalled][close]();
   const [reason] = await slow.lost;
