@@ -17,13 +17,17 @@ const BACKLOG_BYTES_MAX = 256 * 1024;
 /** What a TLS record takes in memory, even if it has only one byte. */
 const RECORD_BYTES = 128;
 
-/** The bytes of `socket` as a stream. Each closes with the other. Errors stay with the socket's own listeners. */
-export function bufferedSocket(socket: Socket): Duplex {
+/**
+ * The bytes of `socket` as a stream. Each closes with the other. Errors stay with the socket's own listeners.
+ *
+ * @param unsentBytesMax - a write waits only if the socket holds more than this, and more than its own high-water mark
+ */
+export function bufferedSocket(socket: Socket, unsentBytesMax: number = 0): Duplex {
   const stream = new Duplex({
     read(): void {},
     writev(pieces, written): void {
       if (socket.writable) socket.write(Buffer.concat(pieces.map(({ chunk }) => chunk)));
-      if (socket.writableNeedDrain) socket.once('drain', written);
+      if (socket.writableNeedDrain && socket.writableLength > unsentBytesMax) socket.once('drain', written);
       else written();
     },
     final: (ended): void => void socket.end(() => ended()),

@@ -7,8 +7,8 @@ import { type Server, ServerCredentials } from '@grpc/grpc-js';
 import { bufferedSocket } from './buffered-socket.js';
 
 export interface SocketInjector {
-  /** The caller listens for the socket's errors. */
-  inject(socket: Socket): void;
+  /** The caller listens for the socket's errors. For `unsentBytesMax`, see {@link bufferedSocket}. */
+  inject(socket: Socket, unsentBytesMax?: number): void;
   /** Ends each connection when its calls are over. */
   destroy(): void;
 }
@@ -21,11 +21,11 @@ export function createSocketInjector(server: Server): SocketInjector {
   const http2: unknown = servers instanceof Map ? [...servers.keys()].at(-1) : undefined;
   if (!(http2 instanceof NetServer)) throw new Error('expected grpc-js to have http2Servers, found none');
   return {
-    inject(socket): void {
+    inject(socket, unsentBytesMax): void {
       // A call asks its session's socket for the caller's address, and a plain stream has none.
       const name = (session: Http2Session): void => void Object.defineProperty(session, 'socket', { value: socket });
       http2.prependListener('session', name);
-      injector.injectConnection(socket instanceof TLSSocket ? bufferedSocket(socket) : socket);
+      injector.injectConnection(socket instanceof TLSSocket ? bufferedSocket(socket, unsentBytesMax) : socket);
       http2.off('session', name);
     },
     destroy: (): void => injector.destroy(),

@@ -17,7 +17,7 @@ import type { Clock, Logger } from '@quorumsign/runtime';
 import { Throttle, ThrottledLog } from '@quorumsign/runtime/internal';
 import { HANDSHAKE_TIMEOUT_MS, LINGER_MS } from './connection.js';
 import { PeerError } from './errors.js';
-import { PEER_SERVICE, SERVER_OPTIONS, widenWindow } from './grpc-service.js';
+import { PEER_SERVICE, SERVER_OPTIONS, UNSENT_BYTES_MAX, widenWindow } from './grpc-service.js';
 import type { PacketStream, PacketStreamEvents } from './packet-stream.js';
 import { ALPN_PROTOCOLS, type PeerTlsIdentity, secureContextOptions } from './tls-settings.js';
 
@@ -106,7 +106,7 @@ export class PeerListener {
       if ('code' in error && error.code === 'ERR_TLS_HANDSHAKE_TIMEOUT') socket.destroy();
     });
     this.#tls.on('secureConnection', (socket) => {
-      if (this.#welcome(socket)) injector.inject(socket);
+      if (this.#welcome(socket)) injector.inject(socket, UNSENT_BYTES_MAX);
     });
   }
 

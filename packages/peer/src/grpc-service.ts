@@ -35,6 +35,12 @@ export const PEER_SERVICE: ServiceDefinition = {
 const FLOW_CONTROL_WINDOW_BYTES = 2 * FRAME_BYTES_MAX;
 
 /**
+ * HTTP/2 does not read while a write waits, so two ends that both wait would never go on. With room for
+ * a whole window and its framing, no write to an honest peer waits.
+ */
+export const UNSENT_BYTES_MAX: number = FLOW_CONTROL_WINDOW_BYTES + 1024 * 1024;
+
+/**
  * gRPC's own limit is a little above ours. So a frame just above our limit is refused with our own
  * message.
  */

@@ -12,6 +12,7 @@ import type { Socket } from 'node:net';
 import { connect, type TLSSocket } from 'node:tls';
 import { CallCredentials, ChannelCredentials } from '@grpc/grpc-js';
 import { bufferedSocket } from '@quorumsign/grpc-guard';
+import { UNSENT_BYTES_MAX } from './grpc-service.js';
 import { ALPN_PROTOCOLS, type PeerTlsIdentity, secureContextOptions } from './tls-settings.js';
 
 export interface PinnedCredentialsOptions {
@@ -79,7 +80,7 @@ export class PinnedCredentials extends ChannelCredentials {
           checkPeer(certificate);
           isSecured = true;
           // gRPC only passes it on to HTTP/2, which takes any stream.
-          resolve({ socket: bufferedSocket(tls) as Socket, secure: true });
+          resolve({ socket: bufferedSocket(tls, UNSENT_BYTES_MAX) as Socket, secure: true });
         } catch (error) {
           fail(error);
         }

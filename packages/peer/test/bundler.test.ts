@@ -2,6 +2,7 @@ import { afterEach, expect, it, vi } from 'vitest';
 import { Bundler } from '../src/bundler.js';
 import { Connection } from '../src/connection.js';
 import { BUNDLE_BYTES_MAX, decodePacket, encodeBundle, encodeFrame, encodePing } from '../src/packet.js';
+import { FRAME_BYTES_MAX } from '../src/transport.js';
 import { GrpcLab } from './grpc-lab.js';
 
 const lab = new GrpcLab();
@@ -11,8 +12,8 @@ afterEach(async () => {
 });
 
 async function pair() {
-  const beta = await lab.start('beta');
-  const alpha = await lab.start('alpha');
+  const beta = await lab.start('beta', { silenceMs: 10_000 });
+  const alpha = await lab.start('alpha', { silenceMs: 10_000 });
   await Promise.all([alpha.events.until('connected', 'beta'), beta.events.until('connected', 'alpha')]);
   // A first ping may still be under way.
   for (let turn = 0; turn < 20; turn++) await new Promise(setImmediate);
@@ -59,6 +60,15 @@ it.each([
     await new Promise(setImmediate);
   }
   expect(answers.mock.calls.length).toBeGreaterThan(970);
+});
+
+it('both ends get through many of the longest frames at once', async () => {
+  const ends = Object.entries(await pair());
+  const frames = ends.map(([, { events }]) => vi.spyOn(events, 'frame').mockImplementation(() => {}));
+  for (let frame = 0; frame < 8; frame++)
+    for (const [name, { transport }] of ends)
+      transport.send(name === 'alpha' ? 'beta' : 'alpha', new Uint8Array(FRAME_BYTES_MAX));
+  await vi.waitFor(() => expect(frames.map(({ mock }) => mock.calls.length)).toEqual([8, 8]), 20_000);
 });
 
 it('keeps the order of frames that are too long for one bundle', () => {
