@@ -19,7 +19,7 @@ export function createSocketInjector(server: Server): SocketInjector {
   const injector = server.createConnectionInjector(ServerCredentials.createInsecure());
   const servers: unknown = Reflect.get(server, 'http2Servers');
   const http2: unknown = servers instanceof Map ? [...servers.keys()].at(-1) : undefined;
-  if (!(http2 instanceof NetServer)) throw new Error('expected grpc-js to have http2Servers, found none');
+  if (!(http2 instanceof NetServer)) throw new Error('expected grpc-js to list its HTTP/2 servers, found none');
   return {
     inject(socket, unsentBytesMax): void {
       // A call asks its session's socket for the caller's address, and a plain stream has none.
