@@ -12,6 +12,8 @@ import { MUTANTS } from './list.mjs';
 
 const TREE = ['packages', 'test', 'package.json', 'tsconfig.json', 'tsconfig.base.json', 'vitest.config.ts'];
 const SECONDS_MAX = 180;
+/** The cache goes by a file's text, and lies in the copy. So a run compiles only the mutant anew. */
+const VITEST = ['node_modules/.bin/vitest', 'run', '--bail', '1', '--experimental.fsModuleCache'];
 const { chosen } = suite({ parts: MUTANTS.map(({ rule }) => rule) });
 const waiting = MUTANTS.filter(({ rule }) => chosen.includes(rule));
 /** By test file: its run without a mutant. */
@@ -58,7 +60,7 @@ async function assertPasses(copy, test) {
 /** A mutant may run for ever: `timeout` ends the test runner's own processes too. */
 function runTests(cwd, tests) {
   return new Promise((resolve, reject) => {
-    const child = spawn('timeout', [`${SECONDS_MAX}`, 'npx', 'vitest', 'run', '--bail', '1', ...tests], {
+    const child = spawn('timeout', [`${SECONDS_MAX}`, ...VITEST, ...tests], {
       cwd,
       env: { ...process.env, NO_COLOR: '1' },
       stdio: ['ignore', 'pipe', 'pipe'],
