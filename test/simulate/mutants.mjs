@@ -88,11 +88,13 @@ function patch({ file, from, to }) {
  * exist it would only crash, and any schedule would find that.
  */
 function build() {
-  const { stdout } = spawnSync('npx', ['tsc', '-b', 'packages/simulator'], {
+  const { stdout, error } = spawnSync('node_modules/.bin/tsc', ['-b', 'packages/simulator'], {
     cwd: copy,
     encoding: 'utf8',
     timeout: 120_000,
   });
+  // Otherwise the search would find the bug that was planted before, and count it for this one.
+  if (error !== undefined) throw new Error('the compiler did not get to its end', { cause: error });
   const unknown = /^.*(Cannot find name|does not exist on type '(?!never)).*$/m.exec(stdout);
   if (unknown !== null) throw new Error(`expected a bug that runs, found ${unknown[0]}`);
 }
