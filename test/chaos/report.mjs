@@ -1,9 +1,9 @@
-// Runs the sections of `docs/reports/chaos.md`, and writes that page with its plots.
+// Runs the sections of faults, and writes their table and plots into the manual's report.
 
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { percentile } from 'quorumsign-chaos';
-import { root } from '../support/cluster.mjs';
+import { FOLDER, writeFigures } from '../report/page.mjs';
 import { prng } from '../support/prng.mjs';
 import { provenance } from '../support/provenance.mjs';
 import { check, skip, test } from '../support/suite.mjs';
@@ -12,12 +12,9 @@ import { plot } from './plot.mjs';
 import { ABORTED, prepared, runOnClusters, runOnSingle } from './run.mjs';
 import { SECTIONS } from './sections.mjs';
 
-const folder = join(root, 'docs', 'reports');
 /** So much of a run is plotted, ms. */
 const PLOTTED_MS = 60_000;
 const HEIGHTS_KEPT = 16;
-/** The method above this heading is written by hand. */
-const RESULTS = '## Results';
 const HEADS = [
   'setting',
   'what happens',
@@ -33,15 +30,14 @@ const HEADS = [
 const RUNS = { cluster: onCluster, chain: runOnChain, command: byCommand, single: runOnSingle };
 
 /**
- * The page is of one run, so a part of the sections is only printed.
+ * The table is of one run, so a part of the sections is only printed.
  *
  * @param options `names`: of the sections, or none for all; `rounds`: instead of their own
  */
 export async function writeReport({ names, rounds, seed }) {
-  const flags = `--report --seed ${seed}${rounds === undefined ? '' : ` --rounds ${rounds}`}`;
-  const origin = `Made by \`npm run chaos -- ${flags}\` at ${provenance()}.`;
+  const origin = `Measured with seed ${seed} at ${provenance()}.`;
   const [rows, paragraphs, files] = [[HEADS, HEADS.map(() => '---')], [], new Map()];
-  for (const { name, title, on, scenarios, options } of SECTIONS) {
+  for (const { name, title, on, scenarios, options, shown } of SECTIONS) {
     if (names.length > 0 && !names.includes(name)) continue;
     let result = ABORTED;
     await test(`section ${name}`, async () => {
@@ -50,7 +46,7 @@ export async function writeReport({ names, rounds, seed }) {
     });
     const { outcomes = [], findings = [], notes = [], drawing, reason } = result;
     if (reason !== undefined) paragraphs.push(`**The run \`${name}\` was skipped.**`);
-    rows.push(...outcomes.map((outcome) => [title, ...cellsOf(outcome, on)]));
+    rows.push(...summed(outcomes, shown).map((outcome) => [title, ...cellsOf(outcome, on)]));
     paragraphs.push(...findings.map((each) => `**\`${name}\`: ${each}**`), ...notes.map((each) => `${title}:${each}`));
     if (drawing !== undefined) {
       files.set(`${name}.svg`, drawing);
@@ -58,10 +54,24 @@ export async function writeReport({ names, rounds, seed }) {
     }
   }
   const table = rows.map((cells) => `| ${cells.join(' | ')} |`).join('\n');
-  const results = [RESULTS, origin, table, ...paragraphs].join('\n\n');
+  const results = [table, origin, ...paragraphs].join('\n\n');
   console.log(`\n${results}`);
-  files.set('chaos.md', `${readFileSync(join(folder, 'chaos.md'), 'utf8').split(RESULTS)[0]}${results}\n`);
-  if (names.length === 0) for (const [file, text] of files) writeFileSync(join(folder, file), text);
+  if (names.length > 0) return;
+  writeFigures({ faults: results });
+  for (const [file, text] of files) writeFileSync(join(FOLDER, file), text);
+}
+
+/** @param {string[]} [shown] - the scenarios that keep a row of their own, besides those that have cost a vote */
+export function summed(outcomes, shown = undefined) {
+  if (shown === undefined) return outcomes;
+  const harmless = outcomes.filter(
+    ({ scenario, gapsMs, missed, refused, doubled }) =>
+      !shown.includes(scenario.name) && gapsMs.length > 0 && missed.length + refused.length + doubled.length === 0,
+  );
+  if (harmless.length < 2) return outcomes;
+  const scenario = { event: `${harmless.length} other faults` };
+  const sum = { scenario, gapsMs: harmless.flatMap(({ gapsMs }) => gapsMs), missed: [], refused: [], doubled: [] };
+  return [...outcomes.filter((each) => !harmless.includes(each)), sum];
 }
 
 async function onCluster(wanted, options) {

@@ -1,7 +1,8 @@
-// The runs of `docs/reports/chaos.md`, as data.
+// The runs of faults in the manual's report, as data.
 //
 // `on`: `cluster`, asked by the synthetic validator; `chain`, a real network; `command`, the same
 // under `quorumsign-chaos`; `single`, a signer with the whole key. `options` go to that run.
+// With `shown`, the other scenarios share one row, as far as they have cost no vote.
 
 import { SCENARIOS } from 'quorumsign-chaos';
 
@@ -21,7 +22,11 @@ export const SECTIONS = [
   alone('leader-hangs', 10, { isPlotted: true }),
   alone('leader-cut-off', 10),
   alone('all-killed', 10, { isHasty: true }),
-  { ...alone('others', 1), scenarios: SCENARIOS.filter(({ name }) => !MAIN.includes(name)) },
+  {
+    ...alone('others', 1),
+    scenarios: SCENARIOS.filter(({ name }) => !MAIN.includes(name)),
+    shown: ['follower-killed', 'shares-refreshed'],
+  },
   { ...alone('leader-killed', 10, { isHasty: true }), name: 'killed-in-a-row', title: '2-of-3, in haste' },
   { ...alone('3-of-5', 3, { size: [3, 5] }), title: '3-of-5', scenarios: named(...MAIN) },
   {

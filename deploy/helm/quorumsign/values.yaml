@@ -38,7 +38,7 @@ storage:
   # Default: the storage class of the cluster.
   className: null
 
-# The requests are for a few chains, and docs/reports/speed.md has them for many.
+# The requests are for a few chains, and docs/report/README.md has them for many.
 # One CPU and more make a change of passphrase or shares quicker.
 resources:
   requests: { cpu: 100m, memory: 160Mi }

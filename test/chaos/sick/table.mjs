@@ -82,3 +82,18 @@ export function tableOf(results) {
   ]);
   return [head, head.map(() => '---'), ...body].map((cells) => `| ${cells.join(' | ')} |\n`).join('');
 }
+
+const GOALS = { passed: 'met', failed: '**missed**', exempt: 'none', skipped: '**skipped**' };
+
+/** For the manual. A row that broke off has seen only some blocks, so it gets no figure. */
+export function reportCells({ verdict, problem = undefined, blocks = [], doubled = [], missedByStrike = undefined }) {
+  if (problem !== undefined) return ['–', '–', '–', '–', '**broke off**'];
+  const missed = blocks.filter(({ isSigned }) => !isSigned).length;
+  return [
+    missedByStrike === undefined ? `${missed}` : `${missed} in ${missedByStrike.length} events`,
+    `${blocks.filter(({ isNil }) => isNil).length}`,
+    `${blocks.filter(({ hasControlMissed }) => hasControlMissed).length}`,
+    `${doubled.length}`,
+    GOALS[verdict],
+  ];
+}
