@@ -163,6 +163,18 @@ describe('proposals', () => {
     }
   });
 
+  it('commits that must be fetched do not hold up the count of later ones, and are no losses in a row', async () => {
+    const { alpha, chain, later, commit } = setUp(true);
+    chain.onRequest = (_chain, _method, { height }) => ({
+      endpoint: RPC,
+      result: { signed_header: { commit: { height, block_id: { hash: '02'.repeat(32) } } } },
+    });
+    for (let height = 1; height <= 10; height++) alpha.signed(request('proposal', height));
+    commit(10);
+    for (let look = 0; look < 6; look++)
+      expect((await later(WEEK_MS))[0].chains[0].proposals).toEqual({ asked: 10, signed: 10, committed: 1 });
+  });
+
   it('a commit without our precommit is fetched, and one that cannot be read is no loss', async () => {
     const { alpha, chain, later } = setUp(true);
     const commit = { height: '2', block_id: { hash: 'AB'.repeat(32) } };

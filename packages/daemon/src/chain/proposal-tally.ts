@@ -40,7 +40,8 @@ export class ProposalTally {
   readonly #undecided = new Map<string, Proposed>();
   readonly #blocks = new Map<string, string>();
   readonly #toldMs = new Map<string, number>();
-  #lost: readonly string[] = [];
+  #lost: readonly bigint[] = [];
+  #lastCommitted = 0n;
   #isReading = false;
 
   /** A request of one of this cosigner's own nodes has ended. */
@@ -89,13 +90,22 @@ export class ProposalTally {
     }
     for (const [height, proposed] of due) {
       const hash = this.#blocks.get(height);
-      // In order, so that only losses in a row add up.
-      if (hash === undefined) return;
+      // Later ones do not wait for it: a validator can propose more often than commits are read.
+      if (hash === undefined) continue;
       this.#undecided.delete(height);
       proposed.isCommitted = [...proposed.rounds.values()].includes(hash);
       if (proposed.isCommitted) this.#counts.committed++;
-      this.#lost = proposed.isCommitted ? [] : [...new Set([...this.#lost, height])].slice(-LOST_MAX);
+      this.#judged(BigInt(height), proposed.isCommitted);
     }
+  }
+
+  /** Only losses in a row add up, so those above the last committed proposal. */
+  #judged(height: bigint, isCommitted: boolean): void {
+    if (isCommitted && height > this.#lastCommitted) this.#lastCommitted = height;
+    this.#lost = [...new Set([...this.#lost, height])]
+      .filter((each) => each > this.#lastCommitted)
+      .sort((a, b) => Number(a - b))
+      .slice(-LOST_MAX);
   }
 
   forgetLosses(): void {
@@ -107,7 +117,7 @@ export class ProposalTally {
     return {
       ...this.#counts,
       ...(!hasRpc && { committed: null }),
-      ...(hasRpc && this.#lost.length > 0 && { lost: this.#lost }),
+      ...(hasRpc && this.#lost.length > 0 && { lost: this.#lost.map(String) }),
       ...(this.#toldMs.size > 0 && { recent: [...this.#toldMs.keys()] }),
     };
   }
