@@ -44,6 +44,14 @@ it('git add takes no secret, also in a clone', async () => {
     'offline/ca/ca-key.pem',
     'offline/a-backup.key',
     'backups/a',
+    'pass',
+    'alpha.pass',
+    'cluster/alpha/shares/one.age',
+    'cluster/alpha/shares/one.json',
+    'cluster/alpha/tls/key.pem',
+    'cluster/alpha/tls/key.pem.old',
+    'cluster/alpha/tls/node-key.pem',
+    'cluster/alpha/store/any',
   ];
   const open = ['.gitignore', 'cluster.schema.json', 'cluster.yaml', 'lab.ca.pem'];
   git(folder, 'init', '-q', desk);

@@ -6,8 +6,11 @@ import { dirname, join, relative } from 'node:path';
 import { fileProblem } from '@quorumsign/home';
 import type { ClusterContext } from '../context.js';
 
-/** Secrets by their usual names, wherever they are put. */
-const ALWAYS: readonly string[] = ['priv_validator_key*', '*.key', 'ca-key.pem', '*.tar.age'];
+/** Secrets by their usual names, wherever they are put. A store is none, but a checkout must never bring an old one back. */
+const ALWAYS: readonly string[] = [
+  ...['priv_validator_key*', '*.key', '*key.pem*', '*.tar.age'],
+  ...['pass', '*.pass', 'shares/', 'store/'],
+];
 
 /**
  * Adds the missing lines, and keeps the operator's own. A failure is only a warning.
