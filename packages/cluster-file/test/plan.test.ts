@@ -31,6 +31,15 @@ it('a cluster that is as the file says gets no step', () => {
   expect(planned({})).toMatchObject({ steps: [], refusals: [], later: [] });
 });
 
+it('the plan names each node that the file would drop, once', () => {
+  const nodes = ['tcp://old.example:1', 'tcp://relay.example:2'].map((address) => ({ address }));
+  const machines = Object.fromEntries(NAMES.map((name) => [name, listing(name, { chainId: 'main-1', nodes })]));
+  const notesFor = (wanted) =>
+    planned(machines, { chains: [{ ...MAIN, nodes: wanted }] }).notes.filter((note) => note.includes('tcp:'));
+  expect(notesFor([nodes[0]])).toEqual([expect.stringContaining('tcp://relay.example:2')]);
+  expect(notesFor([...nodes, { address: 'tcp://new.example:3' }])).toEqual([]);
+});
+
 describe('standby and floors', () => {
   const HELD = [
     { chainId: 'main-1', floor: '50' },

@@ -97,6 +97,17 @@ export function differences(before: Settings, after: Settings): Differences {
   };
 }
 
+/** The addresses of nodes that a remaining chain loses. They are no secret: the status shows them too. */
+export function droppedNodes(before: Settings, after: Settings): { chainId: string; address: string }[] {
+  const addressesOf = (chain: Settings['chains'][number] | undefined): string[] =>
+    chain?.nodes?.flatMap(({ address, listen }) => address ?? listen ?? []) ?? [];
+  return after.chains.flatMap((chain) =>
+    addressesOf(before.chains.find(({ chainId }) => chainId === chain.chainId))
+      .filter((address) => !addressesOf(chain).includes(address))
+      .map((address) => ({ chainId: chain.chainId, address })),
+  );
+}
+
 export function isSame(a: unknown, b: unknown): boolean {
   const text = (of: unknown) => JSON.stringify(of, (_key, value) => (typeof value === 'bigint' ? `${value}` : value));
   return text(a) === text(b);

@@ -1,4 +1,4 @@
-/** A plan for people, and for scripts. Neither has the value of a setting. */
+/** A plan for people, and for scripts. Neither has the value of a setting that may be secret. */
 
 import { isRelayStep, type Plan, type Step } from './types.js';
 

@@ -7,7 +7,7 @@ import { isLost } from './fitness.js';
 import { needsBackupKey } from './homes.js';
 import { needsReload } from './loaded.js';
 import { awaitedEpoch, statusesOf, statusOf } from './quorum.js';
-import { differences, NEED_A_RESTART, settingsFor } from './settings.js';
+import { differences, droppedNodes, NEED_A_RESTART, settingsFor } from './settings.js';
 import { stopBySeconds, TURN_SECONDS } from './turns.js';
 import type { Draft, Seen } from './types.js';
 
@@ -98,6 +98,8 @@ export function planSettings(draft: Draft, machine: Seen, keyed: readonly string
   const text = changeText(draft, machine, now) || (needsReload(machine) ? 'reload its settings' : '');
   const needs = machine.needs === 'restart' || needsRestart(running, now) ? 'restart' : 'reload';
   if (text !== '') draft.steps.splice(at, 0, { kind: 'settings', name, text, settings: now, needs });
+  for (const { chainId, address } of droppedNodes(present, now))
+    draft.notes.push(`This drops ${address} from the nodes of ${chainId}. If that is in use, put it into the file`);
 }
 
 function needsRestart(running: Settings, settings: Settings): boolean {
