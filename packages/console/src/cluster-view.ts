@@ -199,7 +199,7 @@ function backupAdvice(epoch: number, reports: readonly Reported[]): string | und
   );
   if (names.length === 0) return undefined;
   const waits = reports.some(({ backup }) => backup?.required) ? ' A scheduled refresh waits for it.' : '';
-  return `No backup of epoch ${epoch} is known on ${names.join(', ')}.${waits} Run there: quorumsign backup`;
+  return `No backup of epoch ${epoch} is known on ${names.join(', ')}.${waits} Run quorumsign backup. Without a cluster file, run it there with --out DIR`;
 }
 
 function otherLine({ name, status, problem }: Answered, { peers, version }: StatusJson): Line {

@@ -168,7 +168,7 @@ function closingNotes({ wanted, observed }: Session): string[] {
     );
   if (wanted.hasCaKey || wanted.backupKeys.length > 0)
     notes.push(
-      `Move the directory ${wanted.offline} off this computer. Its keys admit new cosigners, and open the backups`,
+      `When you are done, move each key in ${wanted.offline} off this computer, to a place of its own. They admit new cosigners, and open the backups`,
     );
   return notes;
 }

@@ -68,6 +68,9 @@ export async function leave(context: ClusterContext, request: LeaveRequest): Pro
     await fetchNewBackups(session).catch((error: unknown) =>
       context.tell(`!! A backup is missing, so run quorumsign cluster apply. ${messageOf(error)}`),
     );
+    context.tell(
+      `Move the backup keys in ${session.wanted.offline} off this computer again: they open every chain's key`,
+    );
   } finally {
     await session.unlock();
   }

@@ -72,7 +72,7 @@ export async function finish(session: Session, file: string, { epoch, takers, la
     `The cluster has all its members, with new key shares${wanted.backups === undefined ? '. Back each up' : ' and their backups'}`,
   );
   if (wanted.hasCaKey || wanted.backupKeys.length > 0)
-    context.tell(`Move the directory ${wanted.offline} off this computer`);
+    context.tell(`Move each key in ${wanted.offline} off this computer, to a place of its own`);
 }
 
 async function backUp(session: Session): Promise<void> {

@@ -18,7 +18,7 @@ import type { Config } from '../config/schema.js';
 import { publicKeyForms } from '../keys/public-key.js';
 
 export const HEIGHT_ADVICE =
-  'Wait for two more blocks. Then read the newest height from a node of somebody else, or from an explorer. With a lower one, the validator can double sign and be tombstoned.';
+  'Wait for two more blocks. Then read the newest height from a node of somebody else, or from an explorer. With a lower one, the validator can double sign and be tombstoned. If no block comes, read "The chain stands still" in docs/operation/when-too-few-are-left.md.';
 
 /** @param answers - undefined before the questions about disks */
 export function draftText(draft: RecoveryDraft | RecoveryPlan, answers?: RecoveryAnswers): string {

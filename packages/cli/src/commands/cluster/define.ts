@@ -87,7 +87,8 @@ export function addClusterFile(
         // A certificate is also renewed away from any home.
         const file = command.opts().file ?? (command.opts().certificate ? undefined : fileHere(command));
         const step = { text: `${first}. Then run`, command: ['cluster', 'apply', ...(flag ? [flag] : [])] };
-        if (file !== undefined) throw usageError(nextStepLines([step], { file }).join('\n'));
+        const byHand = 'To do it by hand instead, give --home DIR, and no --file';
+        if (file !== undefined) throw usageError([...nextStepLines([step], { file }), byHand].join('\n'));
       });
   find(program, 'keys export')
     .option(FILE, 'pause one chain of this cluster.yaml, and write its key on this computer')

@@ -6,7 +6,7 @@ import { fitnessProblems, lockedOut } from '../../plan/fitness.js';
 import type { Observed, Seen } from '../../plan/types.js';
 import type { Flags, Survey } from './types.js';
 
-export const BY_HAND = 'docs/by-hand/recovering.md';
+export const BY_HAND = 'docs/by-hand/backing-up.md#restore-one';
 type Situation = Pick<Survey, 'wanted' | 'observed' | 'flags'>;
 
 export function canSign({ seen }: Observed): boolean {
