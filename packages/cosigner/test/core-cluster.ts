@@ -67,6 +67,8 @@ interface Member {
   batches: bigint;
   /** The nodes that it has disconnected one by one. */
   readonly passed: string[];
+  /** When it has last disconnected all its nodes. */
+  leftNodesMs?: number;
   /** Why the core said that its process has to end. */
   stopped: string | undefined;
   events: CoreEvent[];
@@ -288,6 +290,7 @@ export class CoreCluster {
           );
         if (effect.kind === 'stop-for-safety') member.stopped = effect.reason;
         if (effect.kind === 'disconnect-nodes' && effect.only) member.passed.push(effect.only.node);
+        if (effect.kind === 'disconnect-nodes' && !effect.only) member.leftNodesMs = this.nowMs;
         if (effect.kind === 'event') member.events.push(effect.event);
       },
       fatal: (error) => {

@@ -206,6 +206,7 @@ export function createComponents(
     policy,
     ownStore,
     connections,
+    vitals,
     accept,
     ...common,
   });

@@ -286,7 +286,7 @@ export class CosignerCore {
     if (leaderless.observe(log.hasLeader, now)) {
       this.#deps.emit({
         kind: 'disconnect-nodes',
-        reason: 'no leader for a second: nodes go to cosigners that may have one',
+        reason: 'no leader: nodes go to cosigners that may have one',
       });
     }
     coordinator.sessions.tick((task) => this.#hasWaiters(task), lateMs);

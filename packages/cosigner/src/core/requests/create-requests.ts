@@ -2,6 +2,7 @@
 
 import type { ClusterView } from '../cluster/cluster-view.js';
 import type { LeaderPolicy } from '../cluster/leader-policy.js';
+import type { Vitals } from '../cluster/vitals.js';
 import type { Coordinator } from '../coordinator/coordinator.js';
 import type { OwnStore } from '../fence/own-store.js';
 import type { OwnLives } from '../lives/own-lives.js';
@@ -32,6 +33,7 @@ interface CreateRequestsDeps {
   readonly ownStore: Pick<OwnStore, 'releases'>;
   readonly lives: OwnLives;
   readonly view: ClusterView;
+  readonly vitals: Pick<Vitals, 'of'>;
   readonly policy: LeaderPolicy;
   readonly outbox: Outbox;
   readonly connections: ReadonlyMap<string, Connection>;
@@ -54,7 +56,11 @@ export interface RequestComponents {
 export function createRequests(given: CreateRequestsDeps): RequestComponents {
   const { options, deps, coordinator, heights, state, log, outbox, connections, chain, isConnection } = given;
   const isLeader = () => log.isLeader;
-  const leaderless = new Leaderless(deps.monotonicMs(), () => connections.size === options.members.length - 1);
+  const leaderless = new Leaderless(deps.monotonicMs(), {
+    peers: options.members.length - 1,
+    connectedPeers: () => connections.size,
+    cpuMs: () => given.vitals.of(options.name)?.cpuMs ?? 0,
+  });
   const toleratesLiars = safetyMargin(options.threshold, options.members.length) > 0;
   const signs = new HeightSigns(heights, toleratesLiars, given.permission.sight.witnesses);
   const requests: Requests = new Requests({

@@ -8,6 +8,9 @@
  *
  * A cosigner that reaches all members keeps its nodes. They would find no leader elsewhere either,
  * and on a machine that is too busy to elect one, their handshakes would be yet more work.
+ *
+ * One that lacks CPU time and has lost all peers does not wait that second. Its handshakes take several,
+ * and without the pulses of peers it gets no verdict of sickness that would pass its nodes on.
  */
 
 export const LEADERLESS_MS = 1000;
@@ -15,17 +18,26 @@ const AGAIN_MS = 5000;
 const WITHOUT_SIGNATURE_MAX = 2;
 /** A request that arrives without a leader waits this long. Then its node is disconnected. */
 export const LEADERLESS_REQUEST_MS = 300;
+/** A handshake has several round trips. With such a wait for the CPU in each, it takes over a second. */
+const STARVED_MS = 300;
+
+interface LeaderlessDeps {
+  readonly peers: number;
+  connectedPeers(): number;
+  /** How long this process keeps waiting for the CPU. */
+  cpuMs(): number;
+}
 
 export class Leaderless {
-  readonly #reachesAll: () => boolean;
+  readonly #deps: LeaderlessDeps;
   #sinceMs: number | undefined;
   #gaveUpThisLoss = false;
   #wasAskedThisLoss = false;
   #lastGiveUpMs = Number.NEGATIVE_INFINITY;
   #giveUpsWithoutSignature = 0;
 
-  constructor(nowMs: number, reachesAll: () => boolean) {
-    this.#reachesAll = reachesAll;
+  constructor(nowMs: number, deps: LeaderlessDeps) {
+    this.#deps = deps;
     this.#sinceMs = nowMs;
   }
 
@@ -46,9 +58,11 @@ export class Leaderless {
     return true;
   }
 
-  /** Leaderless for a second or more. */
+  /** Leaderless for a second or more, or bound to be. */
   isLong(nowMs: number): boolean {
-    return this.#sinceMs !== undefined && nowMs - this.#sinceMs >= LEADERLESS_MS;
+    if (this.#sinceMs === undefined) return false;
+    const { connectedPeers, cpuMs } = this.#deps;
+    return nowMs - this.#sinceMs >= LEADERLESS_MS || (connectedPeers() === 0 && cpuMs() >= STARVED_MS);
   }
 
   /** Whether a request that waited since `arrivedMs` is given up before its deadline. */
@@ -65,7 +79,7 @@ export class Leaderless {
   }
 
   #mayGiveUp(nowMs: number): boolean {
-    if (this.#reachesAll()) return false;
+    if (this.#deps.connectedPeers() === this.#deps.peers) return false;
     return this.#giveUpsWithoutSignature < WITHOUT_SIGNATURE_MAX && nowMs - this.#lastGiveUpMs >= AGAIN_MS;
   }
 
