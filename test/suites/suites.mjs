@@ -171,7 +171,11 @@ export const SUITES = [
   },
   { name: 'vectors', shows: 'our test vectors come out the same', long: [1800, 'npm run vectors -- --check'] },
   { name: 'moves', shows: 'validators move from a key file, tmkms and Horcrux', long: [3600, 'npm run test:moves'] },
-  { name: 'bench', shows: 'the benchmark runs', long: [600, 'npm run bench -- --quick'] },
+  {
+    name: 'bench',
+    shows: 'the benchmark runs under the Node that a release ships',
+    long: [600, 'node test/suites/with-node.mjs pinned npm run bench -- --quick'],
+  },
   {
     name: 'soak',
     shows: 'memory stays bounded for half an hour, under the Node that a release ships',
