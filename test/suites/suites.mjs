@@ -189,7 +189,8 @@ export const SUITES = [
   {
     name: 'soak-fleet',
     shows: '200 chains with conflicting nodes, a kill and a refresh',
-    long: [2400, 'npm run test:soak-fleet -- --minutes 30 --chains 200'],
+    // About half of what two cores carry. With blocks of a second, most votes are never even asked for.
+    long: [2400, 'npm run test:soak-fleet -- --minutes 30 --chains 200 --block-ms 6000'],
   },
   { name: 'bench-rpc', shows: 'what watching a chain costs', long: [600, 'npm run bench:rpc -- --quick'] },
   {
