@@ -22,7 +22,7 @@ import { step } from './step.js';
 import { SendTracer } from './trace.js';
 import type { HardState, ProposeResult, RaftStatus, Ready, RestoredState } from './types.js';
 import { isUint63 } from './uint63.js';
-import { forgetLeader } from './voting.js';
+import { answerDeferred, forgetLeader } from './voting.js';
 
 /**
  * Creates a member in the state that it had on disk. It starts as a follower and waits a whole
@@ -55,7 +55,9 @@ class RaftMember implements Raft {
     state.electionElapsed += 1;
     const elapsed = state.electionElapsed - (state.leader === undefined ? 0 : graceTicks);
     if (state.leading === undefined) {
-      if (campaigns && elapsed >= state.electionTimeout && mayCampaign(state)) startCampaign(state);
+      if (!campaigns) return;
+      if (elapsed >= state.electionTimeout && mayCampaign(state)) startCampaign(state);
+      else answerDeferred(state);
       return;
     }
     if (elapsed >= state.options.electionTicks) {

@@ -87,10 +87,11 @@ export function retrySoon(state: RaftState): void {
 }
 
 /** Ticks until one does more than count; see {@link Raft.quietTicks}. */
-export function quietTicks({ options, leading, electionElapsed, electionTimeout }: RaftState): number {
+export function quietTicks({ options, leading, deferred, electionElapsed, electionTimeout }: RaftState): number {
+  const due = deferred.size === 0 ? electionTimeout : Math.min(electionTimeout, options.electionTicks);
   const left =
     leading === undefined
-      ? electionTimeout - electionElapsed
+      ? due - electionElapsed
       : Math.min(options.heartbeatTicks - leading.heartbeatElapsed, options.electionTicks - electionElapsed);
   return Math.max(1, left);
 }

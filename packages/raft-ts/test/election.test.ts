@@ -180,3 +180,41 @@ describe('quietTicks', () => {
     expect(of(solo.settle(), 'heartbeat')).toHaveLength(2);
   });
 });
+
+describe('a pre-vote that comes just before the leader has been silent for an election timeout', () => {
+  function asked() {
+    const solo = new Solo({ options: { random: (bound) => bound - 1 } });
+    solo.receive('heartbeat', 'b', 1n);
+    solo.tick(ELECTION_TICKS - 2);
+    solo.receive('pre-vote', 'c', 2n);
+    solo.tick();
+    expect(of(solo.settle(), 'pre-vote-reply')).toEqual([]);
+    return solo;
+  }
+
+  it.each([0, 50])('is granted then, as one that comes just after, with a grace of %i ticks', (grace) => {
+    const solo = asked();
+    solo.raft.tick(true, grace);
+    expect(solo.settle()).toMatchObject([{ type: 'pre-vote-reply', to: 'c', term: 2n, granted: true }]);
+  });
+
+  it('wakes a caller that sleeps, once', () => {
+    const solo = asked();
+    expect(solo.raft.quietTicks).toBe(1);
+    solo.tick();
+    expect(solo.raft.quietTicks).toBe(ELECTION_TICKS - 1);
+  });
+
+  it('waits on if the leader is heard', () => {
+    const solo = asked();
+    solo.receive('heartbeat', 'b', 1n);
+    solo.tick(ELECTION_TICKS - 1);
+    expect(of(solo.settle(), 'pre-vote-reply')).toEqual([]);
+  });
+
+  it('waits on while the member must only follow', () => {
+    const solo = asked();
+    solo.raft.tick(false);
+    expect(solo.settle()).toEqual([]);
+  });
+});

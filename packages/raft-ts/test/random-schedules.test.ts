@@ -50,7 +50,7 @@ describe('a cluster whose members change meanwhile', () => {
     });
   }
 
-  it.each([11, 77, 138, 578])(
+  it.each([11, 77, 138, 578, 650])(
     'seed %i: a voter that is left alone learns of the change from members that were removed',
     (seed) => {
       expect(runSeed(seed, true).calmRounds).toBeLessThan(60);

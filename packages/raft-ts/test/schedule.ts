@@ -11,7 +11,6 @@ import { SafetyChecker, Violation } from './checker.js';
 import { emptyDisk, Member } from './member.js';
 import { Prng } from './prng.js';
 
-const STEPS = 10_000;
 /** Members that are in no configuration at first. */
 const JOINERS = ['x', 'y'];
 const CALM_ROUNDS_MAX = 120;
@@ -80,7 +79,9 @@ export class Schedule {
   }
 
   run(): Outcome {
-    for (let step = 0; step < STEPS; step += 1) {
+    // Schedules with fixed members must also cut a log during a write, which is rare.
+    const steps = this.#mayChange ? 10_000 : 12_000;
+    for (let step = 0; step < steps; step += 1) {
       this.#faultyStep();
       for (const member of this.#members) this.#checker.observe(member);
     }
