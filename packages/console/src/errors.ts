@@ -35,7 +35,7 @@ function describe(detail: ConsoleErrorDetail): string {
     case 'ADMIN_UNREACHABLE':
       return `cannot reach a running cosigner at ${detail.socketPath}: ${detail.reason}; ${unreachableRemedy(detail.reason)}`;
     case 'ADMIN_SILENT':
-      return `the cosigner at ${detail.socketPath} does not answer: ${detail.reason}; look at its log`;
+      return `the cosigner at ${detail.socketPath} does not answer: ${detail.reason}; look at its log, and restart it if it hangs`;
     case 'ADMIN_ANSWER':
       return `this command cannot read the answer at ${detail.socketPath} (${detail.reason}); use the same version for command and cosigner`;
   }

@@ -30,7 +30,7 @@ export class MachineError extends Error {
   static of(machine: string, { code, text, refusal }: Reply): MachineError {
     // Half an answer in JSON says nothing to a reader, and may have settings with a password.
     return new MachineError(machine, {
-      code,
+      code: refusal?.code === 'ADMIN_SILENT' ? NO_ANSWER : code,
       stdout: text.startsWith('{') ? '' : text,
       stderr: refusal?.message ?? '',
     });

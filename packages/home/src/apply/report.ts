@@ -22,12 +22,18 @@ import { readTokenDigests } from './tokens.js';
 
 /** A change of epoch may remove the files that a reading has just listed. */
 const READINGS_MAX = 3;
+/** A hung cosigner is asked only once. Otherwise the caller would give up before it hears the cause. */
+const AGAIN_MS_MAX = 45_000;
 
 /** @throws HomeError, KeystoreError, StoreError, ConsoleError if the home cannot be used */
 export async function reportHome(home: string, now: Date): Promise<HomeReport> {
+  const startMs = performance.now();
   for (let reading = 1; reading < READINGS_MAX; reading++) {
-    const report = await readOnce(home, now).catch(() => undefined);
-    if (report !== undefined) return report;
+    try {
+      return await readOnce(home, now);
+    } catch (error) {
+      if (performance.now() - startMs > AGAIN_MS_MAX) throw error;
+    }
   }
   return await readOnce(home, now);
 }
