@@ -43,6 +43,12 @@ it.each(['release 0.3.0', 'holds input back'])('resumes with a warning where it 
   expect(lab.told).toMatch(new RegExp(`Ctrl-C will NOT stop .*${why}`));
 });
 
+it('a resume without rpc names only what can help', async () => {
+  const [{ refusal }] = await lab.forward('resume', 'main-1');
+  expect(refusal.message).toMatch(/has no rpc.*--floor HEIGHT/);
+  expect(refusal.message).not.toContain('run this again');
+});
+
 /** A key file that no chain of the file names. */
 function spareKey(): ReturnType<Lab['addChain']> {
   const made = lab.addChain('unused');

@@ -39,6 +39,8 @@ describe('recover --file', () => {
     lab.file.cosigners = cosigners.map((entry) => ({ ...entry, home: lab.cluster.home(entry.name) }));
     const [{ text }] = await day.recover('--rehearse').finally(() => Object.assign(lab.file, { cosigners }));
     expect(text).toContain('The backup of gamma opens. On the day, you restore it by hand');
+    expect(text).toContain('make a new store');
+    expect(text).not.toContain('install the release');
   });
 
   it('a rehearsal sends only reads, and fails on a stale backup', async () => {

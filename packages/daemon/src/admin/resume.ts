@@ -177,7 +177,8 @@ async function fromChain(
   ]).finally(() => cancel());
   if (isResumed()) return undefined;
   if (typeof found === 'bigint') return { floor: floorMark(found, chainId, deps.now().getTime()) };
+  const retry = deps.watch.view(chainId) ? 'run this again. If the chain has halted, or no endpoint works, ' : '';
   throw new Error(
-    `${found.problem}. Nothing was changed. Make sure that the other signer is stopped, and run this again. If the chain has halted, or no endpoint works, give its --state FILE, or --floor HEIGHT. If no other signer has run, that is the height that pause has printed`,
+    `${found.problem}. Nothing was changed. Make sure that the other signer is stopped, and ${retry}give its --state FILE, or --floor HEIGHT. If no other signer has run, that is the height that pause has printed`,
   );
 }

@@ -49,9 +49,9 @@ export function partiesText(parties: readonly PartyJson[]): string {
     ...parties.map(({ name, role, isNeeded, isHeard, takesPart, holds, hasClosed, hasBegun }) => [
       name,
       takesPart ? 'yes' : !isNeeded ? 'not needed' : isHeard ? 'no: members apply there' : 'no approval heard',
-      role === 'leaves' ? '-' : holds || hasBegun ? 'on disk' : 'not yet',
+      role === 'leaves' ? '-' : holds || hasBegun ? 'on disk' : isHeard ? 'not yet' : 'unknown',
       role === 'new' ? '-' : hasClosed ? 'closed' : isHeard ? 'signs' : 'not heard',
-      role === 'leaves' ? '-' : hasBegun ? 'signs' : 'not yet',
+      role === 'leaves' ? '-' : hasBegun ? 'signs' : isHeard ? 'not yet' : 'unknown',
     ]),
   ];
   const widths = (rows[0] ?? []).map((_, at) => Math.max(...rows.map((row) => row[at]?.length ?? 0)));

@@ -118,7 +118,8 @@ function stepsOf(survey: Survey, plan: Omit<RecoverPlan, 'steps'>): RecoverPlan[
     names.length === 0 ? [] : [{ name: names.join(', '), text }];
   const where = (test: (machine: Seen) => unknown): string[] => observed.seen.filter(test).map(({ name }) => name);
   const isNew = (machine: Seen): boolean =>
-    needsInstall(wanted, machine) || (isPretended(survey) && empty.includes(machine));
+    needsInstall(wanted, machine) ||
+    (isPretended(survey) && empty.includes(machine) && serviceOf(machine.entry) === 'systemd');
   const names = wanted.cosigners.map(({ name }) => name);
   return [
     ...each(
