@@ -71,7 +71,7 @@ const CLUSTER_FILE = [
   [
     'cluster-file/src/plan/quorum',
     'plan-members',
-    ['no stop in a change of epoch', '({ underWay }) => underWay', '() => false'],
+    ['no stop in a change of epoch', 'underWay || changes?.isEnding', 'false'],
   ],
   [
     'cluster-file/src/plan/upkeep',

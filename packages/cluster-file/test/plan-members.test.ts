@@ -107,3 +107,10 @@ it('a cluster begins again only if it has never met, and every key is in its fil
   ];
   for (const text of others) expect(text).toContain('keep every home');
 });
+
+it('a stopped home of an older epoch is named as such', () => {
+  const stopped = { ...STOPPED, entry: { ...entryOf('alpha'), home: '/home/alpha' } };
+  const newer = { epoch: { ...EPOCH, number: 6 } };
+  expect(planned({ alpha: stopped, beta: newer, gamma: newer }).later.join()).toContain('epoch 1, and not 6');
+  expect(planned({ alpha: stopped }).later).toContain('alpha does not run. Start it yourself');
+});

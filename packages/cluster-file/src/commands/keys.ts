@@ -11,7 +11,9 @@ import { ignoreSecrets } from '../file/git-ignore.js';
 import { serviceOf } from '../file/schema.js';
 import { NO_ANSWER } from '../machines/machine.js';
 import { isWantedChange } from '../plan/members.js';
+import { awaitedEpoch } from '../plan/quorum.js';
 import type { Seen } from '../plan/types.js';
+import { notDestroyedText } from '../plan/upkeep.js';
 import { giveNextKey } from './next-key.js';
 import { type Answer, best, type ForwardRequest, runOn } from './request.js';
 
@@ -91,7 +93,7 @@ export async function removeKey(
   return [...answers, ...[...away, ...unreadable].map(({ name }) => ({ name, code: NO_ANSWER, text: '', refusal }))];
 }
 
-export async function refresh(session: Session): Promise<Answer> {
+export async function refresh(session: Session): Promise<Answer | Answer[]> {
   const { context, wanted } = session;
   if (await session.lock()) await session.look();
   const { seen } = session.observed;
@@ -119,10 +121,19 @@ export async function refresh(session: Session): Promise<Answer> {
       throw refused(
         `${gone.name} is away: ${gone.reason}\nThe refresh is not cancelled. Run quorumsign cluster apply when ${gone.name} is back, which also fetches the backups`,
       );
-    if (seen.map((each) => session.seen(each.name)).some((now) => now?.epoch?.number !== epoch || now.underWay))
-      continue;
+    const isThere = seen.every((each) => session.seen(each.name)?.epoch?.number === epoch);
+    if (!isThere || awaitedEpoch(session.observed) !== undefined) continue;
     const text = `Every cosigner has new key shares, of epoch ${epoch}`;
-    return { name, code: 0, result: { id: change.id, epoch }, text };
+    const answer = { name, code: 0, result: { id: change.id, epoch }, text };
+    const left = session.observed.seen.flatMap(unconfirmedDestruction);
+    return left.length === 0 ? answer : [answer, ...left];
   }
   throw refused('The refresh has not ended yet. See quorumsign members show on a cosigner');
+}
+
+function unconfirmedDestruction(machine: Seen): Answer[] {
+  const message = machine.status
+    ? notDestroyedText(machine)
+    : 'It has stopped, and may still have its old key shares. Start it, and run quorumsign cluster apply';
+  return message ? [{ name: machine.name, code: 1, text: '', refusal: { code: 'UNCONFIRMED', message } }] : [];
 }

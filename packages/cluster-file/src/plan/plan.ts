@@ -18,6 +18,7 @@ import { awaitedOfAll, statusesOf, wouldResume } from './quorum.js';
 import { homeProblems, identityProblems, settingsProblems, standbyProblems } from './refusals.js';
 import type { Draft, Epoch, Observed, Plan, PlanOptions, Seen } from './types.js';
 import {
+  notDestroyedText,
   planBackup,
   planCertificate,
   planInstall,
@@ -82,6 +83,7 @@ function planSteps(draft: Draft): void {
   planOtherKeys(draft);
   for (const machine of seen) planStillSigned(draft, machine);
   for (const machine of seen) planBackup(draft, machine);
+  draft.later.push(...seen.flatMap((machine) => notDestroyedText(machine) ?? []));
   for (const { name, status } of seen)
     for (const { chainId } of status?.badChains ?? [])
       draft.later.push(`${name} cannot use its entry of ${JSON.stringify(chainId)}. quorumsign doctor says why`);
@@ -130,7 +132,11 @@ function planStart(draft: Draft, machine: Seen, epoch: Epoch): void {
   );
   planCertificate(draft, machine);
   if (isLost(machine)) return;
-  if (serviceOf(entry) !== 'systemd') draft.later.push(`${name} does not run. Start it yourself`);
+  const behind =
+    machine.epoch?.number === epoch.number
+      ? ''
+      : `. Its home is of epoch ${machine.epoch?.number}, and not ${epoch.number}. If it exits again, do what its log says`;
+  if (serviceOf(entry) !== 'systemd') draft.later.push(`${name} does not run. Start it yourself${behind}`);
   else if (!wouldResume(draft, machine, epoch)) draft.steps.push(startStep(name));
   else
     draft.later.push(

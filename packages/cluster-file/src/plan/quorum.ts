@@ -37,8 +37,8 @@ export function awaitedLinks(draft: Draft, names: readonly string[]): string | u
   return undefined;
 }
 
-export function awaitedEpoch({ seen }: Draft): string | undefined {
-  return seen.some(({ underWay }) => underWay) ? 'the change of epoch to end' : undefined;
+export function awaitedEpoch({ seen }: Pick<Draft, 'seen'>): string | undefined {
+  return seen.some(({ underWay, changes }) => underWay || changes?.isEnding) ? 'the change of epoch to end' : undefined;
 }
 
 /**

@@ -165,3 +165,8 @@ export function planBackup(draft: Draft, machine: Seen): void {
     steps.push({ kind: 'backup', name, text: 'fetch and check a backup' });
   else draft.later.push(`No backup of ${name} is fetched until it has a key in keys.backup`);
 }
+
+export function notDestroyedText({ name, changes }: Seen): string | undefined {
+  if (changes?.notDestroyed === undefined) return undefined;
+  return `${name} could not destroy its old key shares: ${JSON.stringify(changes.notDestroyed)}. Its backups have them too. Fix the cause, restart it, and run quorumsign cluster apply`;
+}

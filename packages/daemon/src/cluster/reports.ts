@@ -66,6 +66,7 @@ export function createReports(
       notifyProblems: parts.notify.problems(),
       backupProblems: backups.warnings(own),
       keyProblems: rotation.heights.warnings,
+      oldSharesProblem: cosigner.oldShares?.().problem,
     });
     warnings = judged.warnings;
     return judged;

@@ -158,6 +158,9 @@ export const reportSchema = z.object({
     .object({
       change: z.object({ id: word, change: changeText, isWithdrawn: z.boolean() }).nullable(),
       proposals: fewOf(z.object({ id: word, change: changeText })),
+      /** The old key shares are being destroyed. Release 0.3.0 tells neither this nor why they stay. */
+      isEnding: z.boolean().optional(),
+      notDestroyed: z.string().optional(),
     })
     .optional(),
 });

@@ -18,6 +18,7 @@ export interface Inside {
   readonly notifyProblems?: readonly Readonly<Record<'cosigner' | 'service' | 'problem', string>>[] | undefined;
   readonly backupProblems?: readonly ConsoleWarning[];
   readonly keyProblems?: readonly ConsoleWarning[];
+  readonly oldSharesProblem?: string | undefined;
 }
 
 /** This cosigner's chain, with `onChain` and `validator` of the cosigner that sees best. */

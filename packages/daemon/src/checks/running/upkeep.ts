@@ -31,6 +31,18 @@ export const UPKEEP_CHECKS: readonly RunningCheck[] = [
     run: ({ inside }) => (inside.keyProblems ?? []).map(({ text, chainId }) => ({ chainId, cause: text })),
   },
   {
+    code: 'old-shares',
+    severity: 'warning',
+    needs: 'running',
+    kind: 'key',
+    what: 'keys',
+    next: 'Fix the cause, and restart it. Then replace its backups, which have them too',
+    run: ({ own, inside: { oldSharesProblem } }) =>
+      oldSharesProblem === undefined
+        ? []
+        : [{ cause: `${own.cosigner} could not destroy its old key shares: ${oldSharesProblem}` }],
+  },
+  {
     code: 'clock',
     severity: 'warning',
     needs: 'running',
