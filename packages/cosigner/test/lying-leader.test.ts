@@ -123,15 +123,19 @@ describe('a lying leader', () => {
   it('that handles no request, but refuses each without a proof, is replaced during the first one', async () => {
     const cluster = await running(7);
     const refused: bigint[] = [];
+    let refusals = 0;
     const empty = { signature: new Uint8Array(64), seconds: 0n, nanos: 0, extensionSignature: new Uint8Array() };
     cluster.tamper = (from, to, frame) => {
       if (to === LIAR) refused.push(...frame.forwardRequests.splice(0).map(({ id }) => id));
       if (from !== LIAR || to !== 'c1') return;
+      refusals += refused.length;
       for (const id of refused.splice(0))
         frame.forwardReplies.push({ id, ...empty, denied: 'no', notLeader: false, proof: undefined });
     };
     expect(cluster.ask('c1', cluster.vote({ height: 10n })).kind).toBe('signed');
     expect(cluster.leader()).toBe('c1');
+    // Later, the rule for a silent leader would replace it too.
+    expect(refusals).toBe(3);
   });
 
   it('is believed at once if its refusal comes with the signature that rules the vote out', async () => {
