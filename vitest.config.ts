@@ -1,5 +1,6 @@
 import { defineConfig } from 'vitest/config';
 import { smallSegments } from './test/support/small-segments.js';
+import { filesOf } from './test/support/test-groups.js';
 
 // Workspace packages are resolved to their sources, so that tests never run against a stale build.
 const conditions = ['quorumsign-source', 'node', 'import', 'module', 'default'];
@@ -9,7 +10,8 @@ export default defineConfig({
   resolve: { conditions },
   ssr: { resolve: { conditions } },
   test: {
-    include: ['packages/*/test/**/*.test.ts', 'test/unit/**/*.test.ts'],
+    // biome-ignore lint/suspicious/noUndeclaredEnvVars: turbo does not run the tests.
+    ...filesOf(process.env.TEST_GROUP),
     setupFiles: ['test/support/match-patterns.ts', 'test/support/open-files.ts'],
     // Much longer than any test takes alone, because the machine may be busy.
     testTimeout: 120_000,

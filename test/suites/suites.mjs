@@ -10,7 +10,7 @@ function underNode(which, called) {
     name: `node-${which}`,
     shows: `tests and real cosigners under ${called}`,
     short: [600, `${under} npm run test:node`],
-    long: [2400, `${under} .ci/run --only test --only clusters --only processes`],
+    long: [2400, `${under} .ci/run --only test --only scenarios --only clusters --only processes`],
   };
 }
 
@@ -39,6 +39,11 @@ export const SUITES = [
     both: [300, 'npm run check:generated'],
   },
   { name: 'demo', shows: 'the demo of the README', both: [300, 'npm run demo -- --plain'] },
+  {
+    name: 'scenarios',
+    shows: "an operator's procedures on running clusters, many seeds, and hours of simulated time",
+    both: [600, 'npm run test:scenarios'],
+  },
   {
     name: 'clusters',
     shows: 'whole clusters, also on the homes of each release',
