@@ -4,7 +4,7 @@
 
 import { sleep } from '../support/cluster.mjs';
 import { Load } from '../support/load.mjs';
-import { refreshShares } from '../support/members.mjs';
+import { prepareRefresh } from '../support/members.mjs';
 import { onTwoChains } from './two-chains.mjs';
 
 const EVERY_MS = 20_000;
@@ -17,7 +17,8 @@ export async function refreshed({ program, keep, refreshes }) {
       const startMs = performance.now();
       for (let done = 1; done <= refreshes; done++) {
         await periods.begin(`refresh ${done}`);
-        await load.measure(cluster, () => refreshShares(cluster));
+        // The test chain's fast pace fills the CPUs beside the commands, so it begins with the last of them.
+        await load.measure(cluster, await prepareRefresh(cluster));
         await sleep(Math.max(0, startMs + done * EVERY_MS - performance.now()));
       }
       await load.stop();

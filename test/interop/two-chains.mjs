@@ -16,6 +16,8 @@ const FAST = { commit: '200ms', missedMax: 2 };
 export function onTwoChains({ program, keep, prepare = (_cluster) => {}, further = [] }, use) {
   return onNet({ program, keep, commit: SLOW.commit }, (slow, adopt) =>
     onNet({ program, keep, commit: FAST.commit }, async (fast) => {
+      // The node's default. To look for news every 10 ms costs CPU, and only short blocks need it.
+      for (const at of slow.nodes) slow.configure(at, { 'consensus.peer_gossip_sleep_duration': '100ms' });
       const cluster = adopt(await dialled('tcp')(slow));
       prepare(cluster);
       await cluster.startAll();
@@ -23,7 +25,7 @@ export function onTwoChains({ program, keep, prepare = (_cluster) => {}, further
       for (const [chainId, addresses] of further) await cluster.addChain(chainId, addresses);
       for (const name of cluster.names) await cluster.must(name, 'config', 'reload');
       for (const net of [slow, fast]) {
-        await net.start();
+        net.startWithOneThread();
         await net.untilHeight(FIRST, WARM_UP_MS_MAX);
       }
       const periods = new Periods([

@@ -58,8 +58,16 @@ export async function proposeChange(cluster, { flags = [], added = [], renewed =
  * @returns {Promise<number>} the number of the epoch
  */
 export async function refreshShares(cluster, applied = async () => {}) {
+  const finish = await prepareRefresh(cluster);
+  return finish(applied);
+}
+
+/** Types all of a refresh but the last approval, without which no epoch ends. Returns the rest of `refreshShares`. */
+export async function prepareRefresh(cluster) {
   const [proposer] = cluster.names;
-  return apply(cluster, JSON.parse(await cluster.must(proposer, 'keys', 'refresh', '-o', 'json')), applied);
+  const proposed = JSON.parse(await cluster.must(proposer, 'keys', 'refresh', '-o', 'json'));
+  await approve(cluster, proposed.id, proposed.apply.slice(0, -1));
+  return (applied) => apply(cluster, { ...proposed, apply: proposed.apply.slice(-1) }, applied);
 }
 
 /**
@@ -84,9 +92,13 @@ export function sharesOf(cluster, name) {
   return readdirSync(join(cluster.home(name), 'shares')).filter((each) => each !== 'home.key');
 }
 
+async function approve(cluster, id, members) {
+  for (const name of members) await cluster.must(name, 'members', 'apply', id.slice(0, 8), '--detach', '--yes');
+}
+
 async function apply(cluster, { id, epoch, apply: members }, applied = async () => {}) {
   const children = new Map(cluster.names.map((name) => [name, cluster.processes.get(name)]));
-  for (const name of members) await cluster.must(name, 'members', 'apply', id.slice(0, 8), '--detach', '--yes');
+  await approve(cluster, id, members);
   await applied();
   const isDone = async (name) => {
     if (children.get(name)?.ended === REMOVED) return true;

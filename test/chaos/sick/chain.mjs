@@ -47,9 +47,6 @@ export async function createChain(program, signerAddresses, disk, blockMs) {
   return {
     net,
     chain: new Chain(net.rpcUrl(LARGE[0]), net.address, control.address),
-    // With one thread, Go spends less time on looking for work.
-    start: () => {
-      for (const at of all) net.launch(`node${at}`, 'env', 'GOMAXPROCS=1', program, 'start', '--home', net.home(at));
-    },
+    start: () => net.startWithOneThread(all),
   };
 }

@@ -142,6 +142,12 @@ export class Net {
     for (const at of nodes) this.launch(`node${at}`, this.program, 'start', '--home', this.home(at));
   }
 
+  /** For a full machine: with one thread, Go spends less time on looking for work. */
+  startWithOneThread(nodes = this.nodes) {
+    for (const at of nodes)
+      this.launch(`node${at}`, 'env', 'GOMAXPROCS=1', this.program, 'start', '--home', this.home(at));
+  }
+
   /** Starts a process that belongs to this chain: a node, or a signer of another maker. */
   launch(name, program, ...args) {
     const log = openSync(join(this.directory, `${name}.log`), 'a');

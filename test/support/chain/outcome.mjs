@@ -12,12 +12,13 @@ const FOR_THE_BLOCK = 2;
 const VALIDATORS = 4;
 
 /**
- * @returns over a range of heights: those that were missed, evidence, log lines about conflicting
- *   votes, rounds that failed, and the longest time between two precommits of our validator that
- *   are in blocks
+ * @returns over a range of heights: those that we missed, those that another validator missed, evidence, log lines
+ *   about conflicting votes, rounds that failed, and the longest time between two precommits of our validator
+ *   that are in blocks
  */
 export async function judge(net, from, to, address = net.address) {
   const missed = [];
+  const missedByOthers = [];
   const signedMs = [];
   const evidence = [];
   const rounds = new Map();
@@ -29,13 +30,22 @@ export async function judge(net, from, to, address = net.address) {
     const precommit = header.commit.signatures[index];
     if (precommit?.block_id_flag === FOR_THE_BLOCK) signedMs.push(Date.parse(precommit.timestamp));
     else missed.push(height);
+    if (header.commit.signatures.some((each) => each !== precommit && each.block_id_flag !== FOR_THE_BLOCK))
+      missedByOthers.push(height);
     rounds.set(height, header.commit.round);
     if (header.commit.round === 0) proposers.set(height % VALIDATORS, header.header.proposer_address);
     const { block } = await net.rpc(`block?height=${height}`);
     evidence.push(...block.evidence.evidence.map((each) => `${each.type} in block ${height}`));
   }
   const longestGapMs = Math.max(...signedMs.slice(1).map((ms, at) => ms - signedMs[at]));
-  return { missed, evidence, longestGapMs, conflicts: conflicts(net), ...failedRounds(rounds, proposers, address) };
+  return {
+    missed,
+    missedByOthers,
+    evidence,
+    longestGapMs,
+    conflicts: conflicts(net),
+    ...failedRounds(rounds, proposers, address),
+  };
 }
 
 /** Whether both sentries have caught up, and the last three blocks have our votes. */

@@ -74,6 +74,7 @@ export class Periods {
     console.log(
       `   timeout_commit ${commit}: ${this.#periods.length - 1} periods, heights ${FIRST} to ${last}, ${found}`,
     );
+    console.log(`   the control, the validators with key files, missed: ${judged.missedByOthers.join(', ') || 'none'}`);
     return { problems, heights: last - FIRST + 1, missed: missed.length, evidence: evidence.length, longestGapMs };
   }
 }
