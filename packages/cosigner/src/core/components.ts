@@ -195,6 +195,7 @@ export function createComponents(
     log,
     nowMs,
     isBusy: () => !requests.requests.isEmpty() || !requests.results.isEmpty,
+    owesShare: (member) => coordinator.sessions.owesShare(member),
     beforeHandOver: hooks.beforeHandOver,
   });
   const requests = createRequests({

@@ -54,6 +54,7 @@ export function oneView(given = {}) {
       takeOver: () => to.push('a'),
     },
     isBusy: () => state.busy,
+    owesShare: () => false,
     beforeHandOver: () => {},
   });
   const serves = (peer: string, chainIds: string) => view.heard(peer, { served: { chainIds: [...chainIds] } });

@@ -46,6 +46,18 @@ it('the others take over from a leader that sends heartbeats and answers nothing
   expect(status(second).sick).toMatchObject([{ name: leader, cause: 'silent' }]);
 });
 
+it('the lead follows the node only to a cosigner that answers', async () => {
+  const { cluster, leader, second, blocks, status } = await voting();
+  const { term } = status(leader);
+  cluster.tamper = (from, _to, frame) =>
+    from === second && Object.assign(frame, { shareRequests: [], shareReplies: [], forwardReplies: [] });
+  expect(blocks(second, 25)).not.toContain('X');
+  expect(status(leader)).toMatchObject({ role: 'leader', term });
+  cluster.tamper = undefined;
+  expect(blocks(second, 20)).toBe('.'.repeat(20));
+  expect(status(second).role).toBe('leader');
+});
+
 it.each([200, 700, 1500])('a cluster whose disks are all slow signs on without elections: %i ms', async (ms) => {
   const { cluster, leader, blocks, status } = await voting();
   const { term } = status(leader);

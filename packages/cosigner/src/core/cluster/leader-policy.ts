@@ -61,6 +61,7 @@ export interface LeaderPolicyDeps {
   nowMs(): number;
   /** Whether a node waits for an answer, or a signature for its entry in the log. */
   isBusy(): boolean;
+  owesShare(member: string): boolean;
   beforeHandOver(): void;
 }
 
@@ -189,15 +190,15 @@ export class LeaderPolicy {
 
   /** A vote needs two hops less if the leader serves its node (ADR 22). That can wait for a quiet moment. */
   #followNodes(): void {
-    const { options, view, log, nowMs, isBusy } = this.#deps;
+    const { options, view, log, nowMs, isBusy, owesShare } = this.#deps;
     const { leadsMsMin = COOLDOWN_MS } = options;
     const forwarded = this.#forwarded;
     if (forwarded.count < FORWARDED_MIN || nowMs() - forwarded.sinceMs < leadsMsMin || isBusy()) return;
     const near = bestOf(rank(view, options.name)).filter(
       ({ name, isNear }) => isNear && name !== options.name && !this.#isCooling(name, COOLDOWN_FACTOR * leadsMsMin),
     );
-    // Every vote waits for the leader's disk and links.
-    const next = near.find(({ isQuick }) => isQuick);
+    // Every vote waits for the leader's disk and links. Pulses show those, but not whether it answers.
+    const next = near.find(({ name, isQuick }) => isQuick && !owesShare(name));
     if (next === undefined) forwarded.count = 0;
     if (next === undefined || !log.hasAll(next.name)) return;
     this.#forwarded = { sinceMs: nowMs(), count: 0 };

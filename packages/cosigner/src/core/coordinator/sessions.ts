@@ -48,6 +48,7 @@ export class Sessions {
   readonly #complete = new Set<SigningTask>();
   /** By member and pool: the first session after its commitments were last dropped. */
   readonly #droppedBefore = new Map<string, bigint>();
+  readonly #owing = new Set<string>();
   #nextSession = 1n;
 
   constructor(deps: SessionsDeps) {
@@ -72,8 +73,14 @@ export class Sessions {
     this.#complete.delete(task);
   }
 
+  /** Whether a member has sent no reply since it was last asked for a share. A late one counts too. */
+  owesShare(member: string): boolean {
+    return this.#owing.has(member);
+  }
+
   /** A share arrived, or its refusal. */
   shareReplied(member: CoreMember, reply: ShareReply): void {
+    this.#owing.delete(member.name);
     const task = this.#taskOfSession.get(reply.session);
     const session = task?.sessions.get(reply.session);
     if (task === undefined || session === undefined || !session.signerSet.includes(member.identifier)) return;
@@ -119,6 +126,7 @@ export class Sessions {
 
   peerLost(member: CoreMember): void {
     this.#deps.pool.drop(member.identifier);
+    this.#owing.delete(member.name);
     this.#ranking.lost(member.name); // The member comes back as a new process, or over another route.
     for (const task of [...this.#tasks.values()]) {
       for (const session of [...task.sessions.values()]) {
@@ -269,7 +277,9 @@ export class Sessions {
     this.#deps.refill(scope, signerSet, false);
     task.rules.opened(session);
     for (const member of options.members) {
-      if (signerSet.includes(member.identifier)) task.rules.request(member, session);
+      if (!signerSet.includes(member.identifier)) continue;
+      this.#owing.add(member.name);
+      task.rules.request(member, session);
     }
   }
 
