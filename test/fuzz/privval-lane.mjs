@@ -21,7 +21,7 @@ const REQUEST_BYTES_MAX = 4 * 1024 * 1024 + 16 * 1024;
 const SILENCE_MS = 15_000 + 3000;
 /**
  * A signer stays away from a node whose last request was for another chain. So this follows each
- * request that may be one.
+ * request that may be one. The next request does not do: a large one may arrive too late.
  */
 const PING = encode([{ field: 7, fields: [] }]);
 
@@ -168,15 +168,15 @@ export class PrivvalLane {
     return false;
   }
 
-  /** Tells the oracle of the whole messages. @returns also the bytes to send, with a ping if one is needed */
+  /** Tells the oracle of the whole messages. @returns also the bytes to send, with the pings that are needed */
   #ask(plain) {
     const { oracle } = this.#target;
     const { messages } = deframe(plain);
-    const asked = messages.map((each) => oracle.ask(each));
-    if (asked.length === 0 || !('why' in asked.at(-1).meaning)) return { asked, sent: plain };
+    const asked = messages
+      .map((each) => oracle.ask(each))
+      .flatMap((each) => ('why' in each.meaning ? [each, oracle.ask(PING)] : each));
     const end = messages.reduce((sum, each) => sum + delimit(each).length, 0);
-    const sent = Buffer.concat([plain.subarray(0, end), delimit(PING), plain.subarray(end)]);
-    return { asked: [...asked, oracle.ask(PING)], sent };
+    return { asked, sent: Buffer.concat([...asked.map(({ request }) => delimit(request)), plain.subarray(end)]) };
   }
 
   #accepted(socket) {
