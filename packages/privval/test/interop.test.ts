@@ -285,6 +285,16 @@ describe('two signers and one node', () => {
     expect(await signed).toMatchObject({ kind: 'signed' });
   });
 
+  it('a node whose request is given up gets an end of stream too', async () => {
+    const { node, first } = await setUp();
+    const reset = vi.spyOn(Socket.prototype, 'resetAndDestroy');
+    cleanups.push(() => reset.mockRestore());
+    const sign = vi.spyOn(first.backend, 'sign').mockResolvedValue({ kind: 'gave-up', reason: 'no leader' });
+    expect(await node.signVote(precommit)).toMatchObject({ kind: 'signed' });
+    expect(sign).toHaveBeenCalledOnce();
+    expect(reset).not.toHaveBeenCalled();
+  });
+
   it('the node uses the second when the first gives up, and the first again when the second gives up', async () => {
     const { node, first, second } = await setUp();
     first.dialer.giveUp('no leader');

@@ -137,9 +137,13 @@ export class NodeDialer {
    * signers come first. Does nothing without a connection.
    */
   giveUp(reason: string, level: 'info' | 'warn' = 'warn'): void {
+    this.#giveUp(reason, { level, nodeWaits: this.pending() > 0 });
+  }
+
+  #giveUp(reason: string, { level, nodeWaits }: { level: 'info' | 'warn'; nodeWaits: boolean }): void {
     if (this.#state !== 'standby' && this.#state !== 'serving') return;
     // A node that waits for an answer sends nothing. If a reset is lost, it waits for 5 s.
-    this.#release(this.pending() > 0 ? 'reliably' : undefined);
+    this.#release(nodeWaits ? 'reliably' : undefined);
     this.#logOnce(level, {
       label: `gave-up:${level}`,
       message: 'disconnected, so that the node uses another signer',
@@ -213,7 +217,7 @@ export class NodeDialer {
         handler: typeof backend === 'function' ? backend : handlerOf({ ...settings, backend }),
         events: {
           onRequest: () => this.#onRequest(),
-          onGaveUp: (reason) => this.giveUp(reason),
+          onGaveUp: (reason) => this.#giveUp(reason, { level: 'warn', nodeWaits: true }),
           onFailed: (error) => this.#lose(error),
         },
       },
