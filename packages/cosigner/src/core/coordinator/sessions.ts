@@ -125,8 +125,8 @@ export class Sessions {
   }
 
   peerLost(member: CoreMember): void {
-    this.#deps.pool.drop(member.identifier);
     this.#owing.delete(member.name);
+    this.#deps.pool.drop(member.identifier);
     this.#ranking.lost(member.name); // The member comes back as a new process, or over another route.
     for (const task of [...this.#tasks.values()]) {
       for (const session of [...task.sessions.values()]) {
