@@ -3,6 +3,7 @@
  * reports, and uses what it has kept from before.
  */
 
+import { parseSignBytes } from '@quorumsign/sign-state';
 import { expect, it } from 'vitest';
 import { encodeResult } from '../src/core/replication/entry-data.js';
 import { foldRecords } from '../src/core/storage/replay.js';
@@ -39,7 +40,8 @@ it('the stores can still be read after a liar reports a height that no chain can
   for (const name of ['c1', 'c2', 'c3']) expect(() => foldRecords(cluster.member(name).disk)).not.toThrow();
 });
 
-it('after a chain has begun again, an old signature that a liar shows stops no vote', async () => {
+/** The chain has begun again. The liar leads, and has a signature from before. */
+async function begunAgain() {
   const cluster = await CoreCluster.create({ seed: 1, members: 4, threshold: 3 });
   expect(cluster.run(3000, () => cluster.leader() !== undefined)).toBe(true);
   const signBytes = cluster.vote({ height: 1_000_000n });
@@ -55,6 +57,18 @@ it('after a chain has begun again, an old signature that a liar shows stops no v
     expect(cluster.ask('c1', cluster.vote({ height }), undefined, 4000).kind).toBe('signed');
   if (cluster.leader() !== LIAR) cluster.input(cluster.leader() as string, (core) => core.transferLeadership(LIAR));
   expect(cluster.run(2000, () => cluster.leader() === LIAR)).toBe(true);
+  return { cluster, old };
+}
+
+function expectVotesWithoutLiar(cluster: CoreCluster) {
+  cluster.kill(LIAR);
+  expect(cluster.run(3000, () => cluster.leader() !== undefined)).toBe(true);
+  const kinds = [5n, 6n].map((height) => cluster.ask('c1', cluster.vote({ height }), undefined, 4000).kind);
+  expect(kinds).toEqual(['signed', 'signed']);
+}
+
+it('after a chain has begun again, an old signature that a liar shows stops no vote', async () => {
+  const { cluster, old } = await begunAgain();
   let lies = 0;
   cluster.tamper = (from, _to, frame) => {
     if (from !== LIAR) return;
@@ -67,8 +81,16 @@ it('after a chain has begun again, an old signature that a liar shows stops no v
   cluster.ask('c1', cluster.vote({ height: 4n }), undefined, 4000);
   cluster.run(500);
   expect(lies).toBeGreaterThan(0);
-  cluster.kill(LIAR);
-  expect(cluster.run(3000, () => cluster.leader() !== undefined)).toBe(true);
-  const kinds = [5n, 6n].map((height) => cluster.ask('c1', cluster.vote({ height }), undefined, 4000).kind);
-  expect(kinds).toEqual(['signed', 'signed']);
+  expectVotesWithoutLiar(cluster);
+});
+
+it('an old signature with which a liar answers a node of the old chain stops no vote', async () => {
+  const { cluster, old } = await begunAgain();
+  cluster.tamper = (_from, _to, frame) => {
+    for (const reply of frame.forwardReplies)
+      Object.assign(reply, parseSignBytes(old.signBytes).timestamp, { denied: '', signature: old.signature });
+  };
+  expect(cluster.ask('c1', old.signBytes)).toMatchObject({ signature: old.signature });
+  cluster.tamper = undefined;
+  expectVotesWithoutLiar(cluster);
 });

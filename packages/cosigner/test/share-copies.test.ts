@@ -86,6 +86,35 @@ describe('a vote', () => {
   });
 });
 
+it('all nodes of a follower get one signature, also if the leader has finished another session', async () => {
+  const { cluster } = await regions();
+  cluster.tamper = (from, _to, frame) => {
+    if (from === 'c2') frame.shareReplies = [];
+  };
+  const vote = cluster.vote({ height: 1n, type: 'precommit' });
+  const extensions = [9, 10].map((length) =>
+    encodeExtensionSignBytes({ extension: cluster.bytes(length), height: 1n, round: 0, chainId: CHAIN }),
+  );
+  const asked = extensions.map((extension) => cluster.begin('c2', vote, extension));
+  cluster.run(2000);
+  const [first, second] = asked.map(({ outcome }) => (outcome?.kind === 'signed' ? outcome : expect.fail('unsigned')));
+  expect(second.signature).toEqual(first.signature);
+  expect(cluster.verifies(extensions[1], second.extensionSignature)).toBe(true);
+});
+
+it("a follower repeats the leader's answer, also if the leader dies before it logs that", async () => {
+  const { cluster } = await regions();
+  cluster.tamper = (from, _to, frame) => {
+    frame.shareCopies = undefined;
+    if (from === 'c2') frame.shareReplies = [];
+  };
+  const vote = cluster.vote({ height: 1n });
+  const first = cluster.ask('c2', vote);
+  cluster.kill('c1');
+  expect(first.kind).toBe('signed');
+  expect(cluster.ask('c2', vote)).toEqual(first);
+});
+
 it('no node has an answer before the disks of the leader and of the asker have the mark', async () => {
   for (const slow of ['c1', 'c2']) {
     const { cluster } = await regions();

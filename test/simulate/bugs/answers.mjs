@@ -28,8 +28,8 @@ export const ANSWERS_BUGS = [
   bug('a forwarded signature is passed on unseen', [
     {
       file: FORWARDING,
-      from: 'if (!this.#isSignatureFor(request, signature, timestamp, extensionSignature)) {',
-      to: 'if (signature.length !== 64) {',
+      from: '!this.#isSignatureFor(request, signed, reply)',
+      to: 'signature.length !== 64',
     },
   ]),
   bug('an aggregate is not verified', [

@@ -153,6 +153,11 @@ export class ReplicatedState {
     if (this.#end !== undefined && this.#end.index >= from) this.#end = undefined;
   }
 
+  /** See {@link ReplicatedStateDeps.isPossible}. */
+  isPossible(message: ParsedSignBytes): boolean {
+    return this.#deps.isPossible(message);
+  }
+
   /** A result whose signature the caller has verified. The first one for an HRS stays. */
   addVerified(message: ParsedSignBytes, signature: Uint8Array, extensionHash: string, extension: Uint8Array): void {
     const chain = this.#chain(message.chainId);

@@ -8,13 +8,7 @@
  * sends nothing, and the follower keeps the request for the next leader.
  */
 
-import {
-  encodeProposalSignBytes,
-  encodeVoteSignBytes,
-  type ParsedSignBytes,
-  SignBytesError,
-  type Timestamp,
-} from '@quorumsign/sign-state';
+import { type ParsedSignBytes, SignBytesError } from '@quorumsign/sign-state';
 import type { ForwardReply, ForwardRequest } from '../../gen/cosigner/cosigner.js';
 import type { LeaderPolicy } from '../cluster/leader-policy.js';
 import { withKey } from '../keys/chain-keys.js';
@@ -22,6 +16,7 @@ import type { ReplicatedState } from '../replication/replicated-state.js';
 import type { Connection, CoreChain, CoreDeps, HeldRequest, IncomingRequest, Outcome } from '../types.js';
 import type { Outbox } from '../wire/outbox.js';
 import type { Requests } from './requests.js';
+import { withTimestamp } from './with-timestamp.js';
 
 const NOTHING = new Uint8Array();
 const EMPTY: Omit<ForwardReply, 'id'> = {
@@ -113,11 +108,11 @@ export class Forwarding {
 
   /** On the follower: the leader has answered. */
   answered(from: Connection, reply: ForwardReply): void {
-    const { requests, deps } = this.#deps;
+    const { requests, deps, state } = this.#deps;
     const request = requests.get(Number(reply.id));
     if (request?.forwardedTo?.connection.connectionId !== from.connectionId) return;
     if (reply.notLeader || reply.denied !== '') {
-      if (reply.proof !== undefined) this.#deps.state.addUnverified(reply.proof);
+      if (reply.proof !== undefined) state.addUnverified(reply.proof);
       if (reply.denied !== '' && requests.denyHere(request)) return;
       // The next look at the request forwards it again, perhaps to another leader.
       request.forwardedTo = undefined;
@@ -125,8 +120,8 @@ export class Forwarding {
       return;
     }
     const { signature, extensionSignature } = reply;
-    const timestamp = { seconds: reply.seconds, nanos: reply.nanos };
-    if (!this.#isSignatureFor(request, signature, timestamp, extensionSignature)) {
+    const signed = claimedMessage(request, reply);
+    if (signed === undefined || !this.#isSignatureFor(request, signed, reply)) {
       deps.emit({
         kind: 'event',
         event: { kind: 'bad-frame', peer: from.peer, reason: 'a forwarded signature does not verify' },
@@ -137,7 +132,13 @@ export class Forwarding {
     }
     this.#deps.signed();
     const extension = request.extension === undefined ? undefined : extensionSignature;
-    requests.settle(request, { kind: 'signed', signature, timestamp, extensionSignature: extension });
+    // Two sessions make two signatures of one message. All nodes of this cosigner get the one that came first.
+    if (state.isPossible(signed)) {
+      state.addOwn(signed, signature, request.extension?.hash ?? '', extension ?? NOTHING);
+      requests.advanceHeight(signed);
+    }
+    // Without effect, unless the state has not kept the signature.
+    requests.settle(request, { kind: 'signed', signature, timestamp: signed.timestamp, extensionSignature: extension });
   }
 
   #answer(origin: NonNullable<HeldRequest['origin']>, outcome: Outcome): void {
@@ -159,16 +160,14 @@ export class Forwarding {
   }
 
   #isSignatureFor(
-    { message, extension, key: wanted }: HeldRequest,
-    signature: Uint8Array,
-    timestamp: Timestamp,
-    extensionSignature: Uint8Array,
+    { extension, key: wanted }: HeldRequest,
+    message: ParsedSignBytes,
+    { signature, extensionSignature }: ForwardReply,
   ): boolean {
     const { verify } = this.#deps.deps;
     const chain = this.#deps.chain(message.chainId);
     const key = chain && withKey(chain, wanted, message.height)?.group.groupKey;
-    const bytes = withTimestamp(message, timestamp);
-    if (key === undefined || bytes === undefined || !verify(key, bytes, signature)) return false;
+    if (key === undefined || !verify(key, message.bytes, signature)) return false;
     return extension === undefined || verify(key, extension.bytes, extensionSignature);
   }
 }
@@ -177,12 +176,9 @@ function isOf({ origin }: HeldRequest, from: Connection, id: bigint): boolean {
   return origin?.peer === from.peer && origin.forwardId === id;
 }
 
-function withTimestamp(message: ParsedSignBytes, timestamp: Timestamp): Uint8Array | undefined {
-  const { step, height, round, polRound, blockId, chainId } = message;
+function claimedMessage({ message }: HeldRequest, { seconds, nanos }: ForwardReply): ParsedSignBytes | undefined {
   try {
-    return step === 'proposal'
-      ? encodeProposalSignBytes({ height, round, polRound, blockId, timestamp, chainId })
-      : encodeVoteSignBytes({ type: step, height, round, blockId, timestamp, chainId });
+    return withTimestamp(message, { seconds, nanos });
   } catch (error) {
     if (error instanceof SignBytesError) return undefined; // A timestamp that no message can have: the leader lies.
     throw error;
