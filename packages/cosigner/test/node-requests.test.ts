@@ -1,4 +1,5 @@
 import { setImmediate as turn } from 'node:timers/promises';
+import { parseSignBytes } from '@quorumsign/sign-state';
 import { pino } from 'pino';
 import { describe, expect, it } from 'vitest';
 import type { Outcome } from '../src/core/types.js';
@@ -13,6 +14,7 @@ function withCore(sign: (answer: (outcome: Outcome) => void) => void) {
   const withdrawn: number[] = [];
   const observed: string[] = [];
   const lines: string[] = [];
+  const signed: Uint8Array[] = [];
   const core = {
     sign: (_bytes: Uint8Array, _extension: undefined, answer: (outcome: Outcome) => void) => {
       sign(answer);
@@ -23,7 +25,10 @@ function withCore(sign: (answer: (outcome: Outcome) => void) => void) {
   const requests = new NodeRequests({
     logger: pino({}, { write: (line) => void lines.push(line) }),
     observer: {
-      signed: () => observed.push('signed'),
+      signed: ({ signBytes }) => {
+        observed.push('signed');
+        signed.push(signBytes);
+      },
       denied: () => observed.push('denied'),
       failed: () => observed.push('failed'),
       abandoned: () => observed.push('abandoned'),
@@ -31,7 +36,7 @@ function withCore(sign: (answer: (outcome: Outcome) => void) => void) {
     input: (run) => run(core),
     publicKey: () => undefined,
   });
-  return { requests, withdrawn, observed, lines };
+  return { requests, withdrawn, observed, lines, signed };
 }
 
 describe('a request of a node', () => {
@@ -43,6 +48,16 @@ describe('a request of a node', () => {
     expect(observed).toEqual(['denied']);
     node.abort();
     expect([requests.size, withdrawn]).toEqual([0, []]);
+  });
+
+  it('is recorded with the bytes that its signature covers, which may have the time of another node', async () => {
+    const timestamp = { seconds: 1234n, nanos: 56 };
+    const { requests, signed } = withCore((answer) =>
+      answer({ kind: 'signed', signature: new Uint8Array(64), timestamp }),
+    );
+    await requests.backendOf(CHAIN, 'node').sign(request, new AbortController().signal);
+    await turn();
+    expect(parseSignBytes(signed[0])).toEqual({ ...parseSignBytes(request.signBytes), timestamp, bytes: signed[0] });
   });
 
   it('is denied each time it is repeated, with only one line in the log', async () => {

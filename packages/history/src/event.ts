@@ -15,7 +15,7 @@ const request = {
   node: z.string(),
   /** From the arrival of the request to its end, in milliseconds. */
   ms: z.number().nonnegative(),
-  /** The sign bytes, in base64. */
+  /** The sign bytes, in base64. Beside a signature, they have the time of the answer. */
   bytes: z.string(),
 };
 const reason = z.string();

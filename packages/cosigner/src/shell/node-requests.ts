@@ -8,6 +8,7 @@ import type { Logger } from '@quorumsign/runtime';
 import { Throttle, ThrottledLog } from '@quorumsign/runtime/internal';
 import { formatHrs, parseSignBytes } from '@quorumsign/sign-state';
 import { sentLife } from '../core/lives/chain-lives.js';
+import { withTimestamp } from '../core/requests/with-timestamp.js';
 import type { Outcome, RawOutcome } from '../core/types.js';
 import type { EpochedCore } from '../epochs/epoched-core.js';
 import type { CosignerObserver, ObservedRequest } from './config.js';
@@ -75,7 +76,7 @@ export class NodeRequests {
 
   #sign({ chainId, signBytes, extensionSignBytes }: SignRequest, signal: AbortSignal, node: string, key?: Uint8Array) {
     return this.#ask<Outcome>(
-      { chainId, node, key, signBytes, stepOf: () => parseSignBytes(signBytes).step },
+      { chainId, node, key, signBytes },
       (core, answer) => core.sign(signBytes, extensionSignBytes, answer, node, key),
       signal,
     );
@@ -83,7 +84,7 @@ export class NodeRequests {
 
   #signRaw(request: RawSignRequest, signal: AbortSignal, node: string, key?: Uint8Array) {
     return this.#ask<RawOutcome>(
-      { chainId: request.chainId, node, key, signBytes: undefined, rawKind: request.kind, stepOf: () => request.kind },
+      { chainId: request.chainId, node, key, signBytes: undefined, rawKind: request.kind },
       (core, answer) => core.signRaw({ ...request, key }, answer),
       signal,
     );
@@ -125,14 +126,25 @@ export class NodeRequests {
 
   #observe(asked: Asked, outcome: Outcome | RawOutcome, sinceMs: number): void {
     const { observer } = this.#deps;
-    const { chainId, node, signBytes } = asked;
-    const hrs = () => (signBytes === undefined ? asked.stepOf() : formatHrs(parseSignBytes(signBytes)));
+    const { chainId, node, signBytes, rawKind = '' } = asked;
+    const hrs = () => (signBytes === undefined ? rawKind : formatHrs(parseSignBytes(signBytes)));
     const request = observed(asked, sinceMs);
     switch (outcome.kind) {
       case 'signed': {
         const publicKey = asked.key ?? this.#deps.publicKey(chainId) ?? new Uint8Array();
         const resetNumber = sentLife(this.#deps.life?.(chainId) ?? 0);
-        observer.signed({ step: asked.stepOf(), signature: outcome.signature, publicKey, resetNumber, ...request });
+        // A recovery and the guard in Redis believe a record only if its signature covers its bytes.
+        const signed =
+          signBytes && 'timestamp' in outcome ? withTimestamp(parseSignBytes(signBytes), outcome.timestamp) : undefined;
+        const step = signed?.step ?? rawKind;
+        observer.signed({
+          step,
+          signature: outcome.signature,
+          publicKey,
+          resetNumber,
+          ...request,
+          signBytes: signed?.bytes,
+        });
         return;
       }
       case 'denied':
@@ -153,8 +165,6 @@ export class NodeRequests {
 interface Asked extends Omit<ObservedRequest, 'latencyMs'> {
   /** Undefined if the chain has only one. */
   readonly key: Uint8Array | undefined;
-  /** The step, or the kind of raw bytes. */
-  stepOf(): string;
 }
 
 function observed({ chainId, node, signBytes, rawKind }: Asked, sinceMs: number): ObservedRequest {
