@@ -2,9 +2,8 @@
 // find these heights missed. The other rows use the same check. After the restart the validator
 // must be back in every block, without evidence.
 
-import { Net } from '../support/chain/net.mjs';
 import { judge } from '../support/chain/outcome.mjs';
-import { dialled } from '../support/chain/served-row.mjs';
+import { dialled, onNet } from '../support/chain/served-row.mjs';
 
 const FIRST = 6;
 const DOWN_HEIGHTS = 3;
@@ -18,11 +17,9 @@ const WARM_UP_MS_MAX = 60_000;
 /** A round in which nobody proposes takes over 3 s. */
 const HEIGHT_MS_MAX = 8000;
 
-export async function outage({ program, keep }) {
-  const net = Net.create({ program, ports: await Net.freePorts() });
-  let cluster;
-  try {
-    cluster = await dialled('tcp')(net);
+export function outage({ program, keep }) {
+  return onNet({ program, keep }, async (net, adopt) => {
+    const cluster = adopt(await dialled('tcp')(net));
     await cluster.startAll();
     await net.start();
     await net.untilHeight(FIRST, WARM_UP_MS_MAX);
@@ -53,8 +50,5 @@ export async function outage({ program, keep }) {
       missed: during.missed.length + after.missed.length,
       evidence: during.evidence.length + after.evidence.length,
     };
-  } finally {
-    await net.stop({ keep });
-    await cluster?.stop({ keep });
-  }
+  });
 }

@@ -3,9 +3,9 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Net, SENTRIES } from '../support/chain/net.mjs';
+import { SENTRIES } from '../support/chain/net.mjs';
 import { faultsOf, judge } from '../support/chain/outcome.mjs';
-import { dialled } from '../support/chain/served-row.mjs';
+import { dialled, onNet } from '../support/chain/served-row.mjs';
 import { HEIGHT_JUMP } from '../support/cluster.mjs';
 
 /** Enough for a cosigner to have an idea of the pace. */
@@ -51,11 +51,9 @@ export function fasterBlocks(each) {
 }
 
 /** @param day - what happens to the running chain; returns the heights that must have our vote */
-async function row({ program, keep }, commit, day) {
-  const net = Net.create({ program, commit, ports: await Net.freePorts() });
-  let cluster;
-  try {
-    cluster = await dialled('tcp')(net);
+function row({ program, keep }, commit, day) {
+  return onNet({ program, commit, keep }, async (net, adopt) => {
+    const cluster = adopt(await dialled('tcp')(net));
     await cluster.startAll();
     await net.start();
     await heights(net, BEFORE);
@@ -70,10 +68,7 @@ async function row({ program, keep }, commit, day) {
     const { missed, evidence, longestGapMs } = outcome;
     const good = problems.length === 0;
     return { good, problems, heights: count, missed: missed.length, evidence: evidence.length, longestGapMs };
-  } finally {
-    await net.stop({ keep });
-    await cluster?.stop({ keep });
-  }
+  });
 }
 
 async function heights(net, count) {

@@ -1,7 +1,8 @@
 // A node with a certificate of another authority gets nothing. It gets no public key, so it never
 // starts. The cosigner's log says why.
 
-import { Net, SENTRIES } from '../support/chain/net.mjs';
+import { SENTRIES } from '../support/chain/net.mjs';
+import { onNet } from '../support/chain/served-row.mjs';
 import { sleep } from '../support/cluster.mjs';
 import { listening } from './grpc.mjs';
 
@@ -13,12 +14,12 @@ const WATCHED_MS = 8000;
 /** Go keeps back a certificate that does not lead to a CA that the server names. */
 const SAID = /keeps it back because it does not lead to tls\.clientCa/;
 
-export async function stranger({ program, certificates, keep }) {
-  const net = Net.create({ program, dashed: true, ports: await Net.freePorts() });
-  const [sentry] = SENTRIES;
-  let cluster;
-  try {
-    cluster = await listening('mutual', { certificates: { ...certificates, node: certificates.foreign } })(net);
+export function stranger({ program, certificates, keep }) {
+  return onNet({ program, dashed: true, keep }, async (net, adopt) => {
+    const [sentry] = SENTRIES;
+    const cluster = adopt(
+      await listening('mutual', { certificates: { ...certificates, node: certificates.foreign } })(net),
+    );
     await cluster.startAll();
     await net.start([sentry]);
     const endMs = performance.now() + WATCHED_MS;
@@ -39,8 +40,5 @@ export async function stranger({ program, certificates, keep }) {
       if (Number(height ?? 0) !== 0) problems.push(`expected nothing signed, found ${name} at height ${height}`);
     }
     return { good: problems.length === 0, problems };
-  } finally {
-    await net.stop({ keep });
-    await cluster?.stop({ keep });
-  }
+  });
 }

@@ -6,6 +6,7 @@
 // our turn to propose.
 
 import { Cluster, HEIGHT_JUMP } from '../cluster.mjs';
+import { onEnd } from '../suite.mjs';
 import { Net, SENTRIES } from './net.mjs';
 import { faultsOf, judge } from './outcome.mjs';
 
@@ -76,6 +77,13 @@ export async function onNet(options, use) {
   const net = Net.create({ ...chain, ports: await Net.freePorts() });
   /** @type {Cluster} */
   let cluster;
+  let stopped;
+  const stop = () => {
+    stopped ??= net.stop({ keep }).then(() => cluster?.stop({ keep }));
+    return stopped;
+  };
+  // After a signal, the run ends without waiting for the row.
+  onEnd(stop);
   try {
     return await use(net, (made) => {
       cluster = made;
@@ -86,8 +94,7 @@ export async function onNet(options, use) {
       cluster === undefined ? '' : cluster.names.map((name) => `--- ${name}\n${tail(cluster, name)}`).join('\n');
     throw new Error(`${error.message}\n${logs}`, { cause: error });
   } finally {
-    await net.stop({ keep });
-    await cluster?.stop({ keep });
+    await stop();
   }
 }
 
