@@ -59,7 +59,9 @@ export async function checkNodeHandshake(what: string, { chain, key, trusted }: 
   const far: Duplex = pipeEnd(() => near);
   try {
     const socket = await new Promise<TLSSocket>((resolve, reject) => {
-      const server = createServer({ ...both, ca: [...trusted], requestCert: true }, resolve);
+      const server = createServer({ ...both, ca: [...trusted], requestCert: true });
+      // OpenSSL 3.6 reports a wrong signature in the chain once more, as an error after the handshake.
+      server.on('secureConnection', (accepted) => resolve(accepted.on('error', reject)));
       server.on('tlsClientError', reject).emit('connection', far);
       connect({ ...both, socket: near }).on('error', reject);
     }).catch((cause: NodeJS.ErrnoException) => {
