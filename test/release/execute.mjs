@@ -1,8 +1,9 @@
 // Runs programs as a user who has set nothing for them.
 
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 /** Below the limit of a suite, so that a hang has a name. */
 const RUN_MS_MAX = 400_000;
@@ -23,17 +24,34 @@ export async function execute([program, ...args], { cwd, env, limitMs = RUN_MS_M
     cwd,
     env: { ...own, PATH: path.join(':'), ...env },
     stdio: ['ignore', 'pipe', 'pipe'],
-    signal: AbortSignal.timeout(limitMs),
-    killSignal: 'SIGKILL',
   });
   const ended = Promise.all([once(child, 'close'), text(child.stdout), text(child.stderr)]);
-  const [[status], stdout, stderr] = await ended.catch((error) => {
-    // A child of the program may still hold the pipes.
+  const result = await Promise.race([ended, sleep(limitMs, undefined, { ref: false })]);
+  if (result === undefined) {
+    const left = endTree(child.pid).join('\n');
+    child.kill('SIGKILL');
+    // An orphan of the program may still hold the pipes.
     for (const pipe of [child.stdout, child.stderr]) pipe.destroy();
-    if (error.name !== 'AbortError') throw error;
-    throw new HangError(`${[program, ...args].join(' ')} has not ended within ${limitMs} ms`);
-  });
+    throw new HangError(`${[program, ...args].join(' ')} has not ended within ${limitMs} ms\n${left}`);
+  }
+  const [[status], stdout, stderr] = result;
   return { status, stdout, stderr, seconds: (performance.now() - startMs) / 1000 };
+}
+
+/**
+ * Ends a child of this process and all below it.
+ *
+ * @param {number} pid
+ * @returns {string[]} their age, CPU time and wait, which tell a deadlock from a slow registry
+ */
+function endTree(pid) {
+  const { stdout } = spawnSync('ps', ['-eo', 'pid,ppid,etime,time,wchan:20,args'], { encoding: 'utf8' });
+  const [heading, ...lines] = (stdout ?? '').split('\n');
+  const rows = lines.map((line) => ({ line, ids: line.trim().split(/\s+/, 2).map(Number) }));
+  const tree = new Set(rows.filter(({ ids }) => ids[0] === pid && ids[1] === process.pid));
+  for (const parent of tree) for (const row of rows) if (row.ids[1] === parent.ids[0]) tree.add(row);
+  spawnSync('kill', ['-KILL', ...[...tree].map(({ ids }) => `${ids[0]}`)]);
+  return [heading, ...[...tree].map(({ line }) => line.slice(0, 200))];
 }
 
 /**

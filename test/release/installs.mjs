@@ -39,6 +39,9 @@ const watched = {
   CALLS: turboCalls,
   TURBO_CONFIG_DIR_PATH: join(work, 'turbo-config'),
   npm_config_logs_max: '100',
+  // The checkout's own install has filled the cache. One stalled request would cost npm five minutes.
+  npm_config_prefer_offline: 'true',
+  npm_config_fetch_timeout: '60000',
 };
 /** @type {string[]} */
 const figures = [];
