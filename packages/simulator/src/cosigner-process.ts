@@ -296,6 +296,7 @@ export class CosignerProcess implements Endpoint {
     queue.after(random.between(0.3, 3), () => {
       if (!this.isUp) return;
       this.#options.home.keep(shareSet);
+      this.#world.tell({ kind: 'shares-kept', cosigner: this.name, name: shareSet.epoch.name });
       this.#input((core) => core.shareSetKept(shareSet.epoch.name));
     });
   }

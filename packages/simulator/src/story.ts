@@ -44,6 +44,8 @@ export function tellLine(event: WorldEvent): string | undefined {
       return `** ${event.cosigner} is replaced by a new machine`;
     case 'change-made':
       return `** a change to epoch ${event.epoch} is made: ${event.threshold} of ${event.members.join(', ')}`;
+    case 'shares-kept':
+      return `${event.cosigner} has its new key shares on disk`;
     case 'rewritten':
       return `${event.cosigner} writes over a synced block: ${event.place}`;
     case 'ended':

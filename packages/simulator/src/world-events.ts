@@ -85,6 +85,8 @@ export type WorldEvent =
       readonly members: readonly string[];
       readonly threshold: number;
     }
+  /** A cosigner has put its key shares of an epoch on disk. `name`: that of the epoch. */
+  | { readonly kind: 'shares-kept'; readonly cosigner: string; readonly name: string }
   | {
       readonly kind: 'ended';
       readonly cosigner: string;

@@ -141,6 +141,15 @@ describe('a history is refused', () => {
       /a cosigner gives no share of a closed epoch/,
     ],
     [
+      'when an epoch is closed while only t new members hold their shares',
+      [
+        { kind: 'change-made', epoch: 2, name: `0${OTHER}`.repeat(8), members: ['c1', 'c2', 'c3'], threshold: 2 },
+        ...['c1', 'c2'].map((cosigner) => ({ kind: 'shares-kept', cosigner, name: `0${OTHER}`.repeat(8) })),
+        synced('c1', closingRecordOf(OTHER)),
+      ],
+      /enough new members hold their shares: c1 closed it; held by c1, c2/,
+    ],
+    [
       'when a cosigner closes an epoch for two changes',
       [synced('c1', closingRecordOf(OTHER)), synced('c1', closingRecordOf(FIRST))],
       /for one change only/,

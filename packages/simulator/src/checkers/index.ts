@@ -10,6 +10,7 @@ import { DurableMarks } from './durable-marks.js';
 import { EntryBeforeAnswer } from './entry-before-answer.js';
 import { FirstStoreWaits } from './first-store-waits.js';
 import { HealthySign } from './healthy-sign.js';
+import { HoldersBeforeClosing } from './holders-before-closing.js';
 import { HonestHeights } from './honest-heights.js';
 import { HonestNotFenced } from './honest-not-fenced.js';
 import { Liveness } from './liveness.js';
@@ -60,6 +61,7 @@ function checkersOfChains(plan: Plan, verify: VerifySignature): Checker[] {
     new NoncesOfConnection(plan),
     new AnswersAgree(verify),
     new ClosedEpochs(plan),
+    new HoldersBeforeClosing(plan),
     ...(plan.sight === undefined ? [] : [new SecondSigners(plan)]),
     ...(plan.isFirstStart ? [new FirstStoreWaits(plan)] : []),
   ];
