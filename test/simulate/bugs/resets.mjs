@@ -43,8 +43,8 @@ export const RESET_BUGS = [
     [
       {
         file: `${EPOCHS}/proofs/carried-lives.ts`,
-        from: 'if (life === 0) return closing;',
-        to: 'if (life >= 0) return closing;',
+        from: 'if (life === 0) return { ...closing',
+        to: 'if (life >= 0) return { ...closing',
       },
     ],
     { ...RESETS, changes: 1 },

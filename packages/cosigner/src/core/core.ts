@@ -461,6 +461,11 @@ export class CosignerCore {
     return this.#components.signer.marks.all();
   }
 
+  /** The highest height of a chain that this cosigner would sign now; undefined: not known. */
+  ceiling(chainId: string): bigint | undefined {
+    return this.#components.signer.heights.highest(chainId);
+  }
+
   /** The highest signature of a chain that this cosigner knows of, verified. */
   lastSigned(chainId: string): VerifiedResult | undefined {
     return this.#components.state.highestResult(chainId);

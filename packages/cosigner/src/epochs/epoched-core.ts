@@ -467,6 +467,7 @@ export class EpochedCore {
         sealedSeedOf: this.#deps.sealedSeedOf,
         shareSetNamed: (epochName) => this.#shareSets.named(epochName),
         marks: () => this.#core?.marks() ?? this.#current.state.marks,
+        ceiling: (chainId) => this.#core?.ceiling(chainId),
         lives: () => this.#current.lives,
         records: () => this.#current.state,
         results: () => this.#core?.results() ?? [],

@@ -2,6 +2,7 @@ import { compareHrs, equalBytes, floorMark, type MarkRecord } from '@quorumsign/
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { BELIEVED_AHEAD_MAX } from '../../src/core/fence/fence-rule.js';
+import { inLife } from '../../src/epochs/proofs/carried-lives.js';
 import { type Carrying, highestMark, markOfOther, markToBegin } from '../../src/epochs/proofs/carried-marks.js';
 import type { VerifiedClosing } from '../../src/epochs/proofs/closings.js';
 import type { StorePosition } from '../../src/gen/cosigner/cosigner.js';
@@ -68,6 +69,34 @@ describe('a new member begins', () => {
     expect(begin([far, ...honest], carrying)).toMatchObject({ height: 500n });
     expect(begin([far, ...honest], { ...carrying, mayWait: true, signedHeight: 499n })).toMatchObject({ height: 500n });
     expect(begin([closing(1, markAt(7n + BELIEVED_AHEAD_MAX + 1n)), ...honest], carrying)).toBe('waits');
+  });
+
+  describe('at a lone vote far above the others', () => {
+    const carrying = { threshold: 3, liars: 1 };
+    const FAR = 300_000n;
+    const upTo = (closed, ceiling) => ({ ...closed, ceilings: new Map([[CHAIN, ceiling]]) });
+    const closings = (mark, ...ceilings) => [
+      upTo(closing(1, mark), FAR),
+      ...ceilings.map((ceiling, at) => upTo(closing(2 + at, markAt(7n)), ceiling)),
+    ];
+
+    it('only if enough of them would have signed it', () => {
+      expect(begin(closings(markAt(FAR), FAR, FAR), carrying)).toMatchObject({ height: FAR });
+      expect(begin(closings(markAt(FAR), FAR, FAR - 1n), carrying)).toBe('waits');
+      expect(begin(closings(markAt(FAR), FAR, undefined), carrying)).toBe('waits');
+      expect(begin(closings(floorMark(FAR, CHAIN, 1), FAR, FAR), carrying)).toBe('waits');
+    });
+
+    it('only if no lower closing comes', () => {
+      expect(begin(closings(markAt(FAR), FAR, FAR), { ...carrying, mayWait: true })).toBe('waits');
+      expect(begin(closings(markAt(FAR), FAR, FAR, FAR), carrying)).toMatchObject({ height: 7n });
+    });
+
+    it('only if they speak of the same life of the chain', () => {
+      const lives = new Map([[CHAIN, { life: 1, marks: new Map() }]]);
+      const reset = closings(markAt(FAR), FAR, FAR).map((each) => inLife({ ...each, lives }, CHAIN, 0));
+      expect(begin(reset, carrying)).toBe('waits');
+    });
   });
 
   it('never with the closing of a member that came back on an older disk, if another one remembers', () => {

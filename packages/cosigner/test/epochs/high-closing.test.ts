@@ -1,6 +1,7 @@
 import { floorMark } from '@quorumsign/sign-state';
 import { expect, it } from 'vitest';
 import { markRecord } from '../../src/core/storage/records.js';
+import { markAt } from './a-change.js';
 import { CHAIN, EpochCluster } from './epoch-cluster.js';
 
 const ALL = ['a', 'b', 'c', 'd'];
@@ -25,4 +26,22 @@ it('a member whose closing is far above the chain is named once, and another clo
   cluster.start('c');
   cluster.until(() => cluster.epochs().every((each) => each === 2));
   expect(cluster.vote('a', 2n)).toBe('signed');
+});
+
+it('a lost member is replaced although only one other has marked the first vote after three weeks', () => {
+  const cluster = new EpochCluster(ALL, 3, ['e']);
+  expect(cluster.vote('a', 1n)).toBe('signed');
+  cluster.run(500);
+  for (const name of ALL) cluster.kill(name);
+  cluster.nowMs += 21 * 86_400_000;
+  cluster.member('c').disk.push(markRecord({ ...markAt(300_000n), signBytes: undefined, chainId: CHAIN }));
+  const left = ['a', 'b', 'c'];
+  for (const name of left) cluster.start(name);
+  cluster.run(2000);
+  const next = [...left, 'e'];
+  cluster.authorise(cluster.change(next, 3, left), next);
+  cluster.until(() => next.every((name) => cluster.core(name).status().epoch.number === 2));
+  expect(next.flatMap((name) => cluster.member(name).events).filter(({ kind }) => kind === 'bad-ceremony')).toEqual([]);
+  expect(cluster.vote('e', 300_000n, 2)).not.toBe('signed');
+  expect(cluster.vote('e', 300_001n)).toBe('signed');
 });

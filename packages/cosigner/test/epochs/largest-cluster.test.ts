@@ -160,7 +160,16 @@ describe('the largest cluster', () => {
     const results = marks.map(({ chainId }) => resultOf(signBytesOf(chainId)));
     const [share] = shares;
     if (share === undefined) throw new Error('no share');
-    const member = { identifier: 60_000, position, peerStores, marks, lives, results, share };
+    const member = {
+      identifier: 60_000,
+      position,
+      peerStores,
+      marks,
+      lives,
+      results,
+      share,
+      ceiling: () => HEIGHT + 1n,
+    };
     const { content } = makeClosing(nameChange(change, hashes.sha256), member, { frost, ...hashes });
     expect(content.length).toBeLessThanOrEqual(closingBytesMax(change));
     const read = decodeFromPeer(ClosingContent, content);

@@ -109,7 +109,7 @@ export class ChainHeights {
   judge(message: ChainHeight): HeightVerdict {
     const { chainId, height } = message;
     if (!this.#isNew(message)) return { kind: 'within' };
-    const highest = this.#highest(chainId);
+    const highest = this.highest(chainId);
     if (highest !== undefined) return height <= highest ? { kind: 'within' } : { kind: 'too-high', highest };
     const leftOut = this.#leftOut.get(chainId);
     const since = leftOut && BigInt(Math.floor((this.nowMs() - leftOut.atMs) / BLOCK_MS_MIN));
@@ -123,7 +123,7 @@ export class ChainHeights {
 
   /** Whether the chain can be at this height. */
   canBeAt({ chainId, height }: ChainHeight): boolean {
-    return height <= (this.#highest(chainId) ?? height);
+    return height <= (this.highest(chainId) ?? height);
   }
 
   /**
@@ -246,7 +246,8 @@ export class ChainHeights {
     return this.#deps.wallMs() < (open.openUntilMs ?? Number.POSITIVE_INFINITY);
   }
 
-  #highest(chainId: string): bigint | undefined {
+  /** The highest height that may be signed now; undefined: the chain is unknown. */
+  highest(chainId: string): bigint | undefined {
     // No chain began before 1970.
     if (this.#isOpen(chainId)) return BigInt(Math.floor(this.#deps.wallMs() / BLOCK_MS_MIN));
     const ceiling = this.#estimates.get(chainId)?.ceiling(this.nowMs());

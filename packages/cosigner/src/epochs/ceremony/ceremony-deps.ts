@@ -29,6 +29,8 @@ export interface CeremonyDeps extends SealedSeeds {
   /** The key share set of an epoch, if this cosigner has one. */
   shareSetNamed(epochName: string): KeyShareSet | undefined;
   readonly marks: () => readonly MarkRecord[];
+  /** The highest height of a chain that this cosigner would sign now; undefined: not known. */
+  readonly ceiling: (chainId: string) => bigint | undefined;
   lives(): Lives | undefined;
   records(): Pick<RestoredCore, 'pauses' | 'wasRecovered'>;
   readonly results: () => readonly Result[];

@@ -118,7 +118,7 @@ export class Closer {
     const share = this.#deps.shareSet()?.chains.find(({ chainId }) => chainId === first?.chainId)?.share;
     const position = this.#deps.position();
     if (share === undefined || position === undefined) return;
-    const { marks, results, peerStores } = this.#deps;
+    const { marks, ceiling, results, peerStores } = this.#deps;
     const { pauses, wasRecovered } = this.#deps.records();
     const closing = makeClosing(
       named,
@@ -127,6 +127,7 @@ export class Closer {
         position,
         peerStores: peerStores(),
         marks: marks(),
+        ceiling,
         lives: this.#deps.lives(),
         pauses,
         wasRecovered,

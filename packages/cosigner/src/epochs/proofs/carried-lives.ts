@@ -46,9 +46,10 @@ export function lifeToBegin(
 
 /** A closing with the mark that it has for one life of a chain. */
 export function inLife(closing: VerifiedClosing, chainId: string, life: number): VerifiedClosing {
-  if (life === 0) return closing;
+  const ceilings = (closing.lives?.get(chainId)?.life ?? 0) === life ? closing.ceilings : undefined;
+  if (life === 0) return { ...closing, ceilings };
   const mark = closing.lives?.get(chainId)?.marks.get(life);
-  return { ...closing, marks: new Map(mark === undefined ? [] : [[chainId, mark]]) };
+  return { ...closing, ceilings, marks: new Map(mark === undefined ? [] : [[chainId, mark]]) };
 }
 
 /**

@@ -8,7 +8,7 @@
  * this HRS, only above it.
  */
 
-import { compareHrs, equalBytes, type MarkRecord } from '@quorumsign/sign-state';
+import { compareHrs, equalBytes, isFloor, type MarkRecord } from '@quorumsign/sign-state';
 import { areOfOneHistory, BELIEVED_AHEAD_MAX } from '../../core/fence/fence-rule.js';
 import type { VerifiedClosing } from './closings.js';
 
@@ -61,7 +61,27 @@ export function markToBegin(
 /** The closings with a mark that nobody believes. If no liar is tolerated, every mark counts. */
 export function tooHigh(chainId: string, closings: readonly VerifiedClosing[], carrying: Carrying): VerifiedClosing[] {
   if (carrying.liars === 0) return [];
-  return closings.filter((each) => aheadOf(chainId, each, closings, carrying) > BELIEVED_AHEAD_MAX);
+  return closings.filter(
+    (each) =>
+      aheadOf(chainId, each, closings, carrying) > BELIEVED_AHEAD_MAX &&
+      !couldBeSigned(chainId, each, closings, carrying),
+  );
+}
+
+/**
+ * After a long outage, an honest member can be alone with the first vote, far above the others. It is
+ * believed if they would have completed its signature: a liar could have moved their marks there by asking.
+ */
+function couldBeSigned(
+  chainId: string,
+  closing: VerifiedClosing,
+  all: readonly VerifiedClosing[],
+  { threshold }: Carrying,
+): boolean {
+  const mark = closing.marks.get(chainId);
+  if (mark === undefined || isFloor(mark)) return false;
+  const others = all.filter((each) => each !== closing && mark.height <= (each.ceilings?.get(chainId) ?? 0n));
+  return others.length + 1 >= threshold;
 }
 
 /** How many heights a closing is above the others, and above everything else that is known. */

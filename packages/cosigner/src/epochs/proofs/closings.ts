@@ -35,6 +35,8 @@ const RESULTS_MAX = 4;
  * A member that stays has the earlier ones in its own log.
  */
 const RESULTS_OF_ALL = 256;
+/** The ceiling above a mistyped floor need not fit into its field. */
+const CEILING_MAX = 2n ** 63n - 1n;
 
 /** The facts that a member states when it closes the old epoch. */
 export interface ClosingMember {
@@ -42,6 +44,7 @@ export interface ClosingMember {
   readonly position: StorePosition;
   readonly peerStores: ReadonlyMap<string, StorePosition>;
   readonly marks: readonly MarkRecord[];
+  readonly ceiling?: (chainId: string) => bigint | undefined;
   readonly lives?: Lives | undefined;
   readonly pauses?: ChainRecords | undefined;
   readonly wasRecovered?: boolean | undefined;
@@ -57,6 +60,8 @@ export interface VerifiedClosing {
   readonly remembered: ReadonlyMap<string, StorePosition>;
   /** Of the first life of each chain, also of those that the change does not pass on. */
   readonly marks: ReadonlyMap<string, MarkRecord>;
+  /** By chain: the highest height that the member would have signed, in the life in which it signed. */
+  readonly ceilings?: ReadonlyMap<string, bigint | undefined> | undefined;
   /** By chain that was reset. */
   readonly lives?: ReadonlyMap<string, LaterLives> | undefined;
   /** Undefined: its release has none. */
@@ -122,7 +127,9 @@ function contentOf(
     remembered: [...peerStores].map(([peer, known]) => ({ peer, position: known })),
     chains: change.chains.map(({ chainId }) => {
       const last = count === 0 ? [] : (results.get(chainId) ?? []).slice(-count);
-      return { chainId, mark: firstMark(chainId, lifeOf(member, chainId) === 0), results: last };
+      const highest = member.ceiling?.(chainId);
+      const ceiling = highest !== undefined && highest > CEILING_MAX ? CEILING_MAX : highest;
+      return { chainId, mark: firstMark(chainId, lifeOf(member, chainId) === 0), results: last, ceiling };
     }),
     others: others.flatMap((chainId) => firstMark(chainId, false) ?? []),
     lives: closedLives(member, [...change.chains.map(({ chainId }) => chainId), ...others]),
@@ -243,6 +250,7 @@ export class Closings {
       position,
       remembered,
       marks,
+      ceilings: new Map(chains.map(({ chainId, ceiling }) => [chainId, ceiling])),
       lives: readClosedLives(content.lives),
       records,
       wasRecovered,

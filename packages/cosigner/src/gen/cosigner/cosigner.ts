@@ -516,6 +516,11 @@ export interface ClosedChain {
     | undefined;
   /** Signatures of the last heights that the member knows of. */
   results: Result[];
+  /**
+   * The highest height that the member would have signed. Missing: it does not know where the chain is, or
+   * runs release 0.3.0 or an older one.
+   */
+  ceiling?: bigint | undefined;
 }
 
 /**
@@ -3941,7 +3946,7 @@ export const ClosedLifeMark: MessageFns<ClosedLifeMark> = {
 };
 
 function createBaseClosedChain(): ClosedChain {
-  return { chainId: "", mark: undefined, results: [] };
+  return { chainId: "", mark: undefined, results: [], ceiling: undefined };
 }
 
 export const ClosedChain: MessageFns<ClosedChain> = {
@@ -3954,6 +3959,12 @@ export const ClosedChain: MessageFns<ClosedChain> = {
     }
     for (const v of message.results) {
       Result.encode(v!, writer.uint32(26).fork()).join();
+    }
+    if (message.ceiling !== undefined) {
+      if (BigInt.asIntN(64, message.ceiling) !== message.ceiling) {
+        throw new globalThis.Error("value provided for field message.ceiling of type int64 too large");
+      }
+      writer.uint32(32).int64(message.ceiling);
     }
     return writer;
   },
@@ -3993,6 +4004,14 @@ export const ClosedChain: MessageFns<ClosedChain> = {
             }
 
             message.results.push(Result.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.ceiling = reader.int64() as bigint;
             continue;
           }
         }
