@@ -230,7 +230,8 @@ export class CosignerProcess implements Endpoint {
     let driver: Driver<EpochedCore>;
     try {
       driver = new Driver({
-        create: (emit) => createCore(this.#options, { clock, random, disk, emit }),
+        create: (emit) =>
+          createCore(this.#options, { clock, random, disk, emit: (effect) => emit(this.#seen(effect)) }),
         send: (peer, frame) => this.#effect(() => this.#send(peer, frame)) ?? false,
         perform: (effect) => this.#perform(disk, effect),
         fatal: (error) => this.#fail(error),
@@ -259,6 +260,12 @@ export class CosignerProcess implements Endpoint {
       const policy = policies.get(chain.chainId);
       if (policy !== undefined) this.#input((core) => core.setChain({ ...chain, ...policy }));
     }
+  }
+
+  #seen(effect: Effect): Effect {
+    if (effect.kind === 'event' && effect.event.kind === 'role')
+      this.#world.tell({ kind: 'role-taken', cosigner: this.name, leader: effect.event.leader });
+    return effect;
   }
 
   #perform(disk: OpenDisk, effect: Exclude<Effect, { kind: 'send' }>): void {

@@ -18,6 +18,7 @@ export function tellLine(event: WorldEvent): string | undefined {
       const words = outcome.kind === 'signed' ? what : `${outcome.kind}: ${what}`;
       return `${event.cosigner} answers ${event.node} about ${named(event.message)}: ${words}`;
     }
+    case 'role-taken':
     case 'nonce-drawn':
     case 'connected':
     case 'share-made':

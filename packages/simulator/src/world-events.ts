@@ -96,6 +96,8 @@ export type WorldEvent =
     }
   | { readonly kind: 'fault'; readonly text: string; readonly code?: 'RESET_STUCK' }
   | { readonly kind: 'core'; readonly cosigner: string; readonly core: CoreEvent }
+  /** A core has taken a role within a step. Its `core` event comes later, in order with the step's frames. */
+  | { readonly kind: 'role-taken'; readonly cosigner: string; readonly leader: string | undefined }
   /** A change in a Raft core. Only traced schedules have it. */
   | { readonly kind: 'raft'; readonly trace: TraceEvent }
   /** A signer outside the cluster has signed this with the whole key. */

@@ -16,6 +16,8 @@ export class ShareToLeader implements Checker {
    * reported its role.
    */
   readonly #leaders = new Map<string, string | undefined>();
+  /** The same within a step. A share goes into its maker's own signature at once, and frames leave after the step. */
+  readonly #withinStep = new Map<string, string | undefined>();
 
   constructor({ faulty }: Plan) {
     this.#faulty = new Set(faulty);
@@ -24,12 +26,14 @@ export class ShareToLeader implements Checker {
   observe(event: WorldEvent): void {
     const isNewCore = event.kind === 'core' && event.core.kind === 'epoch' && event.core.what === 'begun';
     if ((event.kind === 'recovered' || isNewCore) && 'cosigner' in event) this.#leaders.delete(event.cosigner);
-    if (event.kind === 'core' && event.core.kind === 'role') this.#leaders.set(event.cosigner, event.core.leader);
+    if (event.kind === 'core' && event.core.kind === 'role')
+      for (const leaders of [this.#leaders, this.#withinStep]) leaders.set(event.cosigner, event.core.leader);
+    if (event.kind === 'role-taken') this.#withinStep.set(event.cosigner, event.leader);
     if (event.kind === 'core' && event.core.kind === 'signed' && !this.#mayLead(event.cosigner))
       throw new Violation('a share is for the leader alone', `${event.cosigner} has finished ${event.core.hrs}`);
     if (event.kind !== 'share-left' || !this.#leaders.has(event.cosigner)) return;
     const { cosigner, to, message } = event;
-    const leader = this.#leaders.get(cosigner);
+    const leader = (to === cosigner ? this.#withinStep : this.#leaders).get(cosigner);
     const isForAsker = leader !== undefined && (event.isCopy === true || to === cosigner);
     if (to === leader || isForAsker || this.#faulty.has(cosigner) || readSignBytes(message) === undefined) return;
     throw new Violation(
