@@ -11,7 +11,7 @@ import { CHAIN, markAt, positionOf } from './a-change.js';
 const CARRYING: Carrying = {
   threshold: 2,
   liars: 0,
-  mayWait: false,
+  waitedMs: Infinity,
   own: undefined,
   signedHeight: 0n,
   wallMs: 9,
@@ -65,9 +65,10 @@ describe('a new member begins', () => {
     const carrying = { threshold: 3, liars: 1 };
     const honest = [2, 3].map((each) => closing(each, markAt(7n)));
     const far = closing(1, markAt(500n));
-    expect(begin([far, ...honest], { ...carrying, mayWait: true })).toBe('waits');
+    expect(begin([far, ...honest], { ...carrying, waitedMs: 0 })).toBe('waits');
+    expect(begin([far, ...honest], { ...carrying, waitedMs: 300 })).toMatchObject({ height: 500n });
     expect(begin([far, ...honest], carrying)).toMatchObject({ height: 500n });
-    expect(begin([far, ...honest], { ...carrying, mayWait: true, signedHeight: 499n })).toMatchObject({ height: 500n });
+    expect(begin([far, ...honest], { ...carrying, waitedMs: 0, signedHeight: 499n })).toMatchObject({ height: 500n });
     expect(begin([closing(1, markAt(7n + BELIEVED_AHEAD_MAX + 1n)), ...honest], carrying)).toBe('waits');
   });
 
@@ -88,7 +89,7 @@ describe('a new member begins', () => {
     });
 
     it('only if no lower closing comes', () => {
-      expect(begin(closings(markAt(FAR), FAR, FAR), { ...carrying, mayWait: true })).toBe('waits');
+      expect(begin(closings(markAt(FAR), FAR, FAR), { ...carrying, waitedMs: 0 })).toBe('waits');
       expect(begin(closings(markAt(FAR), FAR, FAR, FAR), carrying)).toMatchObject({ height: 7n });
     });
 

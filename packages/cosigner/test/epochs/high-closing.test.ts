@@ -45,3 +45,23 @@ it('a lost member is replaced although only one other has marked the first vote 
   expect(cluster.vote('e', 300_000n, 2)).not.toBe('signed');
   expect(cluster.vote('e', 300_001n)).toBe('signed');
 });
+
+it('a lone vote far above the chain does not pass on because another member closes some seconds late', () => {
+  const cluster = new EpochCluster(ALL, 3);
+  expect(cluster.vote('a', 1n)).toBe('signed');
+  cluster.run(500);
+  for (const name of ALL) cluster.kill(name);
+  cluster.nowMs += 21 * 86_400_000;
+  cluster.member('d').disk.push(markRecord({ ...markAt(300_000n), signBytes: undefined, chainId: CHAIN }));
+  for (const name of ALL) cluster.start(name);
+  cluster.run(2000);
+  cluster.lead('a');
+  cluster.authorise(cluster.change(ALL, 3, ['a', 'b', 'c']), ALL);
+  const parties = () => cluster.core('a').status().change?.parties ?? [];
+  cluster.until(() => parties().every(({ holds }) => holds));
+  cluster.kill('c');
+  cluster.run(3000);
+  cluster.start('c');
+  cluster.until(() => cluster.epochs().every((each) => each === 2));
+  expect(cluster.vote('a', 2n)).toBe('signed');
+});

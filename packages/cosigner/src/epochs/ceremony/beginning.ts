@@ -14,8 +14,6 @@ import type { CeremonyDeps, NextEpoch } from './ceremony-deps.js';
 import type { CeremonyContext } from './ceremony-state.js';
 import type { Receiver } from './receiver.js';
 
-/** How long a new member waits for more closings if a mark is suspiciously high. */
-const SUSPICIOUS_MS = 300;
 /** The marks of many chains take a while. So the same closings are looked at only so often. */
 const AGAIN_MS = 100;
 const NOTHING = new Uint8Array();
@@ -80,7 +78,7 @@ export class Beginning {
     const { fromThreshold, fromMembers, chains } = named.change;
     const nowMs = this.#deps.monotonicMs();
     this.#closedSinceMs ??= nowMs;
-    const mayWait = closings.size < fromMembers.length && nowMs - this.#closedSinceMs < SUSPICIOUS_MS;
+    const waitedMs = closings.size < fromMembers.length ? nowMs - this.#closedSinceMs : Infinity;
     const liars = safetyMargin(fromThreshold, fromMembers.length);
     const carrying = { threshold: fromThreshold, liars, wallMs: this.#deps.wallMs() };
     const store = { marks: this.#deps.marks(), lives: this.#deps.lives() };
@@ -115,7 +113,7 @@ export class Beginning {
         keepsOwnFloors: !isNew && !lowersThreshold,
         closings: verified.map((closing) => inLife(closing, chainId, life)),
       };
-      const mark = this.#markOf(chain, { ...carrying, mayWait, own: own.get(life) });
+      const mark = this.#markOf(chain, { ...carrying, waitedMs, own: own.get(life) });
       if (mark === 'waits') return mark;
       if (mark !== undefined) marks.push(mark);
       const beginner = { ...carrying, own: stored.pauses?.get(chainId), life, isNew, lowersThreshold };

@@ -14,6 +14,10 @@ import type { VerifiedClosing } from './closings.js';
 
 /** A mark further above everything else than this is suspicious. More closings may come. */
 export const SUSPICIOUS_AHEAD = 10n;
+/** How long a suspicious mark waits for them. No chain is signed meanwhile. */
+const SUSPICIOUS_MS = 300;
+/** A mark that only the ceilings back can cost weeks of heights, so it also waits for a slow member. */
+const FAR_MS = 5000;
 /** Limits the search among closings that contradict each other. */
 const SEARCH_STEPS_MAX = 10_000;
 
@@ -22,8 +26,8 @@ export interface Carrying {
   readonly threshold: number;
   /** How many liars the old epoch tolerates. */
   readonly liars: number;
-  /** Whether more closings may come soon. */
-  readonly mayWait: boolean;
+  /** For how long there have been t closings; infinite: no further one is awaited. */
+  readonly waitedMs: number;
   /** The new member's own mark of the chain. */
   readonly own: MarkRecord | undefined;
   /** The highest height of the chain for which a signature is known; 0: none. */
@@ -41,7 +45,7 @@ export function markToBegin(
   closings: readonly VerifiedClosing[],
   carrying: Carrying,
 ): MarkRecord | undefined | 'waits' {
-  const { threshold, liars, mayWait, own, wallMs } = carrying;
+  const { threshold, liars, waitedMs, own, wallMs } = carrying;
   const doubted = tooHigh(chainId, closings, carrying);
   const believed = closings.filter((each) => {
     const accusers = closings.filter((other) => !remembersRightly(other, each)).length;
@@ -53,8 +57,9 @@ export function markToBegin(
     threshold,
   );
   if (chosen === undefined) return 'waits';
-  const isSuspicious = chosen.some((each) => aheadOf(chainId, each, chosen, carrying) > SUSPICIOUS_AHEAD);
-  if (liars > 0 && mayWait && isSuspicious) return 'waits';
+  const ahead = chosen.map((each) => aheadOf(chainId, each, chosen, carrying)).reduce(max);
+  const patienceMs = ahead > BELIEVED_AHEAD_MAX ? FAR_MS : SUSPICIOUS_MS;
+  if (liars > 0 && ahead > SUSPICIOUS_AHEAD && waitedMs < patienceMs) return 'waits';
   return highestMark([...chosen.flatMap(({ marks }) => marks.get(chainId) ?? []), ...(own ? [own] : [])], wallMs);
 }
 
@@ -105,9 +110,9 @@ function aheadOf(
 export function markOfOther(
   chainId: string,
   closings: readonly VerifiedClosing[],
-  carrying: Omit<Carrying, 'mayWait' | 'signedHeight'>,
+  carrying: Omit<Carrying, 'waitedMs' | 'signedHeight'>,
 ): MarkRecord | undefined {
-  const mark = markToBegin(chainId, closings, { ...carrying, mayWait: false, signedHeight: 0n });
+  const mark = markToBegin(chainId, closings, { ...carrying, waitedMs: Infinity, signedHeight: 0n });
   if (mark !== 'waits') return mark;
   const all = [carrying.own, ...closings.map(({ marks }) => marks.get(chainId))];
   return highestMark(
