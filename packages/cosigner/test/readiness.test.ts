@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { isReady, MEET_MS_MAX } from '../src/shell/readiness.js';
+import { EpochCluster } from './epochs/epoch-cluster.js';
 
 const WELL = { hasLeader: true, isJoining: false, connected: ['beta', 'gamma'] };
 const meets = (...connected: boolean[]) => connected.map((each) => ({ connected: each }));
@@ -36,4 +37,23 @@ it.each([
 ])('%s', (_, change, ready) => {
   const sick = { name: 'alpha', cause: 'disk', delayMs: 700, lasting: true, needed: false, ...change };
   expect(isReady(WELL, { threshold: 2, peers: meets(true, true), upMs: MEET_MS_MAX, sick })).toBe(ready);
+});
+
+it('no old member is ready if the new ones are lost after the epoch has ended', () => {
+  const old = ['a', 'b', 'c'];
+  const next = ['x', 'y', 'z'];
+  const cluster = new EpochCluster(old, 2, next);
+  const status = (name) => cluster.core(name).briefStatus();
+  const ready = (names) => names.filter((name) => isReady(status(name), { threshold: 2, peers: [], upMs: 0 }));
+  expect(cluster.vote('a', 1n)).toBe('signed');
+  cluster.authorise(cluster.change(next, 2, old), [...old, ...next]);
+  expect(ready(old)).toEqual(old);
+  cluster.until(() => old.some((name) => status(name).isClosed));
+  for (const name of next) cluster.kill(name);
+  cluster.run(1000);
+  expect(cluster.vote('a', 2n)).toBe('gave-up');
+  expect(ready(old)).toEqual([]);
+  for (const name of next) cluster.start(name);
+  cluster.until(() => ready(next).length === 3);
+  expect(cluster.vote('x', 3n)).toBe('signed');
 });

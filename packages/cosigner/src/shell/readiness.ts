@@ -3,7 +3,8 @@
  * only when this one is ready.
  */
 
-import type { CoreStatus, SickMember } from '../core/status-types.js';
+import type { SickMember } from '../core/status-types.js';
+import type { EpochedStatus } from '../epochs/epoched-types.js';
 
 /**
  * After its start, a cosigner is ready only when all others are connected, or after this time.
@@ -22,11 +23,15 @@ export interface Surroundings {
   readonly sick?: SickMember | undefined;
 }
 
+type Standing = Pick<EpochedStatus, 'hasLeader' | 'isJoining' | 'isClosed' | 'connected'>;
+
 export function isReady(
-  { hasLeader, isJoining, connected }: Pick<CoreStatus, 'hasLeader' | 'isJoining' | 'connected'>,
+  { hasLeader, isJoining, isClosed, connected }: Standing,
   { threshold, peers, upMs, sick }: Surroundings,
 ): boolean {
   if (upMs === undefined || !hasLeader || isJoining || connected.length + 1 < threshold) return false;
+  // The members of a closed epoch keep their leader, but give no share.
+  if (isClosed) return false;
   // A far cosigner is as well as it will ever be, and a rolling restart would wait for it for ever.
   if (sick?.lasting && !sick.needed && sick.cause !== 'link') return false;
   return upMs >= MEET_MS_MAX || peers.every((peer) => peer.connected);
