@@ -320,6 +320,7 @@ it('show names a cosigner whose message was refused, and its words stay in one l
   const parties = [{ ...beta, hasClosed: true }];
   expect(await members({ change: { ...PROPOSAL, epoch: 2, isWithdrawn: false, parties } }, 'show')).toBe(0);
   expect(context.out).toContain('start each old member that has not closed');
+  expect(context.out).toContain('If those are lost, you need quorumsign recover');
 });
 
 /** Runs `members apply` with a cosigner that shows the first epoch, and after the approval these in turn. */

@@ -70,7 +70,9 @@ function refusalLines({ name, role, refusal }: PartyJson, parties: readonly Part
   const words = refusal.slice(0, REFUSAL_CHARACTERS_MAX).replace(/\p{C}/gu, '?');
   const another = `withdraw, and make another one ${role === 'stays' ? `with --remove ${name}` : `without ${name}`}`;
   // Nobody can withdraw after a closing. The closing of a further member takes the place of a bad one.
-  const remedy = parties.some(({ hasClosed }) => hasClosed) ? 'start each old member that has not closed' : another;
+  const further =
+    'start each old member that has not closed. If those are lost, you need quorumsign recover: see docs/operation/changing-the-members.md';
+  const remedy = parties.some(({ hasClosed }) => hasClosed) ? further : another;
   return [
     `!! a message of ${name} was refused: ${words}`,
     `   Look at that machine. If the change stands still, ${remedy}.`,
