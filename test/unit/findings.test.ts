@@ -123,6 +123,32 @@ describe('a sick member', () => {
   });
 });
 
+describe('a floor of one member above the votes', () => {
+  const voting = { ...PLAIN, mark: { height: 70n, round: 0, step: 'precommit' } };
+  const floored = { ...PLAIN, mark: { height: 5000n, round: 2 ** 31 - 1, step: 'precommit' } };
+  const others = agreeing(withChains(voting));
+
+  it('raises an alert on that member and on the others, with the remedy', async () => {
+    const there = shown(withChains(floored), { others });
+    expect(there.headline).toContain('alpha does not sign one: its floor is 5000');
+    expect(there.text).toContain('quorumsign resume one --floor HEIGHT --replaces 5000');
+    expect(await createMetrics({ processMetrics: false }).render(there.status)).toContain(
+      'quorumsign_warnings{kind="floor"} 1',
+    );
+    const here = shown(withChains(voting), { others: others.with(0, agreeing(there.status)[0]) });
+    expect(here.headline).toContain('beta does not sign one');
+    expect(here.text.match(/does not sign/g)).toHaveLength(1);
+  });
+
+  it('is no finding while a floor spreads, in a pause, or beside votes of another reset number', () => {
+    expect(codesOf(createJudge()(withChains(floored), { others }))).toEqual([]);
+    for (const more of [{ resetNumber: 1 }, { pause: { cause: 'operator', text: '' } }]) {
+      const { codes } = shown(withChains(floored), { others: agreeing(withChains({ ...voting, ...more })) });
+      expect(codes).not.toContain('lone-floor');
+    }
+  });
+});
+
 describe('a halt', () => {
   function halted({ needsUs = false as boolean | null, height = '100', names = ['a', 'b'] } = {}): ConsoleChain {
     const endpoints = names.map((name) => ({ name, state: 'stale', height }));

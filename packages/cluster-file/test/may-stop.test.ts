@@ -1,6 +1,6 @@
 // The rule reads statuses that real views have made. Its three callers then meet real cosigners.
 
-import { type AskedStatus, mayStop, restartRank } from '@quorumsign/console/internal';
+import { type AskedStatus, FLOOR_ROUND, mayStop, restartRank } from '@quorumsign/console/internal';
 import { loadConfig } from '@quorumsign/home';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { KubernetesApi } from '../../cli/src/kubernetes/api.js';
@@ -99,6 +99,27 @@ it('not while another lacks a key share, holds the chain, or has another reset n
     });
     expect([mayStop('c', cluster({ c })), order(cluster({ c }))]).toEqual([YES, 'cba']);
   }
+});
+
+it("not while another's floor is above the votes", () => {
+  const floor = (height) => ({ height, round: FLOOR_ROUND });
+  const vote = { height: '70', round: 0 };
+  const marked = (...marks) =>
+    cluster().map((each, at) => ({ ...each, chains: each.chains.with(1, { ...each.chains[1], ...marks[at] }) }));
+  const typo = marked(vote, vote, floor('5000'));
+  for (const statuses of [typo, typo.slice(1)])
+    expect(mayStop('a', statuses).reason).toBe('y needs 2 healthy others; c signs only above its floor of 5000');
+  expect([mayStop('c', typo), order(typo)]).toEqual([YES, 'cba']);
+  const silent = { ...vote, silence: {} };
+  const harmless = [
+    [vote, vote, floor('70')],
+    [vote, { ...vote, height: '5' }, floor('9')],
+    [vote, vote, { ...vote, height: '71' }],
+    [vote, floor('5000'), floor('5000')],
+    [floor('70'), floor('70'), floor('71')],
+    [silent, silent, floor('5000')],
+  ];
+  for (const marks of harmless) expect(mayStop('a', marked(...marks)), JSON.stringify(marks)).toEqual(YES);
 });
 
 it("not while another's disk hangs", () => {

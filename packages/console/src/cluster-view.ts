@@ -18,7 +18,7 @@ import { bestValidator, factLines } from './validator-view.js';
 
 const SIGNATURES_MAX = 60;
 /** All cosigners have these kinds of warnings together. Each is shown once. */
-const SHARED_WARNINGS = [RPC_WARNING, 'reset', 'leader', 'peer', 'height', 'blocks'];
+const SHARED_WARNINGS = [RPC_WARNING, 'reset', 'leader', 'peer', 'height', 'blocks', 'floor'];
 
 /** Another cosigner's status, or the reason why it gave none. */
 export interface Answered {

@@ -1,6 +1,7 @@
 export { missingEntries } from './bad-entries.js';
 export { FLOOR_ROUND } from './chain-table.js';
 export { causeWords, type Finding, findingText, hiderAmong, type Problem, sentences } from './findings.js';
+export { hasLoneFloor } from './lone-floor.js';
 export { mayStop, restartRank, type StopVerdict } from './may-stop.js';
 export { groupBy } from './names.js';
 export { isServed, nodeLine, RELAY_WORDS, relayState } from './node-view.js';

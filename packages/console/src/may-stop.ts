@@ -111,7 +111,8 @@ function unfitAmong(names: readonly string[], witnesses: Witnesses, epoch: numbe
   const fit = new Set<Witness>();
   for (const name of names) {
     const witness = witnesses.get(name);
-    const why = witness && (troubleOf(witness, epoch) ?? (life && witness.whyNot(life)));
+    const ofChain = life && (witness?.whyNot(life) ?? witness?.whyNotYet(life.chainId, witnesses.values()));
+    const why = witness && (troubleOf(witness, epoch) ?? ofChain);
     if (witness !== undefined && why === undefined) fit.add(witness);
     else unfit.set(name, why ?? 'does not answer');
   }

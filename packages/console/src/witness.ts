@@ -3,6 +3,7 @@
  * they sign themselves, and whom they reach.
  */
 
+import { hasLoneFloor, type MarkedChain } from './lone-floor.js';
 import type { StatusJson } from './status.js';
 
 /** The part of a status that decides whether a member may stop. */
@@ -13,12 +14,7 @@ export interface MemberStatus
     readonly connected: boolean;
     readonly fenced?: boolean | undefined;
   }[];
-  readonly chains: readonly {
-    readonly chainId: string;
-    readonly address: string | null;
-    readonly resetNumber?: number | undefined;
-    readonly pause?: object | null | undefined;
-  }[];
+  readonly chains: readonly (MarkedChain & { readonly chainId: string; readonly address: string | null })[];
 }
 
 /** A cosigner's own status, and what the others have answered to it. */
@@ -61,6 +57,14 @@ export class Witness {
     if ((chain.resetNumber ?? 0) !== resetNumber) return 'has another reset number';
     if (chain.pause) return 'holds it';
     return this.#lists(this.name, chainId) ? undefined : 'cannot sign it';
+  }
+
+  /** @returns undefined unless its floor is above the votes that the others sign */
+  whyNotYet(chainId: string, all: Iterable<Witness>): string | undefined {
+    const own = this.#chains.get(chainId);
+    const chains = [...all].flatMap((each) => each.#chains.get(chainId) ?? []);
+    if (own === undefined || !hasLoneFloor(own, chains, this.status.threshold)) return undefined;
+    return `signs only above its floor of ${own.height}`;
   }
 
   #lists(member: string, chainId: string): boolean {

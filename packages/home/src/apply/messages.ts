@@ -91,6 +91,7 @@ const status = z.object({
         resetNumber: z.int().optional(),
         nodes: z.array(z.object({ address: z.string(), connected: z.boolean(), relay: word.optional() })).optional(),
         pause: z.object({ cause: word }).optional(),
+        silence: z.object({ cause: word }).nullish(),
         onChain: z.object({ active: z.boolean().nullable() }).optional(),
       }),
     )

@@ -1,14 +1,16 @@
 /** Checks for chains that the cluster, or some of its cosigners, hold back from signing. */
 
-import { partStandby } from '@quorumsign/console/internal';
+import { hasLoneFloor, partStandby } from '@quorumsign/console/internal';
 import { shellWord } from '@quorumsign/home';
 import type { RunningCheck } from '../check.js';
 import type { Found } from '../found.js';
-import { type ChainFacts, eachChain } from './facts.js';
+import { type ChainFacts, eachChain, type RunningFacts } from './facts.js';
 import { endOfPause, LOST_NODES, LOST_VOTES } from './votes.js';
 
 const REFUSALS = ['no-votes', ...LOST_VOTES, ...LOST_NODES];
 const NEXT = 'See docs/operation/pausing-and-resuming.md';
+/** A new floor reaches the members one after the other. */
+const SPREAD_MS_MAX = 30_000;
 
 const WORDS: ReadonlyMap<string, string> = new Map([
   ['second-signer', 'a second signer has its key'],
@@ -67,7 +69,27 @@ export const HOLD_CHECKS: readonly RunningCheck[] = [
       return { cause: `${chainId} stands by only on ${names}`, next };
     }),
   },
+  {
+    code: 'lone-floor',
+    severity: 'warning',
+    needs: 'running',
+    kind: 'floor',
+    state: 'FLOOR DIFFERS',
+    next: NEXT,
+    run: eachChain(loneFloors),
+  },
 ];
+
+/** That costs no vote until another member fails, so nothing else would show it. */
+function loneFloors({ chainId, seen }: ChainFacts, { own, memory }: RunningFacts): Found[] {
+  const ahead = seen.filter((each) => hasLoneFloor(each, seen, own.threshold));
+  if (ahead.length === 0 || memory.note(`floor ${chainId}`) < SPREAD_MS_MAX) return [];
+  return ahead.map(({ cosigner, height }) => ({
+    subject: cosigner,
+    cause: `${cosigner} does not sign ${chainId}: its floor is ${height}, and the others vote below it`,
+    next: `If the floor is a mistake, run quorumsign resume ${shellWord(chainId)} --floor HEIGHT --replaces ${height}. If another signer has come that far, pause the chain now`,
+  }));
+}
 
 function pauseOf({ chainId, seen }: ChainFacts, isMeant: (cause: string) => boolean): Found | undefined {
   const holding = seen.filter(({ pause }) => pause && isMeant(pause.cause));
