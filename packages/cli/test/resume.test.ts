@@ -125,6 +125,10 @@ it('pause prints the state for another signer, and a mistyped floor is refused o
   const [floor, typo] = [`${chain.height + 2}`, `${chain.height + 80}`];
   expect(await resume('--floor', typo)).toMatchObject({ code: 0, err: expect.stringContaining(`--replaces ${typo}`) });
   expect((await resume('--floor', floor)).err).toContain('--replaces');
+  expect(await resume('--floor', typo, '--replaces', typo)).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('is the mistyped height'),
+  });
   expect((await resume('--floor', floor, '--replaces', typo)).code).toBe(0);
   await everywhere({ cause: undefined, height: floor });
 });

@@ -96,7 +96,11 @@ async function givenClaim(
   const timeMs = context.now().getTime();
   if (floor !== undefined) {
     const hint = '; for a key that never signed, --never-signed says so';
-    return { floor: floorMark(parseHeight(floor, { hint }), chainId, timeMs) };
+    const height = parseHeight(floor, { hint });
+    // `pause` and `status` print the highest mark, which is the typo. As a floor, it would reach every member.
+    if (String(height) === heightOf(replaces, '--replaces'))
+      throw usageError(`--floor ${height} is the mistyped height; give the right one, at or above the key's last vote`);
+    return { floor: floorMark(height, chainId, timeMs) };
   }
   if (state === undefined) return { floor: undefined };
   const { mark, warning, proof } = await readStateFloor(context, {
