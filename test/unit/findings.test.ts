@@ -140,6 +140,12 @@ describe('a floor of one member above the votes', () => {
     expect(here.text.match(/does not sign/g)).toHaveLength(1);
   });
 
+  it('is still named when the votes have stopped', () => {
+    const stopped = silent('no-quorum');
+    const others = agreeing(withChains({ ...voting, ...stopped }));
+    expect(shown(withChains({ ...floored, ...stopped }), { others }).text).toContain('--replaces 5000');
+  });
+
   it('is no finding while a floor spreads, in a pause, or beside votes of another reset number', () => {
     expect(codesOf(createJudge()(withChains(floored), { others }))).toEqual([]);
     for (const more of [{ resetNumber: 1 }, { pause: { cause: 'operator', text: '' } }]) {

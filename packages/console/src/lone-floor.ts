@@ -20,6 +20,6 @@ export function hasLoneFloor(own: MarkedChain, all: readonly MarkedChain[], thre
   const votes = ofLife.filter(({ height, round }) => height && round !== FLOOR_ROUND);
   // The floor of t members is the cluster's, and a lower mark is only one that lags.
   if (votes.some(hasReached) || ofLife.filter(hasReached).length >= threshold) return false;
-  // An old vote does not tell where the chain is now.
-  return votes.some(({ pause, silence }) => !pause && !silence);
+  // During a hold, another signer may have gone on.
+  return votes.some(({ pause }) => !pause);
 }

@@ -64,6 +64,8 @@ export class Witness {
     const own = this.#chains.get(chainId);
     const chains = [...all].flatMap((each) => each.#chains.get(chainId) ?? []);
     if (own === undefined || !hasLoneFloor(own, chains, this.status.threshold)) return undefined;
+    // A stop costs a silent chain nothing, and its old votes must not hold up the rollout of a right floor.
+    if (chains.every((each) => each === own || each.silence)) return undefined;
     return `signs only above its floor of ${own.height}`;
   }
 

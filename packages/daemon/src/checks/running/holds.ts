@@ -86,8 +86,8 @@ function loneFloors({ chainId, seen }: ChainFacts, { own, memory }: RunningFacts
   if (ahead.length === 0 || memory.note(`floor ${chainId}`) < SPREAD_MS_MAX) return [];
   return ahead.map(({ cosigner, height }) => ({
     subject: cosigner,
-    cause: `${cosigner} does not sign ${chainId}: its floor is ${height}, and the others vote below it`,
-    next: `If the floor is a mistake, run quorumsign resume ${shellWord(chainId)} --floor HEIGHT --replaces ${height}. If another signer has come that far, pause the chain now`,
+    cause: `${cosigner} does not sign ${chainId}: its floor is ${height}, above the last vote of the others`,
+    next: `If another signer has come that far, pause the chain now. If the floor is a mistake, run quorumsign resume ${shellWord(chainId)} --floor HEIGHT --replaces ${height}, with a HEIGHT that the chain is about to reach. The votes up to it are lost`,
   }));
 }
 
