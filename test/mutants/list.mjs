@@ -347,7 +347,7 @@ export const MUTANTS = [
   {
     rule: 'a signature that is told late says nothing of where the chain is now',
     file: 'packages/cosigner/src/core/signer/chain-heights.ts',
-    from: 'timeOf(signed, this.#deps.wallMs())',
+    from: 'timeOf(signed, this.#deps.wallMs(), waitsSinceMs)',
     to: 'this.#deps.wallMs()',
     tests: ['packages/cosigner/test/height-budget.test.ts'],
   },

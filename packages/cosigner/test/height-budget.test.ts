@@ -205,6 +205,20 @@ describe('the ceiling', () => {
     expect([judge.ask(100_000_000n), judge.ask(20_000_000n)]).toEqual([false, true]);
   });
 
+  it.each([
+    ['old', 0, [false, true]],
+    ['new', 42 * DAY_MS, [false, false]],
+  ])(
+    'counts the six weeks that a new store has waited only if the first signature is as old: %s',
+    (_, atMs, passes) => {
+      const judge = new Judge();
+      const timeMs = judge.wallMs + atMs;
+      judge.wait(42 * DAY_MS);
+      judge.hear(1001n, timeMs);
+      expect([judge.ask(37_000_000n), judge.ask(36_000_000n)]).toEqual(passes);
+    },
+  );
+
   it('is lifted a little by a clock that is a little behind', () => {
     const judge = seasoned();
     judge.restart(-70_000);

@@ -52,9 +52,13 @@ export function neverSignedBudget(nowMs: number): HeightBudget {
   return { ...beginBudget(0n, 0), openUntilMs: nowMs + NEVER_SIGNED_MS };
 }
 
-/** When a message was made, as far as its node's clock is believed. */
-export function timeOf({ timestamp }: ParsedSignBytes, wallMs: number): number {
-  return Math.max(1, wallMs - BELIEVED_AGE_MS, Number(timestamp.seconds) * 1000);
+/**
+ * When a message was made, as far as its node's clock is believed.
+ *
+ * @param waitsSinceMs - by its own clock, this cosigner has seen no signature since then
+ */
+export function timeOf({ timestamp }: ParsedSignBytes, wallMs: number, waitsSinceMs: number = wallMs): number {
+  return Math.max(1, Math.min(wallMs - BELIEVED_AGE_MS, waitsSinceMs), Number(timestamp.seconds) * 1000);
 }
 
 export class ChainHeights {
@@ -175,9 +179,11 @@ export class ChainHeights {
     if (signed === undefined) return;
     const { height } = signed;
     // The signature may be weeks old, so its own time counts.
-    if (!this.#estimates.has(chainId))
-      this.#set(chainId, beginBudget(this.#atLeastMarked(chainId, height), timeOf(signed, this.#deps.wallMs())));
-    else if (this.canBeAt({ chainId, height: height - 2n * this.jump(chainId) })) this.#signed(chainId, height);
+    if (!this.#estimates.has(chainId)) {
+      const waitsSinceMs = this.#waitsSinceMs(chainId, this.#deps.mark(chainId));
+      const timeMs = timeOf(signed, this.#deps.wallMs(), waitsSinceMs);
+      this.#set(chainId, beginBudget(this.#atLeastMarked(chainId, height), timeMs));
+    } else if (this.canBeAt({ chainId, height: height - 2n * this.jump(chainId) })) this.#signed(chainId, height);
     // t others know better. If a little more were enough for this, cosigners could lift each other.
     else this.raised(chainId, height);
   }
