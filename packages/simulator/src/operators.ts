@@ -46,6 +46,8 @@ export class Operators {
   #before: readonly string[] = [];
   /** Cosigner and change: it has confirmed that it is out of that change. */
   readonly #withdrawn = new Set<string>();
+  /** Earlier changes by the name of their epoch, with the cosigners on which they were authorised. */
+  readonly #earlier = new Map<string, { readonly change: EpochChange; readonly authorised: readonly string[] }>();
   /** The current change, or the last one. */
   #change: EpochChange | undefined;
   /** The change to make if the current one can never begin. */
@@ -75,6 +77,8 @@ export class Operators {
 
   /** Has the change authorised on all that take part in it. */
   make(change: EpochChange): void {
+    if (this.#change !== undefined)
+      this.#earlier.set(epochNameOf(this.#change), { change: this.#change, authorised: [...this.#authorised] });
     this.#hasWithdrawn = false;
     this.#authorised.clear();
     this.#change = change;
@@ -94,17 +98,19 @@ export class Operators {
    * of the change for good.
    */
   get isOver(): boolean {
-    const { participants } = this;
+    const [participant] = this.participants;
     const { isLost, process } = this.#world;
     const change = this.#change;
     if (change === undefined) return true;
-    const hasBegun = participants[0]?.epoch === change.epoch;
+    const hasBegun = participant?.epoch === change.epoch;
     if (this.#following !== undefined || (this.#next !== undefined && !hasBegun)) return false;
     if (!this.#hasWithdrawn && partiesOf(change).some((name) => !this.#authorised.has(name) && !isLost(name)))
       return false;
-    const members = change.members.map(({ name }) => name);
+    // A withdrawal can come too late. Then the earlier change begins this epoch, with its own members.
+    const winner = hasBegun ? this.#earlier.get(process(participant.name)?.epoch?.name ?? '') : undefined;
+    const members = (winner?.change ?? change).members.map(({ name }) => name);
     const isSomeoneLost = members.some((name) => isLost(name));
-    return [...this.#before, ...this.#authorised].every((name) => {
+    return [...this.#before, ...this.#authorised, ...(winner?.authorised ?? [])].every((name) => {
       if (isLost(name)) return true;
       const status = process(name)?.epochs;
       if (status === undefined) return false;
@@ -230,7 +236,7 @@ export class Operators {
     this.#world.tell({
       kind: 'change-made',
       epoch,
-      name: idOf(change).slice(0, EPOCH_NAME_DIGITS),
+      name: epochNameOf(change),
       members,
       threshold,
     });
@@ -247,6 +253,10 @@ function partiesOf({ dealers, members }: EpochChange): string[] {
 
 function idOf(change: EpochChange): string {
   return changeId(change, (bytes) => createHash('sha256').update(bytes).digest());
+}
+
+function epochNameOf(change: EpochChange): string {
+  return idOf(change).slice(0, EPOCH_NAME_DIGITS);
 }
 
 /** Whether a cosigner takes part in a change, and has not withdrawn from it. */

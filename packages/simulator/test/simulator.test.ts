@@ -37,6 +37,13 @@ describe('a schedule', () => {
     expect(signed).toBeGreaterThan(300);
   });
 
+  it.each([
+    ['a new store hears its first signature six weeks late', 26_131],
+    ['a withdrawn change begins its epoch after the operators have made another one', 26_603],
+  ])('breaks no rule when %s', async (_, seed) => {
+    expect((await runPlan(drawPlan(seed))).violation).toBeUndefined();
+  });
+
   it('breaks no rule of safety with Raft broken on purpose, from seed 1 to 20', async () => {
     const leaders = new Map<string, Set<string>>();
     for (let seed = 1; seed <= 20; seed++) {
