@@ -1,5 +1,6 @@
 // A 2-of-3 cluster signs for many chains for a long time: `--minutes M --chains N`, default 30 and
-// 200. `--block-ms`, default 1000, fits the load to a slow machine.
+// 200. `--block-ms`, default 1000, fits the load to a slow machine. Longer blocks need more minutes:
+// memory rises for 128 blocks after the refresh, and those should be over within the first third.
 // Each chain has two sentries at different cosigners. The second asks when the first has no
 // signer, and now and then both ask at once for different blocks. Early in the run the leader is
 // killed and started again, and the shares are refreshed.
