@@ -7,7 +7,7 @@
  * withdraw from it. They also withdraw from their own if one more machine is lost meanwhile.
  *
  * A member can miss the beginning of its epoch, and a dealer can then be lost. That member never
- * gets its share. So the next change renews it too.
+ * gets its share. So the next change renews it too, unless it was only late.
  */
 
 import { type EpochChange, type KeyShareSet, planChange } from '@quorumsign/cosigner/core';
@@ -33,6 +33,8 @@ export class Replacements {
   readonly #world: ReplacementsSurroundings;
   /** Cosigners that are to be replaced, and are not in a new epoch yet. */
   readonly #lost = new Set<string>();
+  /** Those of them that still have their stores, and the epoch that each has not begun. */
+  readonly #late = new Map<string, number>();
   /** Cosigners that had left the cluster already when they lost their stores. */
   readonly #gone = new Set<string>();
   /** The change that takes some of them in. */
@@ -60,6 +62,7 @@ export class Replacements {
   heard(name: string): void {
     const isFirst = this.isOver;
     this.#lost.add(name);
+    this.#late.delete(name);
     // The change that was to take it in cannot do so any more.
     if (this.#change?.members.some((member) => member.name === name)) this.#giveUp();
     if (!isFirst) return;
@@ -85,15 +88,20 @@ export class Replacements {
 
   #isBack(name: string): boolean {
     const epoch = this.#process(name)?.epochs?.epoch.number;
+    if (epoch !== undefined && epoch === this.#late.get(name)) return true;
     return this.#change?.members.some((member) => member.name === name) === true && epoch === this.#change.epoch;
   }
 
   /** Members of the latest epoch that are not in it are renewed, too. */
   #leaveBehind(present: readonly string[]): void {
     const shareSet = this.#shareSet(present);
-    // A process that hangs for a while is not present, but it may well be in the epoch.
-    for (const { name } of shareSet?.members ?? [])
-      if (this.#process(name)?.epoch?.number !== shareSet?.epoch.number) this.#lost.add(name);
+    if (shareSet === undefined) return;
+    for (const { name } of shareSet.members) {
+      // A process that hangs for a while is not present, but it may well be in the epoch.
+      if (this.#lost.has(name) || this.#process(name)?.epoch?.number === shareSet.epoch.number) continue;
+      this.#lost.add(name);
+      this.#late.set(name, shareSet.epoch.number);
+    }
   }
 
   #giveUp(): void {
@@ -123,6 +131,7 @@ export class Replacements {
     );
     if (this.isOver || 'problem' in planned) return;
     for (const name of this.#lost) machine(name).replace();
+    this.#late.clear();
     this.#change = planned;
     this.#hasGivenUp = false;
     this.#sinceMs = queue.nowMs;

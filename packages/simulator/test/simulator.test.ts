@@ -40,6 +40,7 @@ describe('a schedule', () => {
   it.each([
     ['a new store hears its first signature six weeks late', 26_131],
     ['a withdrawn change begins its epoch after the operators have made another one', 26_603],
+    ['a member begins its epoch after the operators have given it up', 61_279],
   ])('breaks no rule when %s', async (_, seed) => {
     expect((await runPlan(drawPlan(seed))).violation).toBeUndefined();
   });
