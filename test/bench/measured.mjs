@@ -41,6 +41,8 @@ export class Measured {
     const [first, second] = names;
     const nodesOf = { [first]: [addresses[LEADER]], [second]: [addresses[FOLLOWER]] };
     const cluster = stopAtEnd(await Cluster.create({ chainId: CHAIN, names, threshold, nodesOf, command }));
+    // A cosigner without a leader sends its nodes away, and the client does not ask twice.
+    await cluster.startAll();
     const measured = new Measured(cluster, client, addresses);
     await measured.#begin();
     return measured;
@@ -61,8 +63,7 @@ export class Measured {
   }
 
   async #begin() {
-    await this.cluster.startAll();
-    await this.#answers.next();
+    if ((await this.#answers.next()).done) throw new Error('expected the client to be ready, found that it has ended');
     await this.leadAnew();
   }
 
