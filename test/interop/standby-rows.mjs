@@ -17,9 +17,18 @@ const [NODE, OTHER_NODE] = SENTRIES;
 const LOST_MAX = 7;
 const NOTICED_WITHIN = 2;
 
+/**
+ * The kvstore application takes 1 from the power for each piece of evidence. That removes a validator of power 1,
+ * and two pieces in one block halt the chain. So a block has room for exactly one.
+ */
+function outlastsEvidence({ validators, consensus_params }) {
+  for (const each of validators) each.power = '100';
+  consensus_params.evidence.max_bytes = '600';
+}
+
 /** The node signs with its key file, and has to restart. */
 export function fromKeyFile({ program, keep }) {
-  return onNet({ program, commit: COMMIT, keep }, async (net, adopt) => {
+  return onNet({ program, commit: COMMIT, genesis: outlastsEvidence, keep }, async (net, adopt) => {
     const { address } = net;
     const move = new Move(net, address, 1);
     const key = join(net.directory, 'key.json');
