@@ -5,6 +5,7 @@
 import { deepEqual, doesNotMatch, equal, match, ok } from 'node:assert/strict';
 import { copyFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { READ_BACK } from '../../packages/chain-watch/dist/reading.js';
 import { tmkmsLines } from '../../packages/cli/dist/commands/keys/tmkms-lines.js';
 import { run, SENTRIES } from '../support/chain/net.mjs';
 import { listenForSigner, onNet } from '../support/chain/served-row.mjs';
@@ -163,6 +164,8 @@ export async function standBy(net, adopt, key, nodes) {
 }
 
 async function secondSigner(net, cluster, move) {
+  // `resume` waits out the longest gap that it knows. The restart below must not read back to the first switch.
+  await net.untilHeight((await net.height()) + Number(READ_BACK), 60_000);
   await net.start([OTHER_NODE]);
   await cluster.until(async () => (await pauses(cluster)).every((cause) => cause === 'second-signer'), 'the pause');
   const noticed = await net.height();
