@@ -336,6 +336,16 @@ describe('with a new store', () => {
     expect(signed).toEqual([false, false, false, false, true]);
   });
 
+  it('a node that is a little ahead holds the chain up, and the refusal says how that ends', () => {
+    const judge = new Judge({ floor: 1000n });
+    expect([6000n, 5000n, 5001n].map((height) => judge.ask(height))).toEqual([false, false, false]);
+    expect(heightProblem({ kind: 'left-out' }, { chainId: CHAIN, height: 5001n })).toMatch(
+      /unless a node has asked for a higher one.*allow-jump chain-1 --to 5001/,
+    );
+    judge.heights.allow(CHAIN, 5001n);
+    expect(judge.ask(5002n)).toBe(true);
+  });
+
   it('a faulty node does not keep the cosigner from finding the height of the chain', () => {
     const judge = new Judge({ floor: 1000n });
     expect([1n << 50n, 5000n, 5001n].map((height) => judge.ask(height))).toEqual([false, false, true]);

@@ -296,8 +296,9 @@ export function heightProblem(
     `quorumsign state allow-jump ${shellWord(chainId)} --to ${height} on every cosigner. ` +
     'A node never repeats a refused vote: if the chain waits for this one, restart the node afterwards';
   return verdict.kind === 'left-out'
-    ? `height ${height} is the first that was asked for with a new store, and is left out: it may have been signed before. ` +
-        `The next one is signed. If this key never signed at that height, you can run ${remedy}`
+    ? `height ${height} was asked for with a new store, and is left out: it may have been signed before. ` +
+        'The next one is signed, unless a node has asked for a higher one. ' +
+        `If this key never signed at height ${height}, you can run ${remedy}`
     : `height ${height} is above ${verdict.highest}, the highest that ${chainId} can have reached at 10 blocks a second ` +
         `(a faster test chain needs a higher limits.heightJump). If the chain is really there, run ${remedy}`;
 }
