@@ -9,6 +9,8 @@ import { findCapacity } from './capacity.mjs';
 import { BLOCK_MS, fixed } from './cells.mjs';
 
 const CHAINS = 200;
+/** A cold cluster may carry ten votes a second. Half of that, spread over all chains, makes blocks of 80 s. */
+const QUICK_CHAINS = 25;
 
 export function ofThree(options) {
   return refresh(options, { names: NAMES, threshold: 2 });
@@ -21,7 +23,7 @@ export function ofFive(options) {
 /** @param {import('./cells.mjs').Options} options */
 function refresh({ program, quick }, members) {
   return withRig(program, async (rig) => {
-    const chains = await rig.nodes.listen(CHAINS);
+    const chains = await rig.nodes.listen(quick ? QUICK_CHAINS : CHAINS);
     const { cluster } = await rig.startCluster(chains, members);
     const loadOf = (rate, voting = chains) => votesOf(voting, (2 * BLOCK_MS * voting.length) / rate);
     await rig.run(loadOf(50), quick ? 2 : 16);
@@ -40,7 +42,7 @@ function refresh({ program, quick }, members) {
     const size = `${members.threshold}-of-${members.names.length}`;
     return [
       {
-        what: `refresh of ${CHAINS} chains, ${size}, blocks of ${fixed(blockMs / 1000)} s: missed, asked again, slowest in ms`,
+        what: `refresh of ${chains.length} chains, ${size}, blocks of ${fixed(blockMs / 1000)} s: missed, asked again, slowest in ms`,
         ours: costOf(samples),
         goal: '0 missed',
         isMet: summary(samples).missed === 0,
