@@ -51,6 +51,8 @@ export class Oracle {
   /** By HRS: the request that was signed, and its signature. */
   #signed = new Map();
   #highest = undefined;
+  #askedHeights = new Set();
+  #toldHeight = 0n;
   signatures = 0;
   violations = [];
 
@@ -61,8 +63,10 @@ export class Oracle {
     this.#key = createPublicKey({ key: jwk, format: 'jwk' });
   }
 
+  /** Where the next cases should ask. No judgement depends on it. */
   get signedHeight() {
-    return this.#highest?.[0] ?? 0n;
+    const seen = this.#highest?.[0] ?? 0n;
+    return seen > this.#toldHeight ? seen : this.#toldHeight;
   }
 
   /** Call this before the request leaves. @returns what {@link judge} needs */
@@ -74,6 +78,7 @@ export class Oracle {
     if (!regression) {
       const contents = this.#asked.get(key) ?? new Set();
       this.#asked.set(key, contents.add(content));
+      this.#askedHeights.add(hrs[0]);
     }
     return { request, meaning };
   }
@@ -96,11 +101,23 @@ export class Oracle {
     );
     if (found[2]?.[1]?.[1] !== undefined && hex(found[2][1][1]) !== this.#keyHex)
       blame('the public key of somebody else');
+    this.#followRefusal(`${(found[4] ?? found[6])?.[2]?.[2]}`);
     if (!bearing) return [2, 4, 6, 10].some((field) => found[field]?.[2] !== undefined) ? 'refusal' : 'answer';
     this.signatures++;
     if ('why' in meaning) blame(`a signature for what nobody may sign (${meaning.why})`);
     else this.#judgeSignature(meaning, found, blame);
     return 'signature';
+  }
+
+  /**
+   * A case may jump ahead and leave before its answer. Then only the refusals say that it was signed.
+   * A height that nobody asked for is not followed, so that the signer's alarm fails the run.
+   *
+   * @param {string} description
+   */
+  #followRefusal(description) {
+    const height = BigInt(/last signed height (\d+)/.exec(description)?.[1] ?? 0);
+    if (height > this.#toldHeight && this.#askedHeights.has(height)) this.#toldHeight = height;
   }
 
   #judgeSignature(meaning, found, blame) {

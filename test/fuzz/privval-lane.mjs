@@ -2,18 +2,16 @@
 // the other. It disturbs some of them before they are secured. On the others it runs a series of
 // cases after a correct handshake.
 
-import { flip, mutateBytes, mutateFields } from './mutate.mjs';
-import { honestRequest } from './requests.mjs';
+import { deframe, framedRequests } from './framing.mjs';
+import { flip } from './mutate.mjs';
 import { pieces, Stream } from './streams.mjs';
-import { delimit, encode, varint } from './wire.mjs';
+import { delimit, encode } from './wire.mjs';
 
 /** The signer's deadline is 2.5 s, and it answers a malformed message at once. The rest is room. */
 const ANSWER_MS = 6000;
 /** The signer dials again within a second. The rest is room, because its machine is busy. */
 const REDIAL_MS = 5000;
 const CASES_PER_CONNECTION = 40;
-/** The largest request, bytes: a proposal of 4 MiB, and 16 KiB for the rest. */
-const REQUEST_BYTES_MAX = 4 * 1024 * 1024 + 16 * 1024;
 /**
  * The signer closes a connection 15 s after the first byte of a handshake, or after half a message.
  * The rest is room.
@@ -92,20 +90,7 @@ export class PrivvalLane {
 
   /** @returns whether the connection can be used again */
   async #case(link, { number, random, height }) {
-    const { chainId } = this.#options;
-    const honest = () => honestRequest(random, chainId, height);
-    const message = random.weighted([
-      [4, () => encode(honest())],
-      [10, () => encode(mutateFields(random, honest()))],
-      [1, () => encode(mutateFields(random, mutateFields(random, honest())))],
-      [5, () => mutateBytes(random, encode(honest()))],
-    ]);
-    const plain = random.weighted([
-      [14, () => delimit(message())],
-      [2, () => Buffer.concat([delimit(message()), delimit(message()), delimit(message())])],
-      [1, () => mutateBytes(random, delimit(message()))],
-      [1, () => oddFraming(random, message())],
-    ])();
+    const plain = framedRequests(random, this.#options.chainId, height);
     const odd = link.sealOdd !== undefined && random.chance(0.03);
     if (odd || random.chance(0.03)) return this.#spoil(link, plain, { number, random, odd });
     return this.#exchange(link, plain, { number, random });
@@ -198,48 +183,4 @@ export class PrivvalLane {
     const socket = this.#waiting.shift();
     return socket && new Stream(socket);
   }
-}
-
-/** Length prefixes that no node writes, and bytes without a meaning. */
-function oddFraming(random, message) {
-  return random.weighted([
-    [
-      2,
-      () =>
-        Buffer.concat([varint(random.pick([REQUEST_BYTES_MAX + 1, 2 ** 24, 2 ** 28 - 1, 2 ** 31, 2 ** 40])), message]),
-    ],
-    [2, () => Buffer.concat([Buffer.from('8100', 'hex'), message])],
-    [2, () => Buffer.alloc(12, 0xff)],
-    [1, () => Buffer.alloc(1 + random.below(200))],
-    [2, () => delimit(message).subarray(0, random.below(message.length + 1))],
-    [1, () => random.bytes(random.below(300))],
-  ])();
-}
-
-/**
- * The messages in a stream of bytes, and what follows them: nothing, half a message, or an invalid
- * prefix.
- */
-export function deframe(bytes) {
-  const messages = [];
-  let at = 0;
-  while (at < bytes.length) {
-    let length = 0;
-    let prefix = 0;
-    for (; ; prefix++) {
-      if (prefix === 4) return { messages, rest: at + prefix < bytes.length ? 'broken' : 'half' };
-      const byte = bytes[at + prefix];
-      if (byte === undefined) return { messages, rest: 'half' };
-      length += (byte & 0x7f) * 2 ** (7 * prefix);
-      if (byte >= 0x80) continue;
-      if (byte === 0 && prefix > 0) return { messages, rest: 'broken' };
-      break;
-    }
-    at += prefix + 1;
-    if (length > REQUEST_BYTES_MAX) return { messages, rest: 'broken' };
-    if (bytes.length - at < length) return { messages, rest: 'half' };
-    messages.push(bytes.subarray(at, at + length));
-    at += length;
-  }
-  return { messages, rest: 'none' };
 }
