@@ -18,9 +18,9 @@ function underNode(which, called) {
  * Two targets run alone. The others would go on for as long as the lying cosigner's two clusters take. And `peer`
  * has the members' certificates, so it takes the place of a member that the others keep from the CPU for 250 ms.
  */
-function fuzz(minutes, peerMinutes, targets, more = '') {
+function fuzz(minutes, targets, more = '') {
   const run = (time, names) => `npm run fuzz -- --minutes ${time}${more} --only ${names.join(' --only ')}`;
-  return [run(minutes, targets), run(peerMinutes, ['peer']), run(minutes, ['cosigner'])].join(' && ');
+  return [run(minutes.targets, targets), run(minutes.peer, ['peer']), run(minutes.liar, ['cosigner'])].join(' && ');
 }
 
 export const SUITES = [
@@ -127,8 +127,12 @@ export const SUITES = [
   {
     name: 'fuzz',
     shows: '[bad input at every port, in RPC answers and in backups](fuzz/README.md)',
-    short: [600, fuzz(0.4, 0.2, ['tcp', 'grpc-none', 'rpc', 'backup'], ' --seed 1')],
-    long: [2400, fuzz(10, 10, ['tcp', 'noise', 'unix', 'grpc', 'relay', 'rpc', 'backup', 'http'])],
+    short: [600, fuzz({ targets: 0.4, peer: 0.2, liar: 0.4 }, ['tcp', 'grpc-none', 'rpc', 'backup'], ' --seed 1')],
+    // In a shorter run of these targets, the check for growth would measure a heap that still settles.
+    long: [
+      3300,
+      fuzz({ targets: 25, peer: 10, liar: 10 }, ['tcp', 'noise', 'unix', 'grpc', 'relay', 'rpc', 'backup', 'http']),
+    ],
   },
   { name: 'installs', shows: 'each way to install, until it signs', both: [600, 'npm run test:installs'] },
   { name: 'release', shows: 'a release is made and installed', long: [600, 'npm run test:release'] },
