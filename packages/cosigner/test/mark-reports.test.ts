@@ -55,17 +55,6 @@ describe('the reports of marks', () => {
     expect(made.willing(vote(5n))).toEqual(['self']);
   });
 
-  it('count a message that a member was asked to sign as its mark, until it refuses the height', () => {
-    const made = reports();
-    made.merge('a', { term: 3n, complete: true, marks: [mark(vote(4n))] });
-    made.expect('a', vote(5n));
-    made.expect('a', vote(90n));
-    expect(made.willing(vote(6n))).toEqual(['self']);
-    made.refused('a', vote(90n));
-    expect(made.willing(vote(6n))).toEqual(['self', 'a']);
-    expect(made.willing(vote(5n, 2))).toEqual(['self']);
-  });
-
   it('show a member as willing only if its mark is below the message, or exactly this message', () => {
     const made = reports();
     made.merge('below', { term: 3n, complete: true, marks: [mark(vote(4n))] });
@@ -88,15 +77,6 @@ describe('the reports of marks', () => {
     made.merge('a', { term: 3n, complete: true, marks: [mark(vote(6n))] });
     made.merge('a', { term: 3n, complete: true, marks: [mark(vote(4n))] });
     expect(made.willing(vote(5n))).toEqual(['self']);
-  });
-
-  it("expect a member's mark to move when it is asked for a share", () => {
-    const made = reports();
-    made.merge('a', { term: 3n, complete: true, marks: [] });
-    made.expect('a', vote(6n));
-    expect(made.willing(vote(5n))).toEqual(['self']);
-    expect(made.willing(vote(6n))).toEqual(['self', 'a']);
-    expect(made.willing(vote(6n, 2))).toEqual(['self']);
   });
 
   it('refuse a mark that contradicts its own sign bytes', () => {

@@ -45,9 +45,6 @@ export const PROPOSING_BUGS = [
     'a leader proposes two messages at one place in a term',
     [
       { file: VOTES, from: 'this.#proposed.set(message.chainId, ofChain.set(hrsKey(message), message));', to: '' },
-      // The leader also expects marks of the signers that it has asked. That rules out a second
-      // message as well.
-      { file: VOTES, from: 'this.#expect(message, session);', to: '' },
       LOG_IS_NOT_ASKED,
     ],
     { size: [5, 3], contrary: 1, network: LATE, faults: ['cut', 'isolate'], faultsMax: 8 },

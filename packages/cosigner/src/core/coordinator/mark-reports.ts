@@ -27,19 +27,12 @@ export interface KnownMark extends Mark {
 
 const STEPS: readonly Step[] = ['proposal', 'prevote', 'precommit'];
 const CHAINS_MAX = 1024;
-/**
- * Maximum number of messages that are remembered for one member and chain until a report covers
- * them. Far fewer are under way at once.
- */
-const ASKED_MAX = 64;
 
 export class MarkReports {
   readonly #self: string;
   readonly #own: Marks;
   #term = 0n;
   readonly #byMember = new Map<string, Map<string, KnownMark>>();
-  /** By member and chain: the messages that it was asked to sign above its reported mark. */
-  readonly #asked = new Map<string, ParsedSignBytes[]>();
 
   readonly #parse: (signBytes: Uint8Array) => ParsedSignBytes;
   readonly #isShared: (member: string, chainId: string) => boolean;
@@ -66,7 +59,6 @@ export class MarkReports {
     if (term === this.#term) return;
     this.#term = term;
     this.#byMember.clear();
-    this.#asked.clear();
   }
 
   /**
@@ -97,43 +89,15 @@ export class MarkReports {
       // A mark without bytes may be a mistyped floor that was corrected.
       if (before?.signBytes !== undefined && compareHrs(mark, before) < 0) continue;
       marks.set(each.chainId, mark);
-      this.#forget(member, each.chainId, (asked) => compareHrs(asked, mark) <= 0);
       isNews ||= before === undefined || !isSame(mark, before);
     }
     this.#byMember.set(member, marks);
     return isNews;
   }
 
-  /**
-   * `member` was asked for a share of `message`. Its mark is there, or will be soon. So the leader
-   * asks it for nothing else at or below that height, round and step.
-   */
-  expect(member: string, message: ParsedSignBytes): void {
-    const reported = this.#byMember.get(member)?.get(message.chainId);
-    if (reported !== undefined && compareHrs(reported, message) >= 0) return;
-    const asked = (this.#asked.get(askedKey(member, message.chainId)) ?? []).filter(
-      (each) => !equalBytes(each.bytes, message.bytes),
-    );
-    this.#asked.set(askedKey(member, message.chainId), [...asked, message].slice(-ASKED_MAX));
-  }
-
-  /**
-   * The member refused the message because of its height. So its mark has not moved to the message.
-   */
-  refused(member: string, message: ParsedSignBytes): void {
-    this.#forget(member, message.chainId, (asked) => equalBytes(asked.bytes, message.bytes));
-  }
-
   /** The member has reset a chain, so what it has reported of that chain is void. */
   wasReset(member: string, chainId: string): void {
     this.#byMember.get(member)?.delete(chainId);
-    this.#asked.delete(askedKey(member, chainId));
-  }
-
-  #forget(member: string, chainId: string, isOver: (asked: ParsedSignBytes) => boolean): void {
-    const key = askedKey(member, chainId);
-    const asked = this.#asked.get(key)?.filter((each) => !isOver(each));
-    if (asked !== undefined) this.#asked.set(key, asked);
   }
 
   /** Members that reported a mark below the message, or exactly it. */
@@ -181,27 +145,9 @@ export class MarkReports {
     const own = this.#own.latest(chainId);
     visit(own && { durable: this.#own.durable(chainId) === own, ...own }, this.#self);
     this.#byMember.forEach((marks, member) => {
-      if (this.#isShared(member, chainId)) visit(this.#expected(member, chainId) ?? marks.get(chainId), member);
+      if (this.#isShared(member, chainId)) visit(marks.get(chainId), member);
     });
   }
-
-  /**
-   * The mark that a member will soon have: the highest message that it was asked to sign above its
-   * reported mark.
-   */
-  #expected(member: string, chainId: string): KnownMark | undefined {
-    let highest: ParsedSignBytes | undefined;
-    for (const each of this.#asked.get(askedKey(member, chainId)) ?? []) {
-      if (highest === undefined || compareHrs(each, highest) > 0) highest = each;
-    }
-    if (highest === undefined) return undefined;
-    const { height, round, step } = highest;
-    return { height, round, step, signBytes: highest, durable: false };
-  }
-}
-
-function askedKey(member: string, chainId: string): string {
-  return `${member}|${chainId}`;
 }
 
 /**

@@ -143,11 +143,10 @@ export class VoteSigning {
         asker: asker?.name,
         willing: () => this.#deps.reports.willing(message),
         mayFinish: () => index !== undefined && this.#deps.isDurable(index),
-        opened: (session) => {
+        opened: () => {
           // The log may have been compacted since the task began. Nobody signs for an entry that is
           // gone, so append the intent again if needed.
           index = this.#deps.ensureIntent(message) ?? index;
-          this.#expect(message, session);
         },
         request: (member, session) => {
           if (index === undefined) return;
@@ -155,9 +154,7 @@ export class VoteSigning {
           this.#deps.requestShare(member, Object.assign(this.#requestOf(vote, index, session), more), session);
         },
         refused: ({ name }, refusal) => {
-          const isLeftOut = refusal === Refusal.HEIGHT_LEFT_OUT;
-          if (isLeftOut || refusal === Refusal.HEIGHT_TOO_HIGH) this.#deps.reports.refused(name, message);
-          if (!isLeftOut) return;
+          if (refusal !== Refusal.HEIGHT_LEFT_OUT) return;
           const by = this.#leftOutBy.get(message) ?? new Map<string, number>();
           this.#leftOutBy.set(message, by.set(name, this.#deps.deps.monotonicMs()));
         },
@@ -210,14 +207,6 @@ export class VoteSigning {
       ({ name, identifier }) => name === options.name && signerSet.includes(identifier),
     );
     return signsToo && view.allHave(SHARE_COPIES, signerSet) ? asker.identifier : undefined;
-  }
-
-  /** The asked members will soon have this message as their mark. */
-  #expect(message: ParsedSignBytes, session: SigningSession): void {
-    const { options, reports } = this.#deps;
-    for (const { name, identifier } of options.members) {
-      if (name !== options.name && session.signerSet.includes(identifier)) reports.expect(name, message);
-    }
   }
 
   #requestOf({ wantsVote, extension }: VoteTask, index: bigint, session: SigningSession): ShareRequest {
