@@ -201,6 +201,8 @@ export class Resets {
       tell({ kind: 'answered', ...asked, outcome });
       if (outcome.kind === 'signed') queue.after(LOOK_MS, () => this.#probe(rest, ATTEMPTS_MAX));
       else if (attempts > 1) queue.after(LOOK_MS, () => this.#probe([cosigner, ...rest], attempts - 1));
+      // A broken Raft promises no progress. What it does sign is still checked.
+      else if (this.#plan.raft === 'broken') this.#probe(rest, ATTEMPTS_MAX);
       else this.#stuck(`${cosigner} does not sign: ${outcome.kind === 'denied' ? outcome.message : outcome.reason}`);
     });
   }

@@ -59,6 +59,15 @@ describe('a schedule', () => {
     expect([...leaders.values()].some((names) => names.size > 1)).toBe(true);
   });
 
+  it('demands no signature after a reset if Raft is broken on purpose', async () => {
+    let probesGivenUp = 0;
+    const { violation } = await runPlan(drawPlan(7657, { raft: 'broken' }), (event) => {
+      if (event.kind === 'answered' && event.node === 'operator' && event.outcome.kind === 'gave-up') probesGivenUp++;
+    });
+    expect(violation).toBeUndefined();
+    expect(probesGivenUp).toBeGreaterThanOrEqual(6);
+  });
+
   it('that fails is shrunk to one that breaks the same rule', async () => {
     // A 2-of-3 cluster cannot tolerate two cosigners on older disks, which have forgotten what they
     // signed.
