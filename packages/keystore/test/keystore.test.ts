@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { loadFrost } from '@quorumsign/frost';
 import { NewerFormatError } from '@quorumsign/runtime';
 import { afterAll, describe, expect, it } from 'vitest';
+import { rememberKeys } from '../../../test/support/remember-keys.js';
 import { describeVectors } from '../../../test/support/vectors.js';
 import {
   addressOf,
@@ -22,6 +23,8 @@ import {
   writeShare,
 } from '../src/index.js';
 import { keyVectors } from './vectors.js';
+
+rememberKeys();
 
 const frost = await loadFrost();
 const random = (length: number) => Uint8Array.from(randomBytes(length));

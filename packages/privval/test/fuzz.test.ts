@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { rememberKeys } from '../../../test/support/remember-keys.js';
 import { describeVectors } from '../../../test/support/vectors.js';
 import { CallRefusal } from '../src/grpc/call-refusal.js';
 import { answerCall } from '../src/grpc/node-service.js';
@@ -21,6 +22,8 @@ import { proposalSignBytes, voteSignBytes } from '../src/test-node/node-messages
 import { FakeChannel, KeyBackend, ManualClock } from './fakes.js';
 import { referenceDecode } from './reference-decoder.js';
 import { hex, messageVectors, present, toHex } from './vectors.js';
+
+rememberKeys();
 
 /** The same cases in every run. */
 const SEED = 20_261;

@@ -1,6 +1,7 @@
 import { createHash, generateKeyPairSync, randomBytes, sign } from 'node:crypto';
 import { systemClock } from '@quorumsign/runtime';
 import { afterEach, describe, expect, it } from 'vitest';
+import { rememberKeys } from '../../../test/support/remember-keys.js';
 import { describeVectors } from '../../../test/support/vectors.js';
 import { createNodeDialer, NoiseConnection, parsePeerId, peerIdOf, TestNode } from '../src/index.js';
 import { NoiseHandshake } from '../src/noise/handshake.js';
@@ -9,6 +10,8 @@ import { encodeIdentityKey, formatPeerId, multihashOf } from '../src/noise/peer-
 import { importSecretKey } from '../src/secret-connection/raw-keys.js';
 import { CHAIN_ID, KeyBackend, recordingLogger } from './fakes.js';
 import { hex, noiseVectors, present, toHex } from './vectors.js';
+
+rememberKeys();
 
 describeVectors('the Noise handshake', noiseVectors, (vectors) => {
   for (const [at, row] of vectors.xx.entries()) {

@@ -1,5 +1,6 @@
 import { createCipheriv } from 'node:crypto';
 import { expect, it } from 'vitest';
+import { rememberKeys } from '../../../test/support/remember-keys.js';
 import { describeVectors } from '../../../test/support/vectors.js';
 import {
   deriveChallenge,
@@ -12,6 +13,8 @@ import {
 } from '../src/index.js';
 import { importSecretKey } from '../src/secret-connection/raw-keys.js';
 import { hex, type Party, secretConnectionVectors, toHex } from './vectors.js';
+
+rememberKeys();
 
 function connectionOf(party: Party): SecretConnection {
   return new SecretConnection({
