@@ -1,11 +1,11 @@
 // A 2-of-3 cluster signs for many chains for a long time: `--minutes M --chains N`, default 30 and
-// 200. `--block-ms`, default 1000, fits the load to a slow machine. Longer blocks need more minutes:
+// 200. `--block-ms`, default 3000, makes a load that two cores carry. Longer blocks need more minutes:
 // memory rises for 128 blocks after the refresh, and those should be over within the first third.
 // Each chain has two sentries at different cosigners. The second asks when the first has no
 // signer, and now and then both ask at once for different blocks. Early in the run the leader is
 // killed and started again, and the shares are refreshed.
-// Exit code 0 only if nothing was signed twice, every chain signs at the end, and memory has settled.
-// Missed votes depend on the machine, so they are printed, not checked.
+// Exit code 0 only if nothing was signed twice, the cluster keeps up after those events, every chain signs
+// at the end, and memory has settled. The votes that the events cost depend on the machine, and are only printed.
 
 import { spawnSync } from 'node:child_process';
 import { commonReasons, summary, votesOf, withNodesProgram } from '../bench/nodes.mjs';
@@ -21,12 +21,14 @@ const SAMPLE_MS = 1000;
 const DOWN_MS = 5000;
 /** The mean of the last third may be this much above that of the middle third. */
 const GROWTH_MAX = 0.05;
+/** The benchmark takes a load for carried up to this share of missed votes. */
+const MISSED_MAX = 0.01;
 /** In a shorter run V8 still compiles and the heap still grows. */
 const SETTLES_IN_MINUTES = 10;
 
 const { flags } = suite({
   parts: ['many chains are signed for a long time'],
-  flags: { minutes: 30, chains: 200, 'block-ms': 1000 },
+  flags: { minutes: 30, chains: 200, 'block-ms': 3000 },
 });
 const { minutes, chains: count, 'block-ms': blockMs } = flags;
 if (!(minutes >= 1 && Number.isInteger(count) && count > 0 && blockMs >= 1))
@@ -71,7 +73,7 @@ async function disturb(cluster, startMs, signal) {
     events.push({ what, fromMs, untilMs: Date.now() });
     console.log(`${clock(fromMs - startMs)} to ${clock(Date.now() - startMs)}: ${what}`);
   };
-  await at(0.1, 'the leader was killed and started again', async () => {
+  await at(0.05, 'the leader was killed and started again', async () => {
     const leader = await cluster.untilLeader();
     await cluster.kill(leader);
     await sleep(DOWN_MS);
@@ -79,7 +81,7 @@ async function disturb(cluster, startMs, signal) {
     cluster.start(leader);
     await cluster.untilReady(leader);
   });
-  await at(0.25, 'the shares were refreshed', () => refreshShares(cluster));
+  await at(0.1, 'the shares were refreshed', () => refreshShares(cluster));
   return events;
 }
 
@@ -126,6 +128,9 @@ function report({ samples, reasons }, events) {
 
 function judge({ samples, contests, resident }, cluster, endMs) {
   check(`no double sign, with ${contests} conflicting requests`, contests > 0);
+  const settled = samples.filter(({ atMs }) => atMs >= endMs - (2 * lastsMs) / 3);
+  const { missed, due } = summary(settled);
+  check(`the cluster keeps up after the first third: ${line(settled)}`, due > 0 && missed <= MISSED_MAX * due);
   const signing = samples.filter(({ atMs, tookMs }) => atMs > endMs - aroundMs && tookMs !== undefined);
   check('every chain signs at the end', new Set(signing.map(({ chain }) => chain)).size === count);
   for (const name of cluster.names) {

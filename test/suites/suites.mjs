@@ -193,8 +193,8 @@ export const SUITES = [
   },
   {
     name: 'soak-fleet',
-    shows: '200 chains with conflicting nodes, a kill and a refresh',
-    long: [2400, 'npm run test:soak-fleet -- --minutes 30 --chains 200'],
+    shows: '200 chains with conflicting nodes, a kill and a refresh, under that Node',
+    long: [2400, 'node test/suites/with-node.mjs pinned npm run test:soak-fleet'],
   },
   { name: 'bench-rpc', shows: 'what watching a chain costs', long: [600, 'npm run bench:rpc -- --quick'] },
   {
