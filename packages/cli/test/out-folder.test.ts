@@ -1,12 +1,18 @@
 import { chmod, mkdir, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { run } from '../src/program.js';
 import { testContext } from './context.js';
 import { unprivileged } from './unprivileged.js';
 
 let folder: string;
+// A command loads its code when it runs, and the unprivileged user may not be able to read this checkout.
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'quorumsign-out-'));
+  await create(join(folder, 'cluster'));
+  await rm(folder, { recursive: true });
+});
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'quorumsign-out-'));
   await chmod(folder, 0o755);
