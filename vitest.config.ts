@@ -1,23 +1,46 @@
-import { defineConfig } from 'vitest/config';
-import { smallSegments } from './test/support/small-segments.js';
-import { filesOf } from './test/support/test-groups.js';
+import { defineConfig, type ViteUserConfig } from 'vitest/config';
+import { COMPILED, compiled } from './test/support/compiled.js';
+import { smallSegments } from './test/support/small-segments.mjs';
+import { type Files, filesOf } from './test/support/test-groups.js';
 
-// Workspace packages are resolved to their sources, so that tests never run against a stale build.
 const conditions = ['quorumsign-source', 'node', 'import', 'module', 'default'];
+const setupFiles = ['test/support/match-patterns.ts', 'test/support/open-files.ts'];
+const test = {
+  setupFiles,
+  // Much longer than any test takes alone, because the machine may be busy.
+  testTimeout: 120_000,
+  hookTimeout: 120_000,
+  maxWorkers: 2,
+  // To load all modules again for each file takes a quarter of the time.
+  isolate: false,
+};
 
-export default defineConfig({
-  plugins: [smallSegments],
-  resolve: { conditions },
-  ssr: { resolve: { conditions } },
-  test: {
-    // biome-ignore lint/suspicious/noUndeclaredEnvVars: turbo does not run the tests.
-    ...filesOf(process.env.TEST_GROUP),
-    setupFiles: ['test/support/match-patterns.ts', 'test/support/open-files.ts'],
-    // Much longer than any test takes alone, because the machine may be busy.
-    testTimeout: 120_000,
-    hookTimeout: 120_000,
-    maxWorkers: 2,
-    // To load all modules again for each file takes a quarter of the time.
-    isolate: false,
-  },
-});
+/** Workspace packages are resolved to their sources, so that tests never run against a stale build. */
+function onSources(files: Files): ViteUserConfig {
+  return {
+    plugins: [smallSegments],
+    resolve: { conditions },
+    ssr: { resolve: { conditions } },
+    test: { ...test, ...files },
+  };
+}
+
+function onBuild(files: Files): ViteUserConfig {
+  return {
+    plugins: [compiled],
+    test: {
+      ...test,
+      ...files,
+      setupFiles: ['test/support/load-hooks.ts', ...setupFiles],
+      server: { deps: { external: [COMPILED] } },
+    },
+  };
+}
+
+// biome-ignore lint/suspicious/noUndeclaredEnvVars: turbo does not run the tests.
+const { sources, build } = filesOf(process.env.TEST_GROUP);
+export default defineConfig(
+  build === undefined
+    ? onSources(sources)
+    : { test: { projects: [onBuild({ name: 'build', ...build }), onSources({ name: 'sources', ...sources })] } },
+);

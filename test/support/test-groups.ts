@@ -28,11 +28,32 @@ const SLOW: Record<string, string[]> = {
   ],
 };
 
-/** @param group - without one, vitest finds every file */
-export function filesOf(group: string | undefined): { include: string[]; exclude?: string[] } {
-  if (group === undefined) return { include: ALL };
-  if (group === 'quick') return { include: ALL, exclude: Object.values(SLOW).flat() };
+/** They replace a module with `vi.mock`, which only reaches code that Vitest loads. */
+const MOCKING = [
+  ...files('cli', 'no-home-directory'),
+  ...files('frost', 'native-curve'),
+  ...files('home', 'file-system'),
+  ...files('keystore', 'interrupted', 'old-files', 'power-loss'),
+];
+
+export interface Files {
+  readonly name?: string;
+  readonly include: string[];
+  readonly exclude?: string[];
+}
+
+/**
+ * The script of a group builds first, so its files can run on the build, which is quicker.
+ *
+ * @param group - without one, vitest finds every file, and runs it on the sources
+ */
+export function filesOf(group: string | undefined): { sources: Files; build?: Files } {
+  if (group === undefined) return { sources: { include: ALL } };
+  if (group === 'quick') {
+    const exclude = [...Object.values(SLOW).flat(), ...MOCKING];
+    return { sources: { include: MOCKING }, build: { include: ALL, exclude } };
+  }
   const include = SLOW[group];
-  if (include !== undefined) return { include };
+  if (include !== undefined) return { sources: { include: [] }, build: { include } };
   throw new Error(`expected TEST_GROUP to be one of quick, ${Object.keys(SLOW).join(', ')}; found "${group}"`);
 }
