@@ -23,7 +23,7 @@ export interface Lab {
 }
 
 export async function makeLab(isEncrypted = false): Promise<Lab> {
-  const cluster = await RunningCluster.create(isEncrypted);
+  const cluster = await RunningCluster.copy(isEncrypted);
   onTestFinished(() => cluster.end());
   const path = (...parts: string[]) => join(cluster.folder, ...parts);
   const { identity, recipient } = await generateHomeKey();

@@ -9,6 +9,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { run } from '../src/program.js';
 import { type TestContext, testContext } from './context.js';
 import { ADDRESS, CHAIN, horcrux, OTHER_PUB_KEY, writeHorcruxHome } from './horcrux-homes.js';
+import { makeOnce } from './make-once.js';
 
 const NAMES = ['alpha', 'beta', 'gamma'];
 const COSIGNERS = NAMES.flatMap((name, at) => ['--cosigner', `${name}=127.0.0.1:${7070 + at}`]);
@@ -55,7 +56,7 @@ beforeAll(async () => {
 beforeEach(async () => {
   context = testContext(made);
   folder = join(made, `copy-${copies++}`);
-  await cp(original, folder, { recursive: true });
+  await makeOnce('original', folder, () => cp(original, folder, { recursive: true }));
 });
 
 describe('a cluster of Horcrux', () => {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { run } from '../src/program.js';
 import { type TestContext, testContext } from './context.js';
+import { makeOnce } from './make-once.js';
 import { runProgram } from './program.js';
 import { KEY } from './validator-key.js';
 
@@ -12,12 +13,17 @@ let context: TestContext;
 beforeEach(async () => {
   directory = await mkdtemp(join(tmpdir(), 'quorumsign-split-'));
   context = testContext(directory);
-  const made = await quorumsign(
-    ...['cluster', 'create', '--chain-id', 'one', '--threshold', '2', '--plaintext-shares', '--never-signed'],
-    ...['alpha=127.0.0.1:7070', 'beta=127.0.0.1:7071', 'gamma=127.0.0.1:7072'].flatMap((each) => ['--cosigner', each]),
-    ...['--out', join(directory, 'cluster')],
-  );
-  expect(made).toBe(0);
+  await makeOnce('cluster', join(directory, 'cluster'), async () => {
+    const made = await quorumsign(
+      ...['cluster', 'create', '--chain-id', 'one', '--threshold', '2', '--plaintext-shares', '--never-signed'],
+      ...['alpha=127.0.0.1:7070', 'beta=127.0.0.1:7071', 'gamma=127.0.0.1:7072'].flatMap((each) => [
+        '--cosigner',
+        each,
+      ]),
+      ...['--out', join(directory, 'cluster')],
+    );
+    expect(made).toBe(0);
+  });
   context.out = '';
 });
 afterEach(() => rm(directory, { recursive: true, force: true }));

@@ -12,6 +12,7 @@ import { readStore, replaceStore } from '@quorumsign/store';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { run } from '../src/program.js';
 import { testContext } from './context.js';
+import { makeOnce } from './make-once.js';
 
 const { privateKey } = generateKeyPairSync('ed25519');
 const stranger = generateKeyPairSync('ed25519').privateKey;
@@ -38,13 +39,15 @@ beforeEach(async () => {
     priv_key: { type: 'tendermint/PrivKeyEd25519', value: both.toString('base64') },
   };
   await writeFile(join(directory, 'key.json'), JSON.stringify(key), { mode: 0o600 });
-  const context = testContext(directory);
-  const args = [
-    ...['cluster', 'create', '--chain-id', 'one', '--threshold', '2', '--plaintext-shares', '--floor', '50'],
-    ...['alpha', 'beta', 'gamma'].flatMap((name, at) => ['--cosigner', `${name}=127.0.0.1:${7070 + at}`]),
-    ...['--key', join(directory, 'key.json'), '--out', join(directory, 'cluster')],
-  ];
-  expect(await run(args, context), context.err).toBe(0);
+  await makeOnce('cluster', join(directory, 'cluster'), async () => {
+    const context = testContext(directory);
+    const args = [
+      ...['cluster', 'create', '--chain-id', 'one', '--threshold', '2', '--plaintext-shares', '--floor', '50'],
+      ...['alpha', 'beta', 'gamma'].flatMap((name, at) => ['--cosigner', `${name}=127.0.0.1:${7070 + at}`]),
+      ...['--key', join(directory, 'key.json'), '--out', join(directory, 'cluster')],
+    ];
+    expect(await run(args, context), context.err).toBe(0);
+  });
 });
 afterEach(() => rm(directory, { recursive: true }));
 

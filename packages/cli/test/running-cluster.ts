@@ -10,10 +10,12 @@ import { systemClock } from '@quorumsign/runtime';
 import { expect, vi } from 'vitest';
 import { run } from '../src/program.js';
 import { type TestContext, testContext } from './context.js';
+import { makeOnce } from './make-once.js';
 import { freePort } from './ports.js';
 
 export const ALL = ['alpha', 'beta', 'gamma'];
 export const PATIENCE = { timeout: 60_000, interval: 50 };
+const ADDRESS = /127\.0\.0\.1:\d+/g;
 
 interface Running {
   readonly context: TestContext;
@@ -56,8 +58,28 @@ export class RunningCluster {
   /** @param more - further flags of `cluster create` */
   static async create(isEncrypted = false, more: readonly string[] = []): Promise<RunningCluster> {
     const cluster = await RunningCluster.empty(isEncrypted);
-    const { folder } = cluster;
-    const flags = ['--chain-id', 'main-1', '--threshold', '2', '--out', join(folder, 'c'), ...cluster.lock];
+    await cluster.#createHomes(more);
+    return cluster;
+  }
+
+  /**
+   * As {@link create}, but much faster: all copies in a test file have the same keys and certificates.
+   * Each has a folder and ports of its own.
+   */
+  static async copy(isEncrypted = false): Promise<RunningCluster> {
+    const cluster = await RunningCluster.empty(isEncrypted);
+    await makeOnce(`running ${isEncrypted}`, join(cluster.folder, 'c'), () => cluster.#createHomes([]));
+    const moved = new Map<string, string>();
+    for (const name of ALL) {
+      const text = await readFile(join(cluster.home(name), 'quorumsign.yaml'), 'utf8');
+      for (const old of text.match(ADDRESS) ?? []) if (!moved.has(old)) moved.set(old, `127.0.0.1:${await freePort()}`);
+      await cluster.configure(name, () => text.replace(ADDRESS, (old) => moved.get(old) ?? old));
+    }
+    return cluster;
+  }
+
+  async #createHomes(more: readonly string[]): Promise<void> {
+    const flags = ['--chain-id', 'main-1', '--threshold', '2', '--out', join(this.folder, 'c'), ...this.lock];
     for (const name of ALL)
       flags.push(
         '--cosigner',
@@ -65,8 +87,7 @@ export class RunningCluster {
         '--http',
         `${name}=127.0.0.1:${await freePort()}`,
       );
-    await cluster.must('alpha', 'cluster', 'create', ...flags, ...more);
-    return cluster;
+    await this.must('alpha', 'cluster', 'create', ...flags, ...more);
   }
 
   home(name: string): string {

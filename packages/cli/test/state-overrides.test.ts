@@ -7,6 +7,7 @@ import { openStore, readStore, replaceStore } from '@quorumsign/store';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { run } from '../src/program.js';
 import { type TestContext, testContext } from './context.js';
+import { makeOnce } from './make-once.js';
 
 const IDENTITY = { cluster: 'one', cosigner: 'alpha' };
 
@@ -16,20 +17,22 @@ let typed: string | undefined;
 beforeEach(async () => {
   directory = await mkdtemp(join(tmpdir(), 'quorumsign-state-'));
   context = testContext(directory, { prompt: () => Promise.resolve(typed ?? '') });
-  const made = await run(
-    [
-      ...['cluster', 'create', '--chain-id', 'one', '--threshold', '2', '--plaintext-shares', '--floor', '50'],
-      ...['alpha=127.0.0.1:7070', 'beta=127.0.0.1:7071', 'gamma=127.0.0.1:7072'].flatMap((each) => [
-        '--cosigner',
-        each,
-      ]),
-      ...['--out', join(directory, 'cluster')],
-    ],
-    context,
-  );
-  expect(made).toBe(0);
-  const marks = [floorMark(900n, 'one', 1), floorMark(77n, 'two', 1)];
-  await replaceStore(store(), IDENTITY, () => Promise.resolve(newStoreRecords(marks)));
+  await makeOnce('cluster', join(directory, 'cluster'), async () => {
+    const made = await run(
+      [
+        ...['cluster', 'create', '--chain-id', 'one', '--threshold', '2', '--plaintext-shares', '--floor', '50'],
+        ...['alpha=127.0.0.1:7070', 'beta=127.0.0.1:7071', 'gamma=127.0.0.1:7072'].flatMap((each) => [
+          '--cosigner',
+          each,
+        ]),
+        ...['--out', join(directory, 'cluster')],
+      ],
+      context,
+    );
+    expect(made).toBe(0);
+    const marks = [floorMark(900n, 'one', 1), floorMark(77n, 'two', 1)];
+    await replaceStore(store(), IDENTITY, () => Promise.resolve(newStoreRecords(marks)));
+  });
   typed = 'one';
 });
 afterEach(() => rm(directory, { recursive: true, force: true }));

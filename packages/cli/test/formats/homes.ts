@@ -16,7 +16,7 @@ export interface Home {
 }
 
 export async function makeHome(isEncrypted = false): Promise<Home> {
-  const cluster = await RunningCluster.create(isEncrypted);
+  const cluster = await RunningCluster.copy(isEncrypted);
   onTestFinished(() => cluster.end());
   return {
     cluster,
