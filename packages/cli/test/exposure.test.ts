@@ -9,6 +9,8 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { exitCodeOf } from '../src/errors.js';
 import { assertUnexposed } from '../src/exposure.js';
+import { run } from '../src/program.js';
+import { testContext } from './context.js';
 import { freePort } from './ports.js';
 import { PROGRAM, runProgram } from './program.js';
 
@@ -172,7 +174,8 @@ async function createHome(peer: number, http: number): Promise<string> {
   const out = join(folder, `cluster-${peer}`);
   const create = `cluster create --chain-id chain-1 --threshold 2 --plaintext-shares --never-signed --out ${out}`;
   const cosigners = [peer, 7071, 7072].flatMap((port, at) => ['--cosigner', `c${at}=127.0.0.1:${port}`]);
-  const { code, err } = await runProgram([...create.split(' '), ...cosigners, '--http', `c0=127.0.0.1:${http}`]);
-  expect(code, err).toBe(0);
+  const context = testContext(folder);
+  const code = await run([...create.split(' '), ...cosigners, '--http', `c0=127.0.0.1:${http}`], context);
+  expect(code, context.err).toBe(0);
   return join(out, 'c0');
 }
