@@ -7,7 +7,8 @@ import { runProgram } from './program.js';
 const folder = await mkdtemp(join(tmpdir(), 'quorumsign-umask-'));
 afterAll(() => rm(folder, { recursive: true }));
 
-describe('cluster create', () => {
+// Side by side, because each process waits for the disk while it fills its stores.
+describe.concurrent('cluster create', () => {
   it.each(['0000', '0022', '0177', '0777'])('makes folders 0700 and files 0600 under umask %s', async (umask) => {
     // The folder around it does not exist yet either, so it is made too.
     const out = join(folder, umask, 'cluster');
