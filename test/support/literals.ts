@@ -19,7 +19,12 @@ export function literalsOf(source: string): string[] {
     if (node.type === 'ImportDeclaration' || node.type === 'TSLiteralType') return;
     if (['Literal', 'TemplateLiteral', 'BinaryExpression'].includes(node.type))
       for (const text of formsOf(node)) found.add(text);
-    for (const child of Object.values(node).flat()) if (isNode(child)) visit(child);
+    // Not `Object.values(node).flat()`: over all sources, that takes longer than to parse them.
+    for (const key in node) {
+      const value = node[key];
+      if (isNode(value)) visit(value);
+      else if (Array.isArray(value)) for (const child of value) if (isNode(child)) visit(child);
+    }
   };
   const program: unknown = parseAst(source, { lang: 'ts' });
   if (isNode(program)) visit(program);
