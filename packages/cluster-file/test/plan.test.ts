@@ -1,8 +1,7 @@
 // Each guard of the planner by itself, on machines that are only data.
 
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import * as guards from '../src/plan/refusals.js';
+import { describe, expect, it } from 'vitest';
 import { stopBySeconds } from '../src/plan/turns.js';
 import type { Seen } from '../src/plan/types.js';
 import {
@@ -213,10 +212,6 @@ it.each([
 });
 
 it('advice to delete, obeyed wherever it is printed, leaves t shares', () => {
-  // This check sees only the file, which is the same in all these plans, and it is most of the time of each.
-  const problems = guards.settingsProblems({ ...WANTED, ...SIDE });
-  const checked = vi.spyOn(guards, 'settingsProblems').mockReturnValue(problems);
-  onTestFinished(() => checked.mockRestore());
   const side = { keyId: 'side-1', address: 'B'.repeat(40), dealing: 'second' };
   const states: Partial<Seen>[] = [
     ...[[KEY, side], [KEY], [side], []].map((keys) => ({ keys })),
