@@ -64,12 +64,12 @@ export class Recorder implements PeerEvents {
   frames(peer: string, count: number): Promise<string[]> {
     return new Promise((resolve) => {
       const look = (): void => {
-        const texts = this.events.flatMap((event) =>
-          event.kind === 'frame' && event.connection.peer === peer ? [Buffer.from(event.frame).toString()] : [],
+        const frames = this.events.flatMap((event) =>
+          event.kind === 'frame' && event.connection.peer === peer ? [event.frame] : [],
         );
-        if (texts.length < count) return;
+        if (frames.length < count) return;
         this.#waiters.delete(look);
-        resolve(texts);
+        resolve(frames.map((frame) => Buffer.from(frame).toString()));
       };
       this.#waiters.add(look);
       look();
