@@ -54,6 +54,7 @@ async function replaceClientCa(clientCaPem: string): Promise<void> {
   const reloads = () => lab.logger.lines.filter((line) => line.message.includes('read again')).length;
   const before = reloads();
   await lab.write('ca.pem', clientCaPem);
+  await lab.skipToNextLook();
   await until(() => reloads() > before, 30_000);
 }
 

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { type ConnectionOptions, connect as connectTls, type TLSSocket } from 'node:tls';
 import { ChannelCredentials, Client, type Metadata, type ServiceError } from '@grpc/grpc-js';
 import { createNodeAuthority, issueNodeCertificate } from '@quorumsign/pki';
-import { systemClock } from '@quorumsign/runtime';
+import { TestClock } from '../../dial/test/fake-dns.js';
 import { createNodeServer, type NodeServer, type NodeServerOptions, type NodeServerTls } from '../src/index.js';
 import { CHAIN_ID, KeyBackend, recordingLogger } from './fakes.js';
 
@@ -24,6 +24,8 @@ export class Lab {
   readonly directory: string;
   readonly backend = new KeyBackend();
   readonly logger = recordingLogger();
+  /** The timers of the servers. They run in real time, unless a test skips some. */
+  readonly clock = new TestClock({ flows: true });
   readonly authority: Pair;
   readonly foreign: Pair;
   readonly #servers: NodeServer[] = [];
@@ -69,6 +71,11 @@ export class Lab {
     await this.write('node.pem', certificatePem);
   }
 
+  /** Skips the second after which a server looks at its files again. */
+  skipToNextLook(): Promise<void> {
+    return this.clock.skip(1000);
+  }
+
   async write(name: string, text: string, mode = 0o600): Promise<string> {
     const path = join(this.directory, name);
     await writeFile(path, text, { mode });
@@ -94,7 +101,7 @@ export class Lab {
   make(tls: NodeServerTls, options: Partial<NodeServerOptions> = {}): NodeServer {
     const server = createNodeServer(
       { listen: 'grpc://127.0.0.1:0', chainId: CHAIN_ID, tls, backend: this.backend, ...options },
-      { clock: systemClock, logger: this.logger, date: () => this.now },
+      { clock: this.clock, logger: this.logger, date: () => this.now },
     );
     this.#servers.push(server);
     return server;
@@ -170,7 +177,7 @@ export async function until(condition: () => boolean, withinMs = 5000): Promise<
   const endMs = performance.now() + withinMs;
   while (!condition()) {
     if (performance.now() > endMs) throw new Error(`expected a condition within ${withinMs} ms, it did not come`);
-    await new Promise((resolve) => setTimeout(resolve, 10));
+    await new Promise((resolve) => setTimeout(resolve, 1));
   }
 }
 

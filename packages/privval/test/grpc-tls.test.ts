@@ -153,6 +153,7 @@ describe('the files', () => {
     expect(await call(before, PUB_KEY, REQUEST)).toHaveProperty('body');
     const ends = server.status().certificateNotAfter?.getTime();
     await lab.install(await lab.issue('signer', { days: 300 }));
+    await lab.skipToNextLook();
     await until(() => server.status().certificateNotAfter?.getTime() !== ends);
     expect(await call(before, PUB_KEY, REQUEST)).toHaveProperty('body');
     expect(await ask(server)).toHaveProperty('body');
@@ -171,6 +172,7 @@ describe('the files', () => {
     const server = await lab.start(tls);
     await symlink(renewed.directory, `${link}.new`);
     await rename(`${link}.new`, link);
+    await lab.skipToNextLook();
     await until(() => lab.logger.lines.some((line) => line.message.includes('read again')));
     expect(await ask(server, undefined, renewed.authority)).toHaveProperty('body');
     await renewed.stop();
@@ -180,6 +182,7 @@ describe('the files', () => {
     const server = await lab.start(lab.tls('one-way'));
     const said = () => lab.logger.lines.filter((line) => line.message.includes('cannot use the certificate files'));
     await lab.write('node-key.pem', (await lab.issue('signer')).keyPem);
+    await lab.skipToNextLook();
     await until(() => said().length > 0);
     expect(String(said()[0]?.fields.reason)).toMatch(/KEY_MISMATCH/);
     expect(await ask(server)).toHaveProperty('body');
