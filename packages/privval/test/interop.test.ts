@@ -31,6 +31,8 @@ const BLOCK = { hash: randomBytes(32), partSetTotal: 3, partSetHash: randomBytes
 const TIMESTAMP = { seconds: 1_700_000_000n, nanos: 5 };
 const precommit: TestVote = { type: 'precommit', height: 7n, round: 0, blockId: BLOCK, timestamp: TIMESTAMP };
 const prevote: TestVote = { ...precommit, type: 'prevote' };
+/** For tests of what a new connection does, and not of when it comes. */
+const REDIAL_SOON = { redialMs: 10, giveUpRedialMs: 10 };
 const transports = ['tcp', 'tcp over IPv6', 'unix'] as const;
 type Transport = (typeof transports)[number];
 
@@ -131,7 +133,7 @@ describe.each(transports)('over %s', (transport) => {
 
   it('a request that the signer gives up gets no answer, and is signed on a new connection', async () => {
     const node = await startNode(transport, { retries: 1 });
-    const { backend, dialer } = startDialer(node.address);
+    const { backend, dialer } = startDialer(node.address, REDIAL_SOON);
     let first = true;
     backend.override = () => {
       if (!first) return undefined;
@@ -170,7 +172,7 @@ describe.each(transports)('over %s', (transport) => {
   ];
   it.each(faults)('a node that sends %s is served on a new connection', async (fault) => {
     const node = await startNode(transport, { readTimeoutMs: 300, retries: 2 });
-    const { dialer, logger } = startDialer(node.address);
+    const { dialer, logger } = startDialer(node.address, REDIAL_SOON);
     await node.getPublicKey();
     node.failNextRequest(fault);
     expect(await node.signVote(precommit)).toMatchObject({ kind: 'signed' });
@@ -192,7 +194,7 @@ describe('a handshake', () => {
   ] satisfies [ConnectionFault, string][])('that goes wrong (%s) ends and is repeated', async (fault, code) => {
     const node = await startNode('tcp', { readTimeoutMs: 400 });
     node.failNextConnection(fault);
-    const { dialer, reaches } = startDialer(node.address, { handshakeTimeoutMs: 100 });
+    const { dialer, reaches } = startDialer(node.address, { ...REDIAL_SOON, handshakeTimeoutMs: 100 });
     await reaches('backoff');
     expect(dialer.status().lastFailure?.error).toContain(code);
     expect(await node.signVote(precommit)).toMatchObject({ kind: 'signed' });
