@@ -1,18 +1,25 @@
 /** `quorumsign relay` as it is built, through the launcher. */
 
-import { spawn, spawnSync } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, type TestContext, vi } from 'vitest';
 import { freePort } from '../../../test/support/ports.js';
 
 const LAUNCHER = fileURLToPath(new URL('../../cli/bin/quorumsign.js', import.meta.url));
-const run = (...args: string[]) => spawnSync(LAUNCHER, ['relay', ...args], { encoding: 'utf8', timeout: 60_000 });
 
-async function makeHome(): Promise<string> {
+function run(...args: string[]): Promise<{ status: number | null; stdout: string; stderr: string }> {
+  return new Promise((resolve) => {
+    const child = execFile(LAUNCHER, ['relay', ...args], { timeout: 60_000 }, (_, stdout, stderr) =>
+      resolve({ status: child.exitCode, stdout, stderr }),
+    );
+  });
+}
+
+async function makeHome({ onTestFinished }: TestContext): Promise<string> {
   const home = mkdtempSync(join(tmpdir(), 'quorumsign-relay-'));
   onTestFinished(() => rmSync(home, { recursive: true }));
   const chains = [
@@ -25,7 +32,7 @@ async function makeHome(): Promise<string> {
   return home;
 }
 
-async function start(home: string, environment: object = {}) {
+async function start({ onTestFinished }: TestContext, home: string, environment: object = {}) {
   writeFileSync(join(home, 'identity'), '1'.repeat(64));
   const child = spawn(LAUNCHER, ['--home', home, 'relay'], { env: { ...process.env, ...environment } });
   onTestFinished(() => void child.kill('SIGKILL'));
@@ -39,25 +46,31 @@ async function start(home: string, environment: object = {}) {
   return { child, logged, closed: once(child, 'close') };
 }
 
-it('id makes the identity once, and nothing starts without it', async () => {
-  const home = await makeHome();
+it.concurrent('id makes the identity once, and nothing starts without it', async (test) => {
+  const home = await makeHome(test);
   const [config, identity] = [join(home, 'relay.yaml'), join(home, 'identity')];
-  expect(run('--home', home)).toMatchObject({ status: 2, stderr: expect.stringContaining('quorumsign relay id') });
-  const { id } = JSON.parse(run('id', '--home', home, '-o', 'json').stdout);
+  expect(await run('--home', home)).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining('quorumsign relay id'),
+  });
+  const { id } = JSON.parse((await run('id', '--home', home, '-o', 'json')).stdout);
   expect(statSync(identity).mode & 0o777).toBe(0o600);
-  expect(run('id', '--identity', identity).stdout).toBe(`${id}\n`);
-  expect(run('check', '--config', config, '--identity', identity).stdout).toContain(`${id} can start`);
+  expect((await run('id', '--identity', identity)).stdout).toBe(`${id}\n`);
+  expect((await run('check', '--config', config, '--identity', identity)).stdout).toContain(`${id} can start`);
   writeFileSync(config, 'threshold: [');
-  expect(run('check', '--home', home)).toMatchObject({ status: 2, stderr: expect.stringContaining('RELAY_CONFIG') });
+  expect(await run('check', '--home', home)).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining('RELAY_CONFIG'),
+  });
 });
 
-it('a running relay loads no code for key shares, Raft or the store', async () => {
-  const home = await makeHome();
+it.concurrent('a running relay loads no code for key shares, Raft or the store', async (test) => {
+  const home = await makeHome(test);
   const coverage = join(home, 'coverage');
-  const { child, logged, closed } = await start(home, { NODE_V8_COVERAGE: coverage });
+  const { child, logged, closed } = await start(test, home, { NODE_V8_COVERAGE: coverage });
   child.kill('SIGHUP');
   await logged('reloaded');
-  expect(run('--home', home)).toMatchObject({ status: 1, stderr: expect.stringContaining('LISTEN_FAILED') });
+  expect(await run('--home', home)).toMatchObject({ status: 1, stderr: expect.stringContaining('LISTEN_FAILED') });
   child.kill('SIGTERM');
   expect(await closed).toEqual([0, null]);
   // The linker names the source above each module.
@@ -82,8 +95,8 @@ it('a running relay loads no code for key shares, Raft or the store', async () =
   expect(loaded.match(/node_modules\/(@grpc|\w*sodium|age-)|\/test-node\//g)).toBeNull();
 });
 
-it('the watchdog ends a frozen relay, and none that runs', async () => {
-  const { child, logged, closed } = await start(await makeHome());
+it.concurrent('the watchdog ends a frozen relay, and none that runs', async (test) => {
+  const { child, logged, closed } = await start(test, await makeHome(test));
   // This line comes after more than twice the watchdog's time.
   await logged('the node is not dialled');
   child.kill('SIGSTOP');

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createNodeDialer, type NodeDialerOptions, secretConnectionIdOf, TestNode } from '@quorumsign/privval';
 import { silentLogger, systemClock } from '@quorumsign/runtime';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, type TestContext, vi } from 'vitest';
 import { freePort } from '../../../test/support/ports.js';
 import { KeyBackend, recordingLogger } from '../../privval/test/fakes.js';
 import { ensureIdentity, type RelayStatus, relayFiles, runRelay } from '../src/index.js';
@@ -20,7 +20,7 @@ const listed = (...names: string[]) => names.map((name) => ({ name, id: secretCo
 const until = (holds: () => unknown) => vi.waitUntil(holds, { timeout: 60_000, interval: 20 });
 
 /** Alpha and beta are connected. Gamma is listed too. */
-async function running() {
+async function running({ onTestFinished }: TestContext) {
   const home = mkdtempSync(join(tmpdir(), 'quorumsign-relay-'));
   const files = { ...relayFiles({}, () => home), loaded: join(home, 'relay.loaded.yaml') };
   const id = await ensureIdentity(files.identity);
@@ -82,9 +82,11 @@ async function running() {
   return { home, node, chain, port, alpha, beta, ended, write, signal, dial, vote, get, status, linesWith };
 }
 
-describe('this gets one clear log line and costs no vote:', () => {
-  it('a stranger', async () => {
-    const { dial, vote, linesWith } = await running();
+// These take turns with each other. While one waits for a time limit, the tests of reloads wait for their files.
+const IN_TURN = { concurrent: false };
+describe.concurrent('this gets one clear log line and costs no vote:', () => {
+  it('a stranger', IN_TURN, async (test) => {
+    const { dial, vote, linesWith } = await running(test);
     const stranger = dial('delta');
     await until(() => stranger.status().failures.handshake >= 3);
     await vote();
@@ -95,8 +97,8 @@ describe('this gets one clear log line and costs no vote:', () => {
     });
   });
 
-  it('a wrong identity of the relay', async () => {
-    const { chain, dial, vote, linesWith } = await running();
+  it('a wrong identity of the relay', IN_TURN, async (test) => {
+    const { chain, dial, vote, linesWith } = await running(test);
     const gamma = dial('gamma', { address: `tcp://${'0'.repeat(40)}@${chain.listen}` });
     await until(() => gamma.status().failures.handshake >= 3);
     await vote();
@@ -104,8 +106,8 @@ describe('this gets one clear log line and costs no vote:', () => {
     expect(linesWith('compare the id in its address')).toHaveLength(1);
   });
 
-  it('silent connections', async () => {
-    const { port, alpha, dial, vote, linesWith } = await running();
+  it('silent connections', IN_TURN, async (test) => {
+    const { port, alpha, dial, vote, linesWith } = await running(test);
     const { connections } = alpha.status();
     const silent = Array.from({ length: PLACES + 10 }, () => connect(port, '127.0.0.1').on('error', () => {}));
     await until(() => silent.some(({ closed }) => closed));
@@ -117,8 +119,8 @@ describe('this gets one clear log line and costs no vote:', () => {
     expect(alpha.status().connections).toBe(connections);
   });
 
-  it('an oversized message', async () => {
-    const { dial, vote, linesWith } = await running();
+  it('an oversized message', IN_TURN, async (test) => {
+    const { dial, vote, linesWith } = await running(test);
     const gamma = dial('gamma', { backend: async () => ({ kind: 'reply', bytes: Buffer.alloc(10_241) }) });
     await until(() => gamma.status().connections >= 3);
     await vote();
@@ -126,12 +128,8 @@ describe('this gets one clear log line and costs no vote:', () => {
   });
 });
 
-it('the largest extension is signed', async () => {
-  await (await running()).vote({ extension: Buffer.alloc(1024 * 1024, 1) });
-});
-
-it('a reload changes whom it admits without dropping the others', async () => {
-  const { alpha, beta, write, dial, vote } = await running();
+it.concurrent('a reload changes whom it admits without dropping the others', async (test) => {
+  const { alpha, beta, write, dial, vote } = await running(test);
   const { connections } = beta.status();
   const delta = dial('delta');
   write({ cosigners: listed('beta', 'gamma', 'delta') });
@@ -140,8 +138,8 @@ it('a reload changes whom it admits without dropping the others', async () => {
   expect(beta.status().connections).toBe(connections);
 });
 
-it('a bad file or a port in use keeps the old settings, and a hangup tries again', async () => {
-  const { home, chain, write, signal, status, vote, get } = await running();
+it.concurrent('a bad file or a port in use keeps the old settings, and a hangup tries again', async (test) => {
+  const { home, chain, write, signal, status, vote, get } = await running(test);
   const read = (name: string) => readFileSync(join(home, name), 'utf8');
   const before = read('relay.yaml');
   write({ threshold: 9 });
@@ -162,8 +160,12 @@ it('a bad file or a port in use keeps the old settings, and a hangup tries again
   await vote();
 });
 
-it('a relay that is told to stop signs on until the commit', async () => {
-  const { node, ended, signal, vote, linesWith } = await running();
+it('the largest extension is signed', async (test) => {
+  await (await running(test)).vote({ extension: Buffer.alloc(1024 * 1024, 1) });
+});
+
+it('a relay that is told to stop signs on until the commit', async (test) => {
+  const { node, ended, signal, vote, linesWith } = await running(test);
   signal('stop');
   await until(() => linesWith('stopping').length);
   await vote();
@@ -171,16 +173,16 @@ it('a relay that is told to stop signs on until the commit', async () => {
   await ended;
 });
 
-it('a cosigner tells a node that is away from a relay that is away', async () => {
-  const { node, alpha, signal } = await running();
+it('a cosigner tells a node that is away from a relay that is away', async (test) => {
+  const { node, alpha, signal } = await running(test);
   await node.stop();
   await until(() => alpha.status().relay === 'node-away');
   signal('stop');
   await until(() => alpha.status().relay === 'away');
 });
 
-it('the metrics count each vote, and the manual has them all', async () => {
-  const { get } = await running();
+it('the metrics count each vote, and the manual has them all', async (test) => {
+  const { get } = await running(test);
   const metrics = await (await get('/metrics')).text();
   expect(metrics).toContain('quorumsign_relay_sign_latency_seconds_count{chain="test-chain",step="precommit"} 1\n');
   expect(metrics).toContain('quorumsign_relay_cosigner_connected{chain="test-chain",cosigner="gamma"} 0\n');
