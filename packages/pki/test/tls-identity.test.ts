@@ -1,3 +1,4 @@
+import { writeFileSync } from 'node:fs';
 import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -112,7 +113,8 @@ describe('loadTlsIdentity', () => {
     for (let index = 0; index < content.length - 1; index++) {
       const bytes = Buffer.from(content, 'latin1');
       bytes.writeUInt8(bytes.readUInt8(index) ^ (1 << (index % 8)), index);
-      await write(name, bytes.toString('latin1'));
+      // The length stays. To truncate a file costs more than to check it.
+      writeFileSync(join(directory, name), bytes, { flag: 'r+' });
       expect(await codeOf(), `character ${index}`).not.toBe('accepted');
     }
   });

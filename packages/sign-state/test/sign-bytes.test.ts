@@ -99,11 +99,11 @@ describeVectors('sign bytes', vectors, ({ cases }) => {
       for (let bit = 0; bit < bytes.length * 8; bit++) {
         const flipped = bytes.slice();
         flipped[bit >> 3] = (flipped[bit >> 3] ?? 0) ^ (1 << (bit & 7));
+        // A matcher for each bit would cost more than the parser.
         try {
-          const parsed = parseSignBytes(flipped);
-          expect(Buffer.from(parsed.bytes).equals(flipped)).toBe(true);
+          if (Buffer.compare(parseSignBytes(flipped).bytes, flipped) !== 0) expect.fail(`${row.name}, bit ${bit}`);
         } catch (error) {
-          expect(error).toBeInstanceOf(SignBytesError);
+          if (!(error instanceof SignBytesError)) throw error;
         }
       }
     }

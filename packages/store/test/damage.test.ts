@@ -56,11 +56,12 @@ describe('a log with one bit flipped', () => {
     disk.killProcess();
     const tally = { said: 0, whole: 0, torn: 0 };
     for (const file of disk.files()) {
-      const used = disk.content(file).findLastIndex((byte) => byte !== 0) + 1;
+      const content = disk.content(file);
+      const used = content.findLastIndex((byte) => byte !== 0) + 1;
       // Flips one bit in every byte written, and in every fifth zero. Also goes one block behind
       // the end: what is not zero there counts as the rest of a batch that was never acknowledged.
       for (let offset = 0; offset < used + BLOCK_BYTES; offset++) {
-        if (disk.content(file)[offset] === 0 && offset % 5 !== 0) continue;
+        if (content[offset] === 0 && offset % 5 !== 0) continue;
         const bit = (offset * 5) % 8;
         disk.flipBit(file, offset, bit);
         tally[judge(await outcomeOf(() => store.read()), `${file}, byte ${offset}, bit ${bit}`)]++;
