@@ -8,9 +8,8 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { connect, type NetConnectOpts } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { adminRequest, createAdminServer, createHttpServer, createMetrics } from '../src/index.js';
-import * as statusPage from '../src/status-page.js';
 import { sampleStatus } from './sample-status.js';
 
 const STRANGERS = 300;
@@ -21,19 +20,6 @@ const BEHAVIOURS = [
   ['stay after a whole one', 'GET /healthz HTTP/1.1\r\nHost: a\r\n\r\n'],
   ['ask for much and read nothing', 'GET / HTTP/1.1\r\nHost: a\r\n\r\n'.repeat(100)],
 ] as const;
-
-const { stackTraceLimit } = Error;
-beforeAll(() => {
-  // The strangers ask for the same page 30,000 times. They get all its bytes, but it is rendered once.
-  const page = statusPage.renderStatusPage(sampleStatus(), [], undefined);
-  vi.spyOn(statusPage, 'renderStatusPage').mockReturnValue(page);
-  // Node.js makes an error for each request of a closed connection, and vitest would map every stack.
-  Error.stackTraceLimit = 0;
-});
-afterAll(() => {
-  Error.stackTraceLimit = stackTraceLimit;
-  vi.restoreAllMocks();
-});
 
 async function crowd(where: NetConnectOpts, bytes: string): Promise<void> {
   for (let left = STRANGERS; left > 0; left--) {
