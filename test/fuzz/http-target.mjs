@@ -1,5 +1,5 @@
 // Fuzzes the status page and the admin socket with HTTP/1.1 that no client writes, bodies that are
-// not JSON, and requests that never end.
+// not JSON, requests that never end, and hundreds of requests at once.
 
 import { join } from 'node:path';
 import { mutateBytes } from './mutate.mjs';
@@ -39,6 +39,7 @@ export async function runHttp(target, cluster, goesOn) {
 
 async function oneCase(target, { number, random }, ports, sockets) {
   await target.pause();
+  if (random.chance(0.002)) return pipeline(target, random, ports);
   const stream = await dial(random.pick(random.chance(0.5) ? ports : sockets));
   const bytes = random.chance(0.6) ? mutateBytes(random, request(random)) : request(random);
   for (const piece of pieces(random, bytes)) stream.write(piece);
@@ -57,6 +58,16 @@ async function oneCase(target, { number, random }, ports, sockets) {
   );
   if (answered && / 500 /.test(stream.pending.subarray(0, 20).toString('latin1')))
     target.blame(number, `a failure inside: ${bytes.toString('latin1').slice(0, 300)}`);
+  stream.close(random);
+}
+
+/** The honest votes beside this case show whether it holds a cosigner up. */
+async function pipeline(target, random, ports) {
+  const stream = await dial(random.pick(ports));
+  const one = `GET ${random.pick(['/', '/metrics', '/status'])} HTTP/1.1\r\nHost: a\r\n\r\n`;
+  stream.write(Buffer.from(one.repeat(random.pick([30, 1000]))));
+  await stream.until(() => stream.ended, 200);
+  target.count(stream.ended ? 'closed' : 'waited');
   stream.close(random);
 }
 

@@ -14,6 +14,7 @@ import { unreadyReason } from './readiness.js';
 import { createBoundedServer, listen, type RunningServer, stopServer } from './running-server.js';
 import { type ConsoleStatus, renderStatus } from './status.js';
 import { renderStatusPage, SCRIPT_HASH } from './status-page.js';
+import { Turns } from './turns.js';
 
 export interface HttpServerOptions {
   /** `HOST:PORT`; port 0 takes a free one. */
@@ -22,6 +23,11 @@ export interface HttpServerOptions {
   /** What the other cosigners say of themselves. */
   readonly others: () => Promise<readonly Answered[]>;
   readonly metrics: Metrics;
+}
+
+/** What one request is answered from. */
+interface Sources extends Pick<HttpServerOptions, 'others' | 'metrics'> {
+  readonly status: () => Promise<ConsoleStatus>;
 }
 
 interface Answer {
@@ -45,8 +51,10 @@ const HEADERS = {
  */
 export async function createHttpServer(options: HttpServerOptions): Promise<RunningServer> {
   const address = parseListenAddress(options.listen);
+  const turns = new Turns();
   const server = createBoundedServer((request, response) => {
-    void respond(options, request, response);
+    const status = (): Promise<ConsoleStatus> => turns.take(response).then(() => options.status());
+    void respond({ ...options, status }, request, response);
   });
   // Without a host it takes `::`, or 0.0.0.0 on a system without IPv6.
   await listen(server, { host: address.host === '::' ? undefined : address.host, port: address.port }, options.listen);
@@ -55,7 +63,7 @@ export async function createHttpServer(options: HttpServerOptions): Promise<Runn
   return { address: formatListenAddress({ host: address.host, port }), stop: () => stopServer(server) };
 }
 
-async function respond(options: HttpServerOptions, request: IncomingMessage, response: ServerResponse): Promise<void> {
+async function respond(options: Sources, request: IncomingMessage, response: ServerResponse): Promise<void> {
   const answer = await answerTo(options, request).catch(
     (error: unknown): Answer => ({
       status: 500,
@@ -67,7 +75,7 @@ async function respond(options: HttpServerOptions, request: IncomingMessage, res
   response.end(request.method === 'HEAD' ? undefined : answer.body);
 }
 
-async function answerTo(options: HttpServerOptions, request: IncomingMessage): Promise<Answer> {
+async function answerTo(options: Sources, request: IncomingMessage): Promise<Answer> {
   if (request.method !== 'GET' && request.method !== 'HEAD') {
     return { status: 405, type: TEXT, body: 'only GET is answered here; commands go through the admin socket\n' };
   }
@@ -76,14 +84,18 @@ async function answerTo(options: HttpServerOptions, request: IncomingMessage): P
     case '/healthz':
       return { status: 200, type: TEXT, body: 'ok\n' };
     case '/readyz': {
-      const reason = unreadyReason(options.status());
+      const reason = unreadyReason(await options.status());
       return { status: reason === undefined ? 200 : 503, type: TEXT, body: `${reason ?? 'ready'}\n` };
     }
     case '/metrics':
-      return { status: 200, type: options.metrics.contentType, body: await options.metrics.render(options.status()) };
+      return {
+        status: 200,
+        type: options.metrics.contentType,
+        body: await options.metrics.render(await options.status()),
+      };
     case '/status': {
       const others = new URLSearchParams(query.join('?')).has('others') ? await options.others() : undefined;
-      const body = `${JSON.stringify({ ...renderStatus(options.status()), others })}\n`;
+      const body = `${JSON.stringify({ ...renderStatus(await options.status()), others })}\n`;
       return { status: 200, type: JSON_TYPE, body };
     }
     case '/': {
@@ -93,7 +105,7 @@ async function answerTo(options: HttpServerOptions, request: IncomingMessage): P
       return {
         status: 200,
         type: 'text/html; charset=utf-8',
-        body: renderStatusPage(options.status(), others, chainId),
+        body: renderStatusPage(await options.status(), others, chainId),
       };
     }
     default:

@@ -5,7 +5,7 @@
  */
 
 import { createServer, type RequestListener, type Server } from 'node:http';
-import type { ListenOptions } from 'node:net';
+import type { ListenOptions, Socket } from 'node:net';
 import { ConnectionPlaces } from '@quorumsign/port-guard';
 import { ConsoleError, reasonOf } from './errors.js';
 
@@ -28,6 +28,8 @@ const CONNECTIONS_MAX = 128;
 const REQUEST_TIMEOUT_MS = 5_000;
 /** By default, Node.js checks only every 30 s whether a request is late. */
 const CHECK_INTERVAL_MS = 1_000;
+/** A connection is closed if more of its requests wait for their answers. One packet can hold thousands. */
+const PIPELINED_MAX = 32;
 
 export function createBoundedServer(respond: RequestListener): Server {
   const server = createServer(
@@ -37,11 +39,29 @@ export function createBoundedServer(respond: RequestListener): Server {
       keepAliveTimeout: REQUEST_TIMEOUT_MS,
       connectionsCheckingInterval: CHECK_INTERVAL_MS,
     },
-    respond,
+    oneAtATime(respond),
   );
   const places = new ConnectionPlaces(CONNECTIONS_MAX);
   server.on('connection', (socket) => places.take(socket));
   return server;
+}
+
+/** Node would begin all pipelined requests of a connection at once, and only send the answers in order. */
+function oneAtATime(respond: RequestListener): RequestListener {
+  const unanswered = new WeakMap<Socket, number>();
+  return (request, response) => {
+    const { socket } = request;
+    const count = (change: number): number => {
+      const now = (unanswered.get(socket) ?? 0) + change;
+      unanswered.set(socket, now);
+      return now;
+    };
+    response.once('finish', () => count(-1));
+    if (count(1) > PIPELINED_MAX) socket.destroy();
+    // A response gets the socket when the one before it is sent.
+    else if (response.socket === null) response.once('socket', () => queueMicrotask(() => respond(request, response)));
+    else respond(request, response);
+  };
 }
 
 /** @throws ConsoleError `LISTEN_FAILED` */
