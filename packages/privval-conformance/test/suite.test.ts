@@ -11,17 +11,10 @@ import {
   StrangeKeyBackend,
 } from './signers.js';
 
-/** Long time limits, for signers that always come back. Their runs pause often, so they go side by side. */
-const OPTIONS = { listen: 'tcp://127.0.0.1:0', chainId: CHAIN_ID, startHeight: 1n, waitMs: 20_000 };
-/** For signers that stay away, so that these limits run out. */
-const IMPATIENT = { ...OPTIONS, waitMs: 1000, redialMs: 300, readTimeoutMs: 500 };
+const OPTIONS = { listen: 'tcp://127.0.0.1:0', chainId: CHAIN_ID, startHeight: 1n, waitMs: 1000, redialMs: 300 };
 const CHECKS = GROUPS.flatMap(({ checks }) => checks);
 
-async function resultsOf(
-  start: (address: string) => NodeDialer,
-  events: SuiteEvents = {},
-  options = OPTIONS,
-): Promise<Result[]> {
+async function resultsOf(start: (address: string) => NodeDialer, events: SuiteEvents = {}): Promise<Result[]> {
   const dialers: NodeDialer[] = [];
   const begin = (address: string) => {
     const dialer = start(address);
@@ -29,7 +22,7 @@ async function resultsOf(
     dialer.start();
   };
   try {
-    return await runSuite(options, { ...events, listening: begin });
+    return await runSuite({ ...OPTIONS, readTimeoutMs: 500 }, { ...events, listening: begin });
   } finally {
     for (const dialer of dialers) dialer.stop();
   }
@@ -39,13 +32,13 @@ const titles = (results: readonly Result[], verdict: Result['verdict']) =>
   results.filter((each) => each.verdict === verdict).map(({ title }) => title);
 
 describe('the suite', () => {
-  it.concurrent('passes a correct signer in every check', async () => {
+  it('passes a correct signer in every check', async () => {
     const results = await resultsOf((address) => dialerOf(address, new RuleBackend()));
     expect(titles(results, 'passed')).toEqual(CHECKS.map(({ title }) => title));
     expect(conforms(results, true)).toBe(true);
   });
 
-  it.concurrent.each(['report', 'told'] as const)('passes each result to the event %s', async (event) => {
+  it.each(['report', 'told'] as const)('passes each result to the event %s', async (event) => {
     const passed: Result[] = [];
     const events: SuiteEvents = { [event]: (result: Result) => passed.push(result) };
     expect(await resultsOf((address) => dialerOf(address, new RuleBackend()), events)).toEqual(passed);
@@ -95,7 +88,7 @@ describe('the suite', () => {
     ],
   ];
   for (const [name, start, failed, musts] of bad) {
-    it.concurrent(`reports only the faults of a signer that ${name}`, async () => {
+    it(`reports only the faults of a signer that ${name}`, async () => {
       const results = await resultsOf(start);
       const found = titles(results, 'failed');
       for (const pattern of failed) expect(found).toContainEqual(expect.stringMatching(pattern));
@@ -112,7 +105,7 @@ describe('the suite', () => {
     const once = (dialer: NodeDialer, state: string) => {
       if (state === 'backoff') dialer.stop();
     };
-    const results = await resultsOf((address) => dialerOf(address, new RuleBackend(), {}, once), {}, IMPATIENT);
+    const results = await resultsOf((address) => dialerOf(address, new RuleBackend(), {}, once));
     const at = results.findIndex(({ verdict }) => verdict === 'not run');
     expect(at).toBeGreaterThan(0);
     expect(results.slice(at).every(({ verdict }) => verdict === 'not run')).toBe(true);
@@ -145,7 +138,6 @@ describe('the suite', () => {
           startOne().start();
         },
       },
-      IMPATIENT,
     );
     for (const dialer of started) dialer.stop();
     expect(titles(results, 'not run')).toEqual([]);
