@@ -24,7 +24,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { readOldStores } from '../../home/src/recovery/old-stores.js';
 import { run } from '../src/program.js';
 import { type TestContext, testContext } from './context.js';
-import { NOBODY, unprivileged } from './unprivileged.js';
+import { isStuckAsRoot, NOBODY, unprivileged } from './unprivileged.js';
 
 let directory: string;
 let context: TestContext;
@@ -100,7 +100,7 @@ describe('members recover', () => {
     expect((await marks()).marks).toMatchObject([{ height: 90n, step: 'prevote' }]);
   });
 
-  it('does not take a store for empty if it only may not read it', async () => {
+  it.skipIf(isStuckAsRoot)('does not take a store for empty if it only may not read it', async () => {
     expect(await recover('--floor', '77')).toBe(0);
     const retired = `${store()}.retired-1`;
     await rm(store(), { recursive: true });
