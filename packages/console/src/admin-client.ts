@@ -1,6 +1,9 @@
 /**
  * The client of the admin socket, used by the commands. It sends one request and reads one JSON
  * answer of at most 1 MiB.
+ *
+ * A body is sent only when the cosigner asks for it (`Expect: 100-continue`). Otherwise it would wait in the socket
+ * of a hung cosigner, which would carry it out on waking, long after the command has failed.
  */
 
 import { request as httpRequest, type IncomingMessage } from 'node:http';
@@ -23,6 +26,8 @@ export interface AdminAnswer {
 }
 
 const TIMEOUT_MS_DEFAULT = 5_000;
+/** A cosigner that does not even ask for the body hangs, however long the work itself may take. */
+const CONTINUE_MS_MAX = 30_000;
 /** `members show` has the change under way, and a proposal of each party. */
 export const ANSWER_BYTES_MAX: number = 32 * 1024 * 1024;
 
@@ -57,16 +62,28 @@ async function send(socketPath: string, options: AdminRequest): Promise<Incoming
       path,
       timeout: timeoutMs,
       agent: false,
-      headers: { host: 'admin', ...VERSION_HEADER },
+      headers: { host: 'admin', ...VERSION_HEADER, ...(body === undefined ? {} : { expect: '100-continue' }) },
     });
+    const giveUp = (ms: number): void => {
+      const unsent = request.writableEnded ? '' : ', so the request was not sent';
+      request.destroy(new Error(`silence for ${ms} ms${unsent}`));
+    };
     request.once('socket', (socket) => socket.once('connect', () => (connected = true)));
     request.once('response', resolve);
-    request.once('timeout', () => request.destroy(new Error(`silence for ${timeoutMs} ms`)));
+    request.once('timeout', () => giveUp(timeoutMs));
     request.on('error', (cause) => {
       const code = connected ? 'ADMIN_SILENT' : 'ADMIN_UNREACHABLE';
       reject(new ConsoleError({ code, socketPath, reason: reasonOf(cause) }, { cause }));
     });
-    request.end(body === undefined ? undefined : JSON.stringify(body));
+    if (body === undefined) request.end();
+    else {
+      const unasked = setTimeout(giveUp, CONTINUE_MS_MAX, CONTINUE_MS_MAX);
+      request.once('close', () => clearTimeout(unasked));
+      request.once('continue', () => {
+        clearTimeout(unasked);
+        request.end(JSON.stringify(body));
+      });
+    }
   });
 }
 

@@ -1,8 +1,9 @@
+import { once } from 'node:events';
 import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
-import { createServer } from 'node:net';
+import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { adminRequest, ConsoleError, createAdminServer, type RunningServer } from '../src/index.js';
 import { sampleStatus } from './sample-status.js';
 
@@ -12,6 +13,8 @@ let running: RunningServer | undefined;
 let asked: (string | undefined)[];
 let jumps: bigint[];
 let broken: boolean;
+let reloads: number;
+let commands: Record<string, () => Promise<unknown>>;
 
 beforeEach(async () => {
   directory = await mkdtemp(join(tmpdir(), 'qs-admin-'));
@@ -19,9 +22,12 @@ beforeEach(async () => {
   asked = [];
   jumps = [];
   broken = false;
+  reloads = 0;
+  commands = {};
 });
 
 afterEach(async () => {
+  vi.useRealTimers();
   await running?.stop();
   running = undefined;
   await rm(directory, { recursive: true });
@@ -33,6 +39,7 @@ async function serve(): Promise<void> {
     return to === 'nobody' ? 'nobody is no cosigner of this cluster' : undefined;
   };
   const reload = async (): Promise<string[]> => {
+    reloads++;
     if (broken) throw new Error('CONFIG: quorumsign.yaml:3:1: missing');
     return ['chain two added'];
   };
@@ -40,7 +47,14 @@ async function serve(): Promise<void> {
     if (chainId !== 'one') throw new Error(`expected one, found ${chainId}`);
     jumps.push(height);
   };
-  running = await createAdminServer({ socketPath, status: sampleStatus, transferLeadership, reload, allowJump });
+  running = await createAdminServer({
+    socketPath,
+    status: sampleStatus,
+    transferLeadership,
+    reload,
+    allowJump,
+    commands,
+  });
 }
 
 describe('admin socket', () => {
@@ -137,6 +151,50 @@ describe('admin socket', () => {
     } finally {
       await new Promise((resolve) => server.close(resolve));
     }
+  });
+
+  it.each(['/leader/transfer', '/config/reload'])(
+    'a cosigner that wakes does not carry out a failed %s',
+    async (path) => {
+      const held = join(directory, 'held.sock');
+      const queued: Buffer[] = [];
+      const hung = createServer((socket) => socket.on('data', (bytes) => queued.push(bytes)));
+      await new Promise<void>((resolve) => hung.listen(held, resolve));
+      await expect(adminRequest(held, { method: 'POST', path, body: {}, timeoutMs: 50 })).rejects.toThrow(
+        /ADMIN_SILENT: .*silence for 50 ms, so the request was not sent/,
+      );
+      await new Promise((resolve) => hung.close(resolve));
+
+      await serve();
+      await once(connect(socketPath).end(Buffer.concat(queued)).resume(), 'close');
+      expect(String(Buffer.concat(queued))).toContain(`POST ${path}`);
+      expect({ asked, reloads }).toEqual({ asked: [], reloads: 0 });
+    },
+  );
+
+  it('gives up on a hung cosigner after 30 s, but waits longer for one that works', async () => {
+    let finish = (_answer: string) => {};
+    const begun = new Promise<void>((begin) => {
+      const work = () =>
+        new Promise((resolve) => {
+          finish = resolve;
+          begin();
+        });
+      commands = { '/work': work };
+    });
+    await serve();
+    const held = join(directory, 'held.sock');
+    const hung = createServer((socket) => socket.resume());
+    await new Promise<void>((resolve) => hung.listen(held, resolve));
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    const request = { method: 'POST', path: '/work', body: {}, timeoutMs: 600_000 } as const;
+    const [working, failing] = [adminRequest(socketPath, request), adminRequest(held, request)];
+    await Promise.all([begun, once(hung, 'connection')]);
+    vi.advanceTimersByTime(30_000);
+    await expect(failing).rejects.toThrow(/silence for 30000 ms, so the request was not sent/);
+    finish('done');
+    expect(await working).toEqual({ status: 200, body: 'done' });
+    await new Promise((resolve) => hung.close(resolve));
   });
 
   it('LISTEN_FAILED: a path that is too long, or a socket that exists', async () => {
