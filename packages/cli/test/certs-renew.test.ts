@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { chmod, copyFile, mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { loadTlsIdentity } from '@quorumsign/pki';
+import { whileLocked } from '@quorumsign/store/internal';
 import { afterAll, describe, expect, it } from 'vitest';
 import { createCertsLab } from './certs-lab.js';
 
@@ -45,6 +46,16 @@ describe('certs renew in a home, if the authority is where cluster create wrote 
       expect((await stat(join(alpha, 'tls', file))).mode & 0o777, file).toBe(0o600);
     expect((await readdir(join(alpha, 'tls'))).filter((name) => /new|tmp/.test(name))).toEqual([]);
     expect(out).toContain(`quorumsign config reload --home ${alpha}`);
+  });
+
+  it('changes nothing while another run replaces the files, and leaves no lock behind', async () => {
+    const alpha = await home('twice');
+    const tls = join(alpha, 'tls');
+    const [names, key] = [await readdir(tls), await read(tls, 'key.pem')];
+    const second = await whileLocked(tls, () => certs(renew(alpha)));
+    expect(second.err).toMatch(/REFUSED: another command is replacing the certificate/);
+    expect([await readdir(tls), await read(tls, 'key.pem')]).toEqual([names, key]);
+    expect((await certs(renew(alpha))).code).toBe(0);
   });
 
   it('replaces a certificate that has expired, is missing or broken, or belongs to no cosigner', async () => {

@@ -7,7 +7,7 @@
  * it, so this uses a native package. The package is loaded only when a store is opened.
  */
 /// <reference path="./fs-native-extensions.d.ts" />
-import { existsSync } from 'node:fs';
+import { existsSync, promises } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import { StoreError } from './errors.js';
@@ -20,7 +20,7 @@ import { LOCK_FILE } from './segment-name.js';
  *
  * @throws StoreError `STORE_LOCKED`, `STORE_PLATFORM`, `STORE_IO`
  */
-export async function lockDirectory(fs: NodeFileSystem, directory: string): Promise<FileHandle> {
+export async function lockDirectory(fs: Pick<NodeFileSystem, 'promises'>, directory: string): Promise<FileHandle> {
   const tryLock = await loadLock();
   const path = join(directory, LOCK_FILE);
   let handle: FileHandle | undefined;
@@ -33,6 +33,16 @@ export async function lockDirectory(fs: NodeFileSystem, directory: string): Prom
   }
   await handle.close();
   throw new StoreError({ code: 'STORE_LOCKED', directory });
+}
+
+/** The same lock for a directory that is no store, and keeps no file of it. @throws as `lockDirectory` */
+export async function whileLocked<T>(directory: string, work: () => Promise<T>): Promise<T> {
+  const handle = await lockDirectory({ promises }, directory);
+  try {
+    return await work();
+  } finally {
+    await promises.rm(join(directory, LOCK_FILE), { force: true }).finally(() => handle.close());
+  }
 }
 
 /**
@@ -60,7 +70,7 @@ async function loadLock(): Promise<(fd: number) => boolean> {
  * Whether a path still leads to an open file. The store may have been removed or replaced since the
  * file was opened. The lock would then be that of another store.
  */
-export async function isAt(fs: NodeFileSystem, path: string, handle: FileHandle): Promise<boolean> {
+export async function isAt(fs: Pick<NodeFileSystem, 'promises'>, path: string, handle: FileHandle): Promise<boolean> {
   try {
     const [opened, found] = await Promise.all([handle.stat(), fs.promises.stat(path)]);
     return opened.ino === found.ino && opened.dev === found.dev;

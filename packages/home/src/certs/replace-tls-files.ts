@@ -14,6 +14,8 @@ import { link, open, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { writePrivateFile } from '@quorumsign/keystore';
 import type { CertificateWithKey } from '@quorumsign/pki';
+import { StoreError } from '@quorumsign/store';
+import { whileLocked } from '@quorumsign/store/internal';
 import { HomeError } from '../errors.js';
 import { fileProblem } from '../text-file.js';
 
@@ -24,22 +26,32 @@ export interface ReplacedTlsFiles {
   readonly backups: readonly string[];
 }
 
-/** @throws HomeError `FILE`; KeystoreError */
+/** @throws HomeError `FILE`, `REFUSED`; KeystoreError */
 export async function replaceTlsFiles(folder: string, made: CertificateWithKey): Promise<ReplacedTlsFiles> {
+  try {
+    // Two runs at once could leave the key of one beside the certificate of the other.
+    return await whileLocked(folder, () => replace(folder, made));
+  } catch (error) {
+    if (error instanceof StoreError && error.detail.code === 'STORE_LOCKED') {
+      const problem = `another command is replacing the certificate in ${folder}. This one has changed nothing`;
+      throw new HomeError({ code: 'REFUSED', problem });
+    }
+    const cause = error instanceof StoreError && error.detail.code !== 'STORE_PLATFORM' ? error.cause : error;
+    if (!(cause instanceof Error && 'code' in cause)) throw error;
+    throw new HomeError({ code: 'FILE', path: folder, problem: fileProblem(cause) }, { cause });
+  }
+}
+
+async function replace(folder: string, made: CertificateWithKey): Promise<ReplacedTlsFiles> {
   const certificate = join(folder, 'cert.pem');
   const key = join(folder, 'key.pem');
-  try {
-    await stage(key, made.keyPem);
-    await stage(certificate, made.certificatePem);
-    const backups = [...(await keepOld(certificate)), ...(await keepOld(key))];
-    await rename(stagedName(key), key);
-    await rename(stagedName(certificate), certificate);
-    await syncFolder(folder);
-    return { certificate, key, backups };
-  } catch (error) {
-    if (!(error instanceof Error && 'code' in error)) throw error;
-    throw new HomeError({ code: 'FILE', path: folder, problem: fileProblem(error) }, { cause: error });
-  }
+  await stage(key, made.keyPem);
+  await stage(certificate, made.certificatePem);
+  const backups = [...(await keepOld(certificate)), ...(await keepOld(key))];
+  await rename(stagedName(key), key);
+  await rename(stagedName(certificate), certificate);
+  await syncFolder(folder);
+  return { certificate, key, backups };
 }
 
 function stagedName(file: string): string {

@@ -1,0 +1,1 @@
+export { whileLocked } from './node-lock.js';
