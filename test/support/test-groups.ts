@@ -33,7 +33,7 @@ const MOCKING = [
   ...files('cli', 'no-home-directory'),
   ...files('frost', 'native-curve'),
   ...files('home', 'file-system'),
-  ...files('keystore', 'interrupted', 'old-files', 'power-loss'),
+  ...files('keystore', 'interrupted', 'old-files', 'power-loss', 'read-only-disk'),
 ];
 
 export interface Files {

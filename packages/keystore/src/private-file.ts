@@ -69,7 +69,7 @@ async function writeAndPlace(
 ): Promise<void> {
   const temporary = `${file}.${randomBytes(6).toString('hex')}${UNFINISHED}`;
   try {
-    await mkdir(dirname(file), { recursive: true, mode: 0o700 });
+    await makePrivateFolder(dirname(file));
     const handle = await open(temporary, 'wx', 0o600);
     try {
       await handle.writeFile(content);
@@ -161,6 +161,18 @@ function isSpace(byte: number): boolean {
   return byte === 0x20 || (byte >= 0x09 && byte <= 0x0d);
 }
 
+/** Makes a folder, and those above it, with mode 0700. @throws the error of the file system */
+export async function makePrivateFolder(folder: string): Promise<void> {
+  try {
+    await mkdir(folder, { recursive: true, mode: 0o700 });
+  } catch (error) {
+    if (!isMissing(error) || dirname(folder) === folder) throw error;
+    // Node's recursive call reports a read-only disk or a used-up quota as ENOENT. The plain one names the cause.
+    await makePrivateFolder(dirname(folder));
+    await mkdir(folder, { mode: 0o700 });
+  }
+}
+
 /**
  * Replaces a folder by a new one, which is complete before it gets its name.
  *
@@ -170,7 +182,7 @@ export async function replacePrivateFolder(folder: string, write: (building: str
   const building = `${folder}${UNFINISHED}`;
   try {
     await rm(building, { recursive: true, force: true });
-    await mkdir(building, { recursive: true, mode: 0o700 });
+    await makePrivateFolder(building);
     await write(building);
     // Before it is removed file by file, the old folder loses its name.
     const old = `${folder}.old${UNFINISHED}`;

@@ -8,7 +8,7 @@
  * Anybody who knows the public backup key can make a backup. So `keys.passphraseCommand` is left out.
  */
 
-import { lstat, mkdir, readdir, readFile, rename } from 'node:fs/promises';
+import { lstat, readdir, readFile, rename } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import {
   type HomeKey,
@@ -18,6 +18,7 @@ import {
   syncFolder,
   writePrivateFile,
 } from '@quorumsign/keystore';
+import { makePrivateFolder } from '@quorumsign/keystore/internal';
 import { asUtf8 } from '@quorumsign/runtime';
 import { assertNotRootIn } from '../checks/assert-not-root.js';
 import { loadUsableConfig } from '../config/load-config.js';
@@ -64,7 +65,7 @@ export async function restoreBackup(home: string, backup: Archive, relock?: Relo
   await assertSameCosigner(home, backup);
   const others = [...backup.files].filter(([path]) => !path.startsWith(`${IN_HOME.shares}/`));
   for (const path of [IN_HOME.shares, MANIFEST_FILE, ...others.map(([each]) => each)]) await assertNoLink(home, path);
-  await mkdir(home, { recursive: true, mode: 0o700 }).catch((cause: unknown) => {
+  await makePrivateFolder(home).catch((cause: unknown) => {
     throw new HomeError({ code: 'FILE', path: home, problem: `It cannot be made: ${fileProblem(cause)}` }, { cause });
   });
   const { shares } = homePaths(home);

@@ -4,8 +4,9 @@
  * failure leaves nothing behind.
  */
 
-import { lstat, mkdir, readdir, rename, rm, rmdir } from 'node:fs/promises';
+import { lstat, readdir, rename, rm, rmdir } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
+import { makePrivateFolder } from '@quorumsign/keystore/internal';
 import type { HomeContext } from '../context.js';
 import { HomeError } from '../errors.js';
 
@@ -64,7 +65,7 @@ export async function assertMakeable(out: string, context: HomeContext): Promise
 
 async function makeBeside(out: string, context: HomeContext): Promise<string> {
   const building = `${out}.${Buffer.from(context.randomBytes(6)).toString('hex')}.tmp`;
-  await mkdir(building, { recursive: true, mode: 0o700 }).catch((error: unknown) => {
+  await makePrivateFolder(building).catch((error: unknown) => {
     throw outError(out, error);
   });
   return building;

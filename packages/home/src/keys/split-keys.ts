@@ -4,7 +4,6 @@
  * last one writes.
  */
 
-import { mkdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { loadFrost } from '@quorumsign/frost';
 import {
@@ -15,6 +14,7 @@ import {
   writePrivateFile,
   writeShare,
 } from '@quorumsign/keystore';
+import { makePrivateFolder } from '@quorumsign/keystore/internal';
 import type { Config } from '../config/schema.js';
 import type { ConfiguredHome, HomeContext } from '../context.js';
 import { type DealtKey, dealKey, type KeyPlan } from '../create/deal-key.js';
@@ -98,7 +98,7 @@ export async function writeSplit(
         const root = join(building, name, 'shares');
         // A Secret has no directories.
         const directory = isHelm ? root : shareSetFolder(root, epoch);
-        await mkdir(directory, { recursive: true, mode: 0o700 });
+        await makePrivateFolder(directory);
         const recipient = homeKeys?.get(name)?.recipient;
         for (const { keyId, group, shares, sealedSeed } of keys) {
           await keepSealedSeed(root, addressOf(group.groupKey), [sealedSeed]);
