@@ -234,3 +234,17 @@ it('advice to delete, obeyed wherever it is printed, leaves t shares', () => {
   }
   expect(advised).toBeGreaterThan(0);
 });
+
+describe('backups of key shares in the clear', () => {
+  const clear = { beta: { isEncrypted: false } };
+
+  it('are refused before any step, with the setting that they need', () => {
+    expect(refusal(planned(clear, { backups: 'backups' }))).toMatch(/^The key shares of beta .*required: true/);
+  });
+
+  it('are planned with that setting, and nothing is asked without backups', () => {
+    const settings = { backup: { required: true } };
+    expect(kinds(planned(clear, { backups: 'backups', settings }))).toContain('backup-key');
+    expect(planned(clear).refusals).toEqual([]);
+  });
+});

@@ -15,7 +15,7 @@ import { planMembers } from './members.js';
 import { planNotify, takesNotify } from './notify.js';
 import { planOtherKeys } from './other-keys.js';
 import { awaitedOfAll, statusesOf, wouldResume } from './quorum.js';
-import { homeProblems, identityProblems, settingsProblems, standbyProblems } from './refusals.js';
+import { backupProblems, homeProblems, identityProblems, settingsProblems, standbyProblems } from './refusals.js';
 import type { Draft, Epoch, Observed, Plan, PlanOptions, Seen } from './types.js';
 import {
   notDestroyedText,
@@ -39,7 +39,8 @@ export function plan(wanted: Wanted, observed: Observed, options: PlanOptions): 
     ...settingsProblems(wanted),
     ...seen.flatMap((machine) => [...fitnessProblems(wanted, machine)]),
   ];
-  if (refusals.length === 0) refusals.push(...homeProblems(wanted, seen), ...standbyProblems(wanted, seen));
+  if (refusals.length === 0)
+    refusals.push(...homeProblems(wanted, seen), ...standbyProblems(wanted, seen), ...backupProblems(wanted, seen));
   const draft: Draft = {
     wanted: { ...wanted, takesNoNotify: seen.flatMap((each) => (takesNotify(wanted, each) ? [] : each.name)) },
     seen,
