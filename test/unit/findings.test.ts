@@ -65,6 +65,11 @@ describe('hiding', () => {
     expect(codesOf(judged(status))).toEqual(['cannot-sign']);
   });
 
+  it('a cosigner that reaches no other doubts itself before it sends the operator to them', () => {
+    const [{ next }] = judged({ ...withChains(PLAIN), ...ALONE }).findings;
+    expect(next).toMatch(/^First see the status on another cosigner, in case only \w+ is cut off\. Start /);
+  });
+
   it('a pause that only another cosigner claims hides nothing', () => {
     const others = agreeing(withChains({ ...PLAIN, pause: { cause: 'second-signer', text: '' } }));
     expect(shown(withChains({ ...PLAIN, ...silent('refused') }), { others }).codes).toContain('no-votes');

@@ -26,6 +26,14 @@ describe('pause', () => {
     expect(cluster.pause('a')).toMatchObject({ code: 'UNCONFIRMED' });
   });
 
+  it('does not blame the other members if a second command takes its place', () => {
+    const cluster = signing();
+    const first = cluster.begin('a', { kind: 'pause', chainId: CHAIN });
+    expect(cluster.pause('a')).toMatchObject({ kind: 'done', missing: [] });
+    expect(first()).toMatchObject({ code: 'UNCONFIRMED' });
+    expect(JSON.stringify(first())).toMatch(/a later command .* Start no other signer/);
+  });
+
   it('does not count a member of an older release', () => {
     const cluster = signing();
     cluster.kill('c');

@@ -30,6 +30,7 @@ import {
   vouches,
 } from './notes.js';
 import {
+  displaced,
   notServed,
   type Order,
   type OrderOutcome,
@@ -85,7 +86,7 @@ export class Commands {
       return;
     }
     const earlier = this.#commands.get(chainId);
-    if (earlier !== undefined) this.#fail(earlier);
+    earlier?.answer?.(displaced(chainId, this.#failure(earlier).code));
     const question = PLAIN_QUESTION + 1 + deps.randomInteger(QUESTIONS);
     this.#commands.set(chainId, { order, question, begunMs: deps.monotonicMs(), offer: undefined, answer });
     // It holds here even if nobody answers.

@@ -80,3 +80,11 @@ export function tooFew(
       : `${needs} did not follow. ${again}. It may still take effect, so start no other signer before quorumsign pause ${shellWord(chainId)} has succeeded`,
   );
 }
+
+/** For a command whose place a later one has taken. The other members are not to blame. */
+export function displaced(chainId: string, code: OrderRefused['code']): OrderRefused {
+  return refused(
+    code,
+    `a later command for ${chainId} on this cosigner has taken the place of this one. Either may take effect, so see quorumsign status, and run this again if need be. Start no other signer before quorumsign pause ${shellWord(chainId)} has succeeded`,
+  );
+}

@@ -150,8 +150,10 @@ function cannotSign({ own, canSign, memory }: RunningFacts): Found[] {
   const stopped = away.flatMap(({ name, fenced }) => (fenced ? [] : name));
   const first =
     stopped.length > 0 ? `Start ${stopped.join(' and ')}, or fix the network between the cosigners` : CANNOT_SIGN.next;
+  // A starved or cut-off cosigner sees the same as one whose peers are down.
+  const doubt = here === 1 ? `First see the status on another cosigner, in case only ${own.cosigner} is cut off. ` : '';
   const why = here < threshold ? `${here} of ${threshold} needed cosigners are here` : unready;
-  return [{ ...hiding, cause: `CANNOT SIGN: ${why}`, next: `${first}. ${recover}` }];
+  return [{ ...hiding, cause: `CANNOT SIGN: ${why}`, next: `${doubt}${first}. ${recover}` }];
 }
 
 function sickMembers({ own }: RunningFacts): Found[] {
