@@ -117,9 +117,10 @@ describe('keys split', () => {
       '3 Add to',
       '4 On every',
       '5 On every',
-      '6 Back up',
-      '7 When new',
-      '8 Delete this',
+      '6 If this',
+      '7 Back up',
+      '8 When new',
+      '9 Delete this',
     ]);
   });
 });

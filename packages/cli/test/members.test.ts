@@ -63,7 +63,7 @@ beforeAll(async () => {
 describe('the home of a newcomer', () => {
   it('has the settings of the others, an empty store, the change that admits it, and no share', async () => {
     const file = join(folder, 'change.json');
-    await writeChange(file, ID);
+    await writeChange(file, ID, (text) => `${withSecrets(text)}backup: { directory: /mnt/alpha }\n`);
     const context = testContext(folder);
     const made = join(folder, 'new');
     const args = ['members', 'admit', file, '--ca', join(out, 'ca'), '--out', made, '--passphrase-file', pass];
@@ -76,6 +76,7 @@ describe('the home of a newcomer', () => {
     expect(config.keys.backup, 'a backup key is for one machine').toEqual([]);
     expect(config.audit.redis, 'it would get a private file').toBeNull();
     expect(context.err).toContain('check that the nodes of one are yours: none\naudit.redis was left out');
+    expect(context.err).toMatch(/keys.backup was left out.*\ncheck backup.directory .*"\/mnt\/alpha"/);
     expect(config.cosigners.map(({ name, id: identifier }) => [name, identifier])).toEqual([
       ['alpha', 1],
       ['beta', 2],

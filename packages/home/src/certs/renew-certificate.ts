@@ -93,7 +93,11 @@ export async function renewInto(
   const [issuer] = readNodeCertificates(join(ca, 'ca.pem'), authority.certificatePem);
   // This authority must have issued the old certificate, too.
   if (issuer === undefined || !isIssuedBy(old, issuer))
-    throw new PkiError({ code: 'CHAIN', what: certificate, reason: `one issued by "${old.issuer}", not by ${ca}` });
+    throw new PkiError({
+      code: 'CHAIN',
+      what: certificate,
+      reason: `a certificate issued by "${old.issuer}" with another key than that in ${join(ca, 'ca.pem')}`,
+    });
   const files = { certificate: join(resolve(out), 'cert.pem'), key: join(resolve(out), 'key.pem') };
   await assertFree([files.certificate, files.key]);
   const made = await issue({ authority, ...identity, days }, context);

@@ -67,7 +67,7 @@ export function renderNewcomerConfig(
 
 /** Lines for the operator. @param file - the name of the change's file, for messages */
 export function settingsToCheck({ configuration }: ChangeFile, file: string): string[] {
-  const { chains, audit, http, keys, notify } = parseConfig(configuration, file);
+  const { chains, audit, backup, http, keys, notify } = parseConfig(configuration, file);
   const lines: string[] = [];
   for (const { chainId, nodes, rpc, rawBytes } of chains) {
     lines.push(`check that the nodes of ${chainId} are yours: ${nodes.map(describeNode).join(', ') || 'none'}`);
@@ -83,6 +83,9 @@ export function settingsToCheck({ configuration }: ChangeFile, file: string): st
     lines.push(`check that other machines may read the status: http.listen is ${http.listen}, unless you gave --http`);
   if (audit.redis !== null) lines.push('audit.redis was left out: set it in each new home yourself');
   if (notify !== undefined) lines.push('notify was left out: set it in each new home yourself, with its files');
+  if (keys.backup.length > 0) lines.push('keys.backup was left out: give each new home a backup key of its own');
+  if (backup?.directory !== undefined)
+    lines.push(`check backup.directory in each new home: ${JSON.stringify(backup.directory)} is the proposer's`);
   if (keys.passphraseCommand !== undefined)
     lines.push(
       '!! keys.passphraseCommand was left out. members change never passes it on, so the proposer may be compromised',

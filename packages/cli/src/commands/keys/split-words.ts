@@ -48,6 +48,11 @@ export function splitReadme(
           'On every cosigner: quorumsign config check',
           'On every cosigner, one after the other: quorumsign config reload (or SIGHUP). The chain signs as soon as enough have it.',
         ]),
+    ...(atOnce.length > 0
+      ? [
+          `If this cluster was ever recovered, quorumsign status shows ${namesOf(atOnce)} as paused. Then run quorumsign resume for each, with the same --state, --floor or --never-signed.`,
+        ]
+      : []),
     ...(standing.length > 0
       ? [
           `Until now the cluster only stands by for ${namesOf(standing)}. Stop the old signer of each for good, then on one cosigner: ${standing.map(({ keyId }) => `quorumsign resume ${shellWord(keyId)}`).join('\n   ')}\n   ${IF_CHAIN_HALTS}`,
