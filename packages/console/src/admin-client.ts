@@ -1,9 +1,6 @@
 /**
  * The client of the admin socket, used by the commands. It sends one request and reads one JSON
  * answer of at most 1 MiB.
- *
- * A body is sent only when the cosigner asks for it (`Expect: 100-continue`). Otherwise it would wait in the socket
- * of a hung cosigner, which would carry it out on waking, long after the command has failed.
  */
 
 import { request as httpRequest, type IncomingMessage } from 'node:http';
@@ -26,8 +23,8 @@ export interface AdminAnswer {
 }
 
 const TIMEOUT_MS_DEFAULT = 5_000;
-/** A cosigner that does not even ask for the body hangs, however long the work itself may take. */
-const CONTINUE_MS_MAX = 30_000;
+/** A cosigner that is silent for so long hangs, however long the command itself may take. */
+const AWAKE_MS_MAX = 30_000;
 /** `members show` has the change under way, and a proposal of each party. */
 export const ANSWER_BYTES_MAX: number = 32 * 1024 * 1024;
 
@@ -37,6 +34,7 @@ export const ANSWER_BYTES_MAX: number = 32 * 1024 * 1024;
  * @throws ConsoleError `ADMIN_UNREACHABLE`, `ADMIN_SILENT`, `ADMIN_ANSWER`; NewerFormatError
  */
 export async function adminRequest(socketPath: string, options: AdminRequest): Promise<AdminAnswer> {
+  if (options.method === 'POST') await assertAwake(socketPath, options);
   const response = await send(socketPath, options);
   const newer = checkAdminVersion(response, { sender: `the cosigner at ${socketPath}`, receiver: 'this command' });
   if (newer !== undefined) {
@@ -52,6 +50,22 @@ export async function adminRequest(socketPath: string, options: AdminRequest): P
   }
 }
 
+/**
+ * A command would wait in the socket of a hung cosigner, which would carry it out on waking, long after it has failed.
+ * Any answer will do. `Expect: 100-continue` would not: a refusal closes the socket while the body is on its way.
+ */
+async function assertAwake(socketPath: string, { timeoutMs = TIMEOUT_MS_DEFAULT }: AdminRequest): Promise<void> {
+  const question = { method: 'GET', path: '/', timeoutMs: Math.min(timeoutMs, AWAKE_MS_MAX) } as const;
+  const response = await send(socketPath, question).catch((cause: unknown) => {
+    if (!(cause instanceof ConsoleError) || cause.detail.code !== 'ADMIN_SILENT') throw cause;
+    throw new ConsoleError(
+      { ...cause.detail, reason: `${cause.detail.reason}, so the command was not sent` },
+      { cause },
+    );
+  });
+  response.destroy();
+}
+
 async function send(socketPath: string, options: AdminRequest): Promise<IncomingMessage> {
   const { method, path, body, timeoutMs = TIMEOUT_MS_DEFAULT } = options;
   return await new Promise((resolve, reject) => {
@@ -62,28 +76,16 @@ async function send(socketPath: string, options: AdminRequest): Promise<Incoming
       path,
       timeout: timeoutMs,
       agent: false,
-      headers: { host: 'admin', ...VERSION_HEADER, ...(body === undefined ? {} : { expect: '100-continue' }) },
+      headers: { host: 'admin', ...VERSION_HEADER },
     });
-    const giveUp = (ms: number): void => {
-      const unsent = request.writableEnded ? '' : ', so the request was not sent';
-      request.destroy(new Error(`silence for ${ms} ms${unsent}`));
-    };
     request.once('socket', (socket) => socket.once('connect', () => (connected = true)));
     request.once('response', resolve);
-    request.once('timeout', () => giveUp(timeoutMs));
+    request.once('timeout', () => request.destroy(new Error(`silence for ${timeoutMs} ms`)));
     request.on('error', (cause) => {
       const code = connected ? 'ADMIN_SILENT' : 'ADMIN_UNREACHABLE';
       reject(new ConsoleError({ code, socketPath, reason: reasonOf(cause) }, { cause }));
     });
-    if (body === undefined) request.end();
-    else {
-      const unasked = setTimeout(giveUp, CONTINUE_MS_MAX, CONTINUE_MS_MAX);
-      request.once('close', () => clearTimeout(unasked));
-      request.once('continue', () => {
-        clearTimeout(unasked);
-        request.end(JSON.stringify(body));
-      });
-    }
+    request.end(body === undefined ? undefined : JSON.stringify(body));
   });
 }
 

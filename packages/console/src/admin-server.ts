@@ -104,8 +104,6 @@ async function answerTo(options: AdminServerOptions, request: IncomingMessage, g
     return refusal === undefined ? { status: 200, body: { begun: true } } : { status: 409, body: { error: refusal } };
   }
   if (method === 'POST' && url === '/config/reload') {
-    // This fails if the caller has given up.
-    await readBody(request);
     try {
       return { status: 200, body: { changes: await options.reload() } };
     } catch (error) {

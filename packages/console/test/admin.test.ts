@@ -1,6 +1,5 @@
-import { once } from 'node:events';
 import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
-import { connect, createServer } from 'node:net';
+import { createServer, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -13,8 +12,6 @@ let running: RunningServer | undefined;
 let asked: (string | undefined)[];
 let jumps: bigint[];
 let broken: boolean;
-let reloads: number;
-let commands: Record<string, () => Promise<unknown>>;
 
 beforeEach(async () => {
   directory = await mkdtemp(join(tmpdir(), 'qs-admin-'));
@@ -22,12 +19,9 @@ beforeEach(async () => {
   asked = [];
   jumps = [];
   broken = false;
-  reloads = 0;
-  commands = {};
 });
 
 afterEach(async () => {
-  vi.useRealTimers();
   await running?.stop();
   running = undefined;
   await rm(directory, { recursive: true });
@@ -39,7 +33,6 @@ async function serve(): Promise<void> {
     return to === 'nobody' ? 'nobody is no cosigner of this cluster' : undefined;
   };
   const reload = async (): Promise<string[]> => {
-    reloads++;
     if (broken) throw new Error('CONFIG: quorumsign.yaml:3:1: missing');
     return ['chain two added'];
   };
@@ -47,14 +40,7 @@ async function serve(): Promise<void> {
     if (chainId !== 'one') throw new Error(`expected one, found ${chainId}`);
     jumps.push(height);
   };
-  running = await createAdminServer({
-    socketPath,
-    status: sampleStatus,
-    transferLeadership,
-    reload,
-    allowJump,
-    commands,
-  });
+  running = await createAdminServer({ socketPath, status: sampleStatus, transferLeadership, reload, allowJump });
 }
 
 describe('admin socket', () => {
@@ -153,48 +139,25 @@ describe('admin socket', () => {
     }
   });
 
-  it.each(['/leader/transfer', '/config/reload'])(
-    'a cosigner that wakes does not carry out a failed %s',
-    async (path) => {
-      const held = join(directory, 'held.sock');
-      const queued: Buffer[] = [];
-      const hung = createServer((socket) => socket.on('data', (bytes) => queued.push(bytes)));
-      await new Promise<void>((resolve) => hung.listen(held, resolve));
-      await expect(adminRequest(held, { method: 'POST', path, body: {}, timeoutMs: 50 })).rejects.toThrow(
-        /ADMIN_SILENT: .*silence for 50 ms, so the request was not sent/,
-      );
-      await new Promise((resolve) => hung.close(resolve));
-
-      await serve();
-      await once(connect(socketPath).end(Buffer.concat(queued)).resume(), 'close');
-      expect(String(Buffer.concat(queued))).toContain(`POST ${path}`);
-      expect({ asked, reloads }).toEqual({ asked: [], reloads: 0 });
-    },
-  );
-
-  it('gives up on a hung cosigner after 30 s, but waits longer for one that works', async () => {
-    let finish = (_answer: string) => {};
-    const begun = new Promise<void>((begin) => {
-      const work = () =>
-        new Promise((resolve) => {
-          finish = resolve;
-          begin();
-        });
-      commands = { '/work': work };
-    });
-    await serve();
-    const held = join(directory, 'held.sock');
-    const hung = createServer((socket) => socket.resume());
-    await new Promise<void>((resolve) => hung.listen(held, resolve));
-    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
-    const request = { method: 'POST', path: '/work', body: {}, timeoutMs: 600_000 } as const;
-    const [working, failing] = [adminRequest(socketPath, request), adminRequest(held, request)];
-    await Promise.all([begun, once(hung, 'connection')]);
-    vi.advanceTimersByTime(30_000);
-    await expect(failing).rejects.toThrow(/silence for 30000 ms, so the request was not sent/);
-    finish('done');
-    expect(await working).toEqual({ status: 200, body: 'done' });
+  it('a hung cosigner gets no command that it could carry out on waking', async () => {
+    const queued: Buffer[] = [];
+    const hung = createServer((socket) => socket.on('data', (bytes) => queued.push(bytes)));
+    await new Promise<void>((resolve) => hung.listen(socketPath, resolve));
+    const request = { method: 'POST', path: '/pause', body: { chainId: 'one' }, timeoutMs: 50 } as const;
+    await expect(adminRequest(socketPath, request)).rejects.toThrow(
+      /ADMIN_SILENT: .*silence for 50 ms, so the command was not sent/,
+    );
     await new Promise((resolve) => hung.close(resolve));
+    expect(String(Buffer.concat(queued))).not.toContain('POST');
+  });
+
+  it('a command that may take ten minutes waits 30 s for a sign of life', async () => {
+    await serve();
+    const limits = vi.spyOn(Socket.prototype, 'setTimeout');
+    await adminRequest(socketPath, { method: 'POST', path: '/config/reload', body: {}, timeoutMs: 600_000 });
+    const long = limits.mock.calls.flatMap(([ms]) => (ms >= 30_000 ? ms : []));
+    limits.mockRestore();
+    expect([...new Set(long)]).toEqual([30_000, 600_000]);
   });
 
   it('LISTEN_FAILED: a path that is too long, or a socket that exists', async () => {

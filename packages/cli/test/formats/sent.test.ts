@@ -58,7 +58,7 @@ describe('admin message', () => {
     const home = await makeHome();
     const stated = await serve(home, {}, '{"changes":["one"]}');
     expect(await home.command('config reload')).toEqual({ code: 0, said: 'one\n' });
-    expect(stated).toEqual([`${FORMATS.admin.version}`]);
+    expect([...new Set(stated)]).toEqual([`${FORMATS.admin.version}`]);
   });
 
   it('without a version is read: a request', async () => {
