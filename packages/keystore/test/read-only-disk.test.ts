@@ -1,8 +1,7 @@
-import { existsSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { expect, it, vi } from 'vitest';
-import { writePrivateFile } from '../src/index.js';
+import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
 
 // What Node answers on a read-only mount. A real one would need root.
 vi.mock('node:fs/promises', async (original) => ({
@@ -13,8 +12,14 @@ vi.mock('node:fs/promises', async (original) => ({
     throw Object.assign(new Error(code), { code });
   },
 }));
+// Other test files of this worker must not share modules with this one.
+vi.resetModules();
+afterAll(() => void vi.resetModules());
+const { writePrivateFile } = await import('../src/index.js');
 
 it('a file in new folders on a read-only disk is not called missing', async () => {
-  const file = join(tmpdir(), 'quorumsign-never-made', 'ca', 'key.pem');
+  const disk = mkdtempSync(join(tmpdir(), 'quorumsign-read-only-'));
+  onTestFinished(() => rmSync(disk, { recursive: true }));
+  const file = join(disk, 'out', 'ca', 'key.pem');
   await expect(writePrivateFile(file, 'key')).rejects.toThrow(/KEY_FILE_UNUSABLE: .*\(EROFS\)/);
 });
