@@ -11,6 +11,7 @@ export const isStuckAsRoot = (() => {
     return true;
   }
 })();
+if (isStuckAsRoot) console.warn('!! SKIPPED the tests as another user: this build of Node refuses seteuid');
 
 /** Runs the action without root's rights, because file modes do not stop root. */
 export async function unprivileged<T>(action: () => Promise<T>): Promise<T> {
