@@ -28,11 +28,13 @@ const backupOf = (name, epoch) =>
 
 /** Votes until the leader says that the refresh waits for those that back up by hand. */
 async function untilHeldBack(epoch) {
-  const words = `it waits for a backup of epoch ${epoch} on ${BY_HAND.join(', ')};`;
+  // The leader names itself first.
+  const orders = [BY_HAND, BY_HAND.toReversed()];
+  const texts = orders.map((names) => `it waits for a backup of epoch ${epoch} on ${names.join(', ')};`);
   await cluster.until(async () => {
     await vote(1);
-    return ALL.some((name) => cluster.log(name).includes(words));
-  }, words);
+    return ALL.some((name) => texts.some((text) => cluster.log(name).includes(text)));
+  }, texts[0]);
   await contest(`the start of epoch ${epoch}`);
   await vote(10);
   for (const name of ALL) {
