@@ -8,7 +8,7 @@
 import { spawn } from 'node:child_process';
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root, sleep } from '../support/cluster.mjs';
+import { NODE_FLAGS, root, sleep } from '../support/cluster.mjs';
 import { signingCluster, stopAtEnd } from '../support/fixture.mjs';
 import { blocksOf } from '../support/pages.mjs';
 import { fail, onEnd, pass, skipAllIf, suite } from '../support/suite.mjs';
@@ -200,7 +200,11 @@ const putBack = () => {
   }
 };
 putBack();
+// Such machines often start slowly.
+const slow = [process.execPath, ...NODE_FLAGS, join(import.meta.dirname, 'slow-build.mjs')];
+for (const name of cluster.names) cluster.programs.set(name, slow);
 await cluster.startAll();
+cluster.programs.clear();
 const again = await validator.proposeAt(0, old, blockOf('another'));
 if (again.kind !== 'refused') fail(`height ${old}: expected a refusal of another block, found ${again.kind}`);
 else pass(`all disks were put back, and another block is refused: ${again.description}`);

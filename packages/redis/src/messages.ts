@@ -23,6 +23,8 @@ export type ToThread =
   | { readonly kind: 'close'; readonly msMax: number };
 
 export type FromThread =
+  /** The thread has its code, and takes questions. */
+  | { readonly kind: 'loaded' }
   | { readonly kind: 'answer'; readonly id: number; readonly signed: readonly Signed[] }
   | { readonly kind: 'failed'; readonly id: number; readonly reason: string }
   /** The answer that follows lacks a signature, because a newer release wrote it. */

@@ -5,6 +5,7 @@
 
 import { Worker } from 'node:worker_threads';
 import type { Clock, Logger } from '@quorumsign/runtime';
+import { limitWait } from './limit-wait.js';
 import type { FromThread, RedisThreadOptions, ToThread } from './messages.js';
 import type { Signed, SignedBy } from './signed.js';
 
@@ -34,6 +35,7 @@ export class RedisThread {
   #cancelStart: (() => void) | undefined;
   #lastId = 0;
   #problem: string | undefined;
+  #isLoading = false;
   #isClosed = false;
 
   constructor(options: RedisThreadOptions, deps: RedisThreadDeps) {
@@ -54,13 +56,13 @@ export class RedisThread {
 
   /**
    * @returns the highest signed message of each that Redis knows. Nothing about them was checked.
-   *   Rejects after `msMax`
+   *   Rejects when Redis has had `msMax`
    */
   readSigned(wanted: readonly SignedBy[], msMax: number): Promise<readonly Signed[]> {
     return this.#ask({ kind: 'read-signed', id: ++this.#lastId, wanted }, msMax);
   }
 
-  /** For a chain that begins again with the same id. Rejects after `msMax`. */
+  /** For a chain that begins again with the same id. Rejects when Redis has had `msMax`. */
   async forgetSigned(wanted: readonly SignedBy[], msMax: number): Promise<void> {
     await this.#ask({ kind: 'forget-signed', id: ++this.#lastId, wanted }, msMax);
   }
@@ -88,12 +90,14 @@ export class RedisThread {
       name: 'redis',
     });
     this.#worker = worker;
+    this.#isLoading = true;
     worker.on('message', (message: FromThread) => this.#take(message));
     worker.on('error', (error) => this.#changed(`its answer cannot be read: ${error.message}`));
     worker.on('exit', () => {
       for (const { reject } of this.#asked.values()) reject(new Error('the connection was lost'));
       this.#asked.clear();
       this.#worker = undefined;
+      this.#isLoading = false;
       if (!this.#isClosed) this.#cancelStart = this.#deps.clock.setTimer(AGAIN_MS, () => this.#start());
     });
   }
@@ -104,9 +108,11 @@ export class RedisThread {
 
   #ask(message: Extract<ToThread, { id: number }>, msMax: number): Promise<readonly Signed[]> {
     return new Promise((resolve, reject) => {
-      const cancel = this.#deps.clock.setTimer(msMax, () =>
-        end(() => reject(new Error(`no answer within ${msMax} ms`))),
-      );
+      const cancel = limitWait(msMax, {
+        clock: this.#deps.clock,
+        isLoading: () => this.#isLoading,
+        giveUp: (reason) => end(() => reject(new Error(reason))),
+      });
       const end = (then: () => void): void => {
         cancel();
         this.#asked.delete(message.id);
@@ -121,7 +127,8 @@ export class RedisThread {
   }
 
   #take(message: FromThread): void {
-    if (message.kind === 'problem') this.#changed(message.problem);
+    if (message.kind === 'loaded') this.#isLoading = false;
+    else if (message.kind === 'problem') this.#changed(message.problem);
     // Only a warning, because anybody who can write to Redis could otherwise stop the validator.
     else if (message.kind === 'newer')
       this.#deps.logger.warn({ reason: message.reason }, 'for this chain, only the store of this cosigner counts');

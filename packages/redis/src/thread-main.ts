@@ -34,6 +34,7 @@ port.on('message', (message: ToThread) => {
       );
   }
 });
+tell({ kind: 'loaded' });
 
 function answer(id: number, work: ReturnType<typeof readHighestSigned>): void {
   work.then(
