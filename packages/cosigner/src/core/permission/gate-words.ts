@@ -57,7 +57,7 @@ export function holdText(chainId: string, hold: Hold | 'wrong-key'): string {
     case 'operator':
       return `an operator has paused ${chainId}. Make sure that no other signer has its key, then run ${resume}`;
     case 'recovery':
-      return `this cluster was recovered without a height for ${chainId}, so it may have forgotten votes there. Run ${resume}`;
+      return `this cluster was recovered without a height for ${chainId}, so it may have forgotten votes there. Run ${resume}. If no RPC endpoint shows new blocks, wait for two more blocks, read the newest height from somebody else's node or an explorer, and add it as --floor HEIGHT`;
     case 'wrong-key':
       return `the key share of ${chainId} is of another key than this store has recorded, and is not used. Bring the right files back from the latest backup, and restart. If the key was replaced on purpose, run ${resume} --address ADDRESS, with the address of quorumsign keys show`;
   }
