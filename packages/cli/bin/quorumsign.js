@@ -47,7 +47,15 @@ for (const signal of ['SIGUSR1', 'SIGUSR2']) process.on(signal, () => {});
 
 const built = new URL('../dist/linked/bin.cjs', import.meta.url);
 if (existsSync(fileURLToPath(built))) {
-  createRequire(built)('./bin.cjs');
+  try {
+    createRequire(built)('./bin.cjs');
+  } catch (error) {
+    // `on-demand.ts` says the same of a command's own files.
+    if (error.code !== 'MODULE_NOT_FOUND') throw error;
+    const [reason] = error.message.split('\n');
+    process.stderr.write(`quorumsign: this installation is incomplete (${reason}). Install it again.\n`);
+    process.exitCode = 1;
+  }
 } else {
   process.stderr.write(
     'quorumsign: not built yet. In a clone, run npm ci && npm run build. Otherwise pack or install it again, with --ignore-scripts=false.\n',

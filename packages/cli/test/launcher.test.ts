@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
 
@@ -43,4 +43,19 @@ it('the launcher becomes Node in the same process, with its settings and the arg
   const heap = ['--max-semi-space-size=8', '--no-parallel-scavenge', '--max-old-space-size=256'];
   const options = ['--inspect-port=192.0.2.1:1024', ...heap];
   expect(stdout.split('\n')).toEqual([String(pid), '2', '131072', ...options, '--', link, ...args, '']);
+});
+
+it.each([
+  ['every command', /^rolldown-runtime-/],
+  ['only this command', /^status-/],
+])('says that it is half installed if a file of %s is missing', (_, missing) => {
+  const directory = mkdtempSync(join(tmpdir(), 'quorumsign-half-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const filter = (file) => !missing.test(basename(file));
+  for (const part of ['package.json', 'bin', 'dist/linked'])
+    cpSync(join(launcher, '../..', part), join(directory, part), { recursive: true, filter });
+  const args = [join(directory, 'bin/quorumsign.js'), 'status', '--home', directory];
+  const { status, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
+  expect(stderr).toMatch(/^quorumsign: this installation is incomplete \(.*\.cjs.*\)\. Install it again\.\n$/);
+  expect(status).toBe(1);
 });
