@@ -62,7 +62,8 @@ export function buildProgram(folder, commit) {
  */
 export function isNeeded(path, { installed, platform }) {
   const [, ours, part] = /^(packages\/[^/]+)\/(.*)$/.exec(path) ?? [];
-  if (ours !== undefined) return ours in installed && /^(bin\/|dist\/.*\.c?js$|package\.json$)/.test(part);
+  if (ours !== undefined)
+    return ours in installed && /^(bin\/|dist\/.*\.c?js$|dist\/linked\/|package\.json$)/.test(part);
   if (!path.startsWith('node_modules/') || UNUSED.test(path)) return false;
   // npm's own notes and links begin with a dot.
   if (path.includes('node_modules/.')) return false;

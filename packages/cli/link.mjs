@@ -1,7 +1,7 @@
 // Links the compiled program and its libraries into dist/linked, which the launcher runs (ADR 43).
 // `node link.mjs [CHECKOUT]`, after the compiler.
 
-import { realpathSync } from 'node:fs';
+import { realpathSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'rolldown';
@@ -29,7 +29,7 @@ const threads = {
   },
 };
 
-await build({
+const { output } = await build({
   cwd: root,
   input: join(dist, 'bin.js'),
   platform: 'node',
@@ -56,3 +56,7 @@ await build({
     minify: false,
   },
 });
+
+// By these the launcher knows an installation that was only half copied.
+const sizes = output.map(({ fileName }) => [fileName, statSync(join(dist, 'linked', fileName)).size]).sort();
+writeFileSync(join(dist, 'linked', 'sizes.json'), JSON.stringify(sizes));

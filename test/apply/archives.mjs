@@ -24,12 +24,14 @@ export function packTree(state, tree, version) {
   run(work, 'tar', '-C', tree, '--no-recursion', '-T', join(work, 'list'), '-cf', 'program.tar');
   run(work, 'tar', '-xf', 'program.tar', '-C', dirname(place('program/packages')));
   writeFileSync(place('program/packages/cli/dist/version.js'), `export const VERSION = '${version}';\n`);
-  // Release 0.3.0 is not linked.
+  // Release 0.3.0 is not linked. The launcher refuses a file that has become shorter.
   const linked = join(work, name, 'program/packages/cli/dist/linked/bin.cjs');
   if (existsSync(linked))
     writeFileSync(
       linked,
-      readFileSync(linked, 'utf8').replace(/^const VERSION = .*/m, `const VERSION = '${version}';`),
+      readFileSync(linked, 'utf8').replace(/^const VERSION = .*/m, (line) =>
+        `const VERSION = '${version}';`.padEnd(line.length),
+      ),
     );
   copyFileSync(join(tree, 'deploy/release/quorumsign.sh'), place('bin/quorumsign'));
   cpSync(join(tree, 'deploy/systemd'), join(work, name), { recursive: true });

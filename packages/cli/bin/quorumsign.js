@@ -23,7 +23,7 @@
 //
 // This launcher is plain JavaScript and committed, so that npm can link it before anything is
 // built.
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 
@@ -47,18 +47,22 @@ for (const signal of ['SIGUSR1', 'SIGUSR2']) process.on(signal, () => {});
 
 const built = new URL('../dist/linked/bin.cjs', import.meta.url);
 if (existsSync(fileURLToPath(built))) {
-  try {
-    createRequire(built)('./bin.cjs');
-  } catch (error) {
-    // `on-demand.ts` says the same of a command's own files.
-    if (error.code !== 'MODULE_NOT_FOUND') throw error;
-    const [reason] = error.message.split('\n');
-    process.stderr.write(`quorumsign: this installation is incomplete (${reason}). Install it again.\n`);
-    process.exitCode = 1;
-  }
+  assertWhole(fileURLToPath(new URL('.', built)));
+  createRequire(built)('./bin.cjs');
 } else {
   process.stderr.write(
     'quorumsign: not built yet. In a clone, run npm ci && npm run build. Otherwise pack or install it again, with --ignore-scripts=false.\n',
   );
   process.exitCode = 1;
+}
+
+// An empty file runs without an error, and a thread's file is missed only when the cosigner runs.
+function assertWhole(directory) {
+  try {
+    for (const [name, size] of JSON.parse(readFileSync(`${directory}sizes.json`, 'utf8')))
+      if (statSync(directory + name).size < size) throw new Error(`${directory}${name} is cut short`);
+  } catch (error) {
+    process.stderr.write(`quorumsign: this installation is incomplete (${error.message}). Install it again.\n`);
+    process.exit(1);
+  }
 }

@@ -14,12 +14,6 @@ export function onDemand<Module extends object>(load: () => Promise<Module>): On
     get:
       (_, name) =>
       async (...args: unknown[]) =>
-        (Reflect.get(await load().catch(explainMissingFile), name) as (...args: unknown[]) => unknown)(...args),
+        (Reflect.get(await load(), name) as (...args: unknown[]) => unknown)(...args),
   });
-}
-
-function explainMissingFile(cause: NodeJS.ErrnoException): never {
-  if (cause.code !== 'MODULE_NOT_FOUND') throw cause;
-  const [reason] = cause.message.split('\n');
-  throw new Error(`this installation is incomplete (${reason}). Install it again.`, { cause });
 }

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
 
@@ -46,16 +46,17 @@ it('the launcher becomes Node in the same process, with its settings and the arg
 });
 
 it.each([
-  ['every command', /^rolldown-runtime-/],
-  ['only this command', /^status-/],
-])('says that it is half installed if a file of %s is missing', (_, missing) => {
+  ['redis-thread-main.cjs', 'missing', rmSync],
+  ['bin.cjs', 'empty', truncateSync],
+  ['sizes.json', 'empty', truncateSync],
+])('the launcher refuses an installation whose %s is %s', (file, _, damage) => {
   const directory = mkdtempSync(join(tmpdir(), 'quorumsign-half-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
-  const filter = (file) => !missing.test(basename(file));
   for (const part of ['package.json', 'bin', 'dist/linked'])
-    cpSync(join(launcher, '../..', part), join(directory, part), { recursive: true, filter });
-  const args = [join(directory, 'bin/quorumsign.js'), 'status', '--home', directory];
-  const { status, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
-  expect(stderr).toMatch(/^quorumsign: this installation is incomplete \(.*\.cjs.*\)\. Install it again\.\n$/);
-  expect(status).toBe(1);
+    cpSync(join(launcher, '../..', part), join(directory, part), { recursive: true });
+  const run = () => spawnSync(join(directory, 'bin/quorumsign.js'), ['--version'], { encoding: 'utf8' });
+  expect(run().status).toBe(0);
+  damage(join(directory, 'dist/linked', file));
+  const stderr = expect.stringMatching(/^quorumsign: this installation is incomplete .* Install it again\.\n$/);
+  expect(run()).toMatchObject({ status: 1, stderr });
 });
