@@ -37,6 +37,15 @@ describe('certs renew in a home, if the authority is where cluster create wrote 
     await loadTlsIdentity(join(alpha, 'tls'), { cluster: 'chain-1', cosigner: 'alpha', now: new Date() });
   });
 
+  it('keeps the way back after a run that was killed between its renames', async () => {
+    const alpha = await home('killed');
+    const before = [await read(alpha, 'tls/cert.pem'), await read(alpha, 'tls/key.pem')];
+    await certs(renew(alpha));
+    await writeFile(join(alpha, 'tls/cert.pem'), before[0]);
+    expect((await certs(renew(alpha))).code).toBe(0);
+    expect([await read(alpha, 'tls/cert.pem.old'), await read(alpha, 'tls/key.pem.old')]).toEqual(before);
+  });
+
   it('writes only for the owner, leaves no incomplete files, and says how the running cosigner gets the new ones', async () => {
     const alpha = await home('modes');
     await writeFile(join(alpha, 'tls', 'key.pem.new'), 'left by a run that was cut off');

@@ -10,7 +10,8 @@
  * there, run it again to repair this.
  */
 
-import { link, open, rename, rm, stat } from 'node:fs/promises';
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { link, open, readFile, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { writePrivateFile } from '@quorumsign/keystore';
 import type { CertificateWithKey } from '@quorumsign/pki';
@@ -47,11 +48,23 @@ async function replace(folder: string, made: CertificateWithKey): Promise<Replac
   const key = join(folder, 'key.pem');
   await stage(key, made.keyPem);
   await stage(certificate, made.certificatePem);
-  const backups = [...(await keepOld(certificate)), ...(await keepOld(key))];
+  const old = [`${certificate}.old`, `${key}.old`] as const;
+  // After a run that was interrupted between the renames, the old pair is the only way back.
+  const isHalfReplaced = (await isPair(certificate, key)) === false && (await isPair(...old));
+  const backups = isHalfReplaced ? old : [...(await keepOld(certificate)), ...(await keepOld(key))];
   await rename(stagedName(key), key);
   await rename(stagedName(certificate), certificate);
   await syncFolder(folder);
   return { certificate, key, backups };
+}
+
+/** @returns undefined if one of them is missing or broken */
+async function isPair(certificate: string, key: string): Promise<boolean | undefined> {
+  try {
+    return new X509Certificate(await readFile(certificate)).checkPrivateKey(createPrivateKey(await readFile(key)));
+  } catch {
+    return undefined;
+  }
 }
 
 function stagedName(file: string): string {
