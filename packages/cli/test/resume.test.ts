@@ -1,11 +1,15 @@
 /** A standby, a second signer and a recovery, with real cosigners and an endpoint that the test plays. */
 
 import { generateKeyPairSync, sign } from 'node:crypto';
+import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pipeline } from 'node:stream';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { adminRequest } from '@quorumsign/console';
-import { encodeVoteSignBytes } from '@quorumsign/sign-state';
+import { encodeMarkRecord, encodeVoteSignBytes, floorMark } from '@quorumsign/sign-state';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { parse } from 'yaml';
 import { MockChain, MockEndpoint, type MockInclusion } from '../../../test/support/mock-rpc.mjs';
@@ -113,6 +117,22 @@ it('the old signer comes back: all pause, and a floor resumes them without a wai
   const floor = `${chain.height + 1}`;
   await cluster.must('gamma', 'resume', 'main-1', '--floor', floor, '--yes');
   await everywhere({ cause: undefined, height: floor });
+});
+
+it('a resume that has waited at a hung cosigner does not end a later pause', async () => {
+  const hung = createServer({ pauseOnConnect: true }, async (socket) => {
+    await paused;
+    pipeline(socket, connect(join(cluster.home('beta'), 'admin.sock')), socket, () => {});
+  });
+  const paused = sleep(1100).then(() => cluster.must('alpha', 'pause', 'main-1'));
+  await once(hung.listen(join(folder, 'hung.sock')), 'listening');
+  const height = BigInt(chain.height + 2);
+  const floor = Buffer.from(encodeMarkRecord(floorMark(height, 'main-1', Date.now()))).toString('base64');
+  const request = { method: 'POST', path: '/resume', body: { chainId: 'main-1', floor }, timeoutMs: 30_000 } as const;
+  const answer = await adminRequest(join(folder, 'hung.sock'), request).finally(() => hung.close());
+  expect(answer).toMatchObject({ status: 409, body: { error: expect.stringMatching(/^HELD_AGAIN/) } });
+  await everywhere({ cause: 'operator' });
+  await cluster.must('beta', 'resume', 'main-1', '--floor', `${height}`, '--yes');
 });
 
 it('pause prints the state for another signer, and a mistyped floor is refused or corrected', async () => {

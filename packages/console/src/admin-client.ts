@@ -4,7 +4,7 @@
  */
 
 import { request as httpRequest, type IncomingMessage } from 'node:http';
-import { checkAdminVersion, VERSION_HEADER } from './admin-version.js';
+import { checkAdminVersion, GIVEN_HEADER, VERSION_HEADER } from './admin-version.js';
 import { ConsoleError, reasonOf } from './errors.js';
 
 export interface AdminRequest {
@@ -34,8 +34,9 @@ export const ANSWER_BYTES_MAX: number = 32 * 1024 * 1024;
  * @throws ConsoleError `ADMIN_UNREACHABLE`, `ADMIN_SILENT`, `ADMIN_ANSWER`; NewerFormatError
  */
 export async function adminRequest(socketPath: string, options: AdminRequest): Promise<AdminAnswer> {
+  const given = { [GIVEN_HEADER]: `${Date.now()}` };
   if (options.method === 'POST') await assertAwake(socketPath, options);
-  const response = await send(socketPath, options);
+  const response = await send(socketPath, options, given);
   const newer = checkAdminVersion(response, { sender: `the cosigner at ${socketPath}`, receiver: 'this command' });
   if (newer !== undefined) {
     response.destroy();
@@ -66,7 +67,11 @@ async function assertAwake(socketPath: string, { timeoutMs = TIMEOUT_MS_DEFAULT 
   response.destroy();
 }
 
-async function send(socketPath: string, options: AdminRequest): Promise<IncomingMessage> {
+async function send(
+  socketPath: string,
+  options: AdminRequest,
+  headers: Record<string, string> = {},
+): Promise<IncomingMessage> {
   const { method, path, body, timeoutMs = TIMEOUT_MS_DEFAULT } = options;
   return await new Promise((resolve, reject) => {
     let connected = false;
@@ -76,7 +81,7 @@ async function send(socketPath: string, options: AdminRequest): Promise<Incoming
       path,
       timeout: timeoutMs,
       agent: false,
-      headers: { host: 'admin', ...VERSION_HEADER },
+      headers: { host: 'admin', ...VERSION_HEADER, ...headers },
     });
     request.once('socket', (socket) => socket.once('connect', () => (connected = true)));
     request.once('response', resolve);

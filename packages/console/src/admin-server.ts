@@ -9,7 +9,7 @@
 
 import { chmod } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { checkAdminVersion, VERSION_HEADER } from './admin-version.js';
+import { checkAdminVersion, GIVEN_HEADER, VERSION_HEADER } from './admin-version.js';
 import { ConsoleError } from './errors.js';
 import { createBoundedServer, listen, type RunningServer, stopServer } from './running-server.js';
 import { type ConsoleStatus, renderStatus } from './status.js';
@@ -30,9 +30,11 @@ export interface AdminServerOptions {
   readonly allowJump: (chainId: string, height: bigint) => Promise<void>;
   /**
    * Further commands, by path. Each gets the request's JSON, and resolves with the answer's.
-   * Rejects with the problem. `gone` aborts when the caller has hung up.
+   * Rejects with the problem. `gone` aborts when the caller has hung up. `givenMs` is when it began to ask.
    */
-  readonly commands?: Readonly<Record<string, (body: unknown, gone: AbortSignal) => Promise<unknown>>>;
+  readonly commands?: Readonly<
+    Record<string, (body: unknown, gone: AbortSignal, givenMs?: number) => Promise<unknown>>
+  >;
 }
 
 /** Longest request body. */
@@ -125,7 +127,8 @@ async function answerTo(options: AdminServerOptions, request: IncomingMessage, g
   const command = method === 'POST' && url !== undefined ? options.commands?.[url] : undefined;
   if (command !== undefined) {
     try {
-      return { status: 200, body: await command(await readBody(request), gone) };
+      const givenMs = Number(request.headers[GIVEN_HEADER]) || Date.now();
+      return { status: 200, body: await command(await readBody(request), gone, givenMs) };
     } catch (error) {
       const coded = error instanceof Error && 'code' in error ? { code: String(error.code) } : {};
       return { status: 409, body: { error: error instanceof Error ? error.message : String(error), ...coded } };

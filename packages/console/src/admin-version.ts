@@ -14,3 +14,6 @@ export const VERSION_HEADER: Readonly<Record<string, string>> = { [HEADER]: `${F
 export function checkAdminVersion({ headers }: IncomingMessage, origin: Origin): NewerFormatError | undefined {
   return checkVersion('admin', Number(headers[HEADER]), origin);
 }
+
+/** When the operator gave a command, ms since 1970. Releases up to 0.3.0 neither send nor read it. */
+export const GIVEN_HEADER = 'quorumsign-given-ms';

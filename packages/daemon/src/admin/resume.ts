@@ -18,6 +18,7 @@ import { whyNoVotesAreDue } from '../chain/standing.js';
 import type { Other } from '../cluster/others.js';
 import { carryOut, type OrderDeps } from './carry-out.js';
 import { judgeStateAge } from './old-state.js';
+import { isOvertaken } from './overtaken.js';
 
 const bytes = z.base64().transform((text) => Uint8Array.from(Buffer.from(text, 'base64')));
 const height = z
@@ -55,6 +56,8 @@ export interface ResumeDeps extends OrderDeps, Pick<QuietDeps, 'watch' | 'clock'
   others(): Promise<readonly Other[]>;
   /** The operator has ended the command, and may start the other signer again. */
   readonly signal: AbortSignal;
+  /** When the operator gave the command, ms since 1970. */
+  readonly givenMs?: number | undefined;
 }
 
 /** How often the wait looks whether the same command on another cosigner was faster. */
@@ -68,6 +71,10 @@ export async function resume(body: unknown, deps: ResumeDeps): Promise<z.output<
   const key = keyNamed(chainId, address, deps);
   // The operator's word is about this hold, and not about one that comes during the wait.
   const { hold, wasHeld } = await carryOut({ kind: 'survey', chainId }, deps);
+  if (wasHeld && deps.givenMs !== undefined && isOvertaken(hold, deps.givenMs, deps.now().getTime()))
+    throw new Error(
+      `HELD_AGAIN: ${chainId} was paused while this command waited for the cosigner. Nothing was changed. Run this again only if no other signer has the key`,
+    );
   const warnings: string[] = [];
   let given: Pick<Claim, 'floor' | 'proof'> | undefined;
   if (floor !== undefined || neverSigned)
@@ -177,8 +184,12 @@ async function fromChain(
   ]).finally(() => cancel());
   if (isResumed()) return undefined;
   if (typeof found === 'bigint') return { floor: floorMark(found, chainId, deps.now().getTime()) };
+  const whichHeight =
+    statusOf(chainId, deps)?.pause?.cause === 'recovery'
+      ? "That is the chain's newest height, from somebody else's node or an explorer"
+      : 'If no other signer has run, that is the height that pause has printed';
   const retry = deps.watch.view(chainId) ? 'run this again. If the chain has halted, or no endpoint works, ' : '';
   throw new Error(
-    `${found.problem}. Nothing was changed. Make sure that the other signer is stopped, and ${retry}give its --state FILE, or --floor HEIGHT. If no other signer has run, that is the height that pause has printed`,
+    `${found.problem}. Nothing was changed. Make sure that the other signer is stopped, and ${retry}give its --state FILE, or --floor HEIGHT. ${whichHeight}`,
   );
 }

@@ -45,7 +45,7 @@ export function adminRoutes(deps: RouteDeps): Omit<AdminServerOptions, 'socketPa
       '/members/apply': members.apply,
       '/members/withdraw': members.withdraw,
       '/pause': (body) => pause(body, deps),
-      '/resume': (body, gone) => resume(body, { ...deps, signal: gone }),
+      '/resume': (body, gone, givenMs) => resume(body, { ...deps, signal: gone, givenMs }),
       '/history': async (body) => {
         const question = heightSchema.parse(body);
         const asked = askForBlock(question, deps);
