@@ -125,6 +125,20 @@ async function checkReset() {
   else pass('state reset deletes the last signature in Redis');
 }
 
+async function snapshot(image) {
+  await Promise.all(cluster.names.map((name) => cluster.kill(name)));
+  for (const name of cluster.names)
+    cpSync(join(cluster.home(name), 'store'), join(cluster.directory, image, name), { recursive: true });
+}
+
+async function putBack(image) {
+  await Promise.all(cluster.names.map((name) => cluster.kill(name)));
+  for (const name of cluster.names) {
+    rmSync(join(cluster.home(name), 'store'), { recursive: true });
+    cpSync(join(cluster.directory, image, name), join(cluster.home(name), 'store'), { recursive: true });
+  }
+}
+
 /** Waits for a log line of a cosigner. One that has no events to send says nothing. */
 const untilSaid = (text) =>
   until(`a cosigner to say: ${text}`, () => cluster.names.some((name) => cluster.log(name).includes(text)));
@@ -137,6 +151,8 @@ configure((text) =>
 );
 for (const name of cluster.names)
   writeFileSync(join(cluster.home(name), 'redis.password'), `${PASSWORD}\n`, { mode: 0o600 });
+await cluster.startAll();
+await snapshot('unused');
 await cluster.startAll();
 await modes;
 const usualMs = await vote(2);
@@ -185,29 +201,45 @@ server.run();
 await checkStream('Redis had another password for a while');
 
 // All machines get their old disks back.
-const image = join(cluster.directory, 'image');
-await Promise.all(cluster.names.map((name) => cluster.kill(name)));
-for (const name of cluster.names) cpSync(join(cluster.home(name), 'store'), join(image, name), { recursive: true });
+await snapshot('old');
 const old = height + 1n;
 await cluster.startAll();
 await vote(2);
 await checkStream('a restart');
-await Promise.all(cluster.names.map((name) => cluster.kill(name)));
-const putBack = () => {
-  for (const name of cluster.names) {
-    rmSync(join(cluster.home(name), 'store'), { recursive: true });
-    cpSync(join(image, name), join(cluster.home(name), 'store'), { recursive: true });
-  }
-};
-putBack();
-// Such machines often start slowly.
-const slow = [process.execPath, ...NODE_FLAGS, join(import.meta.dirname, 'slow-build.mjs')];
-for (const name of cluster.names) cluster.programs.set(name, slow);
-await cluster.startAll();
-cluster.programs.clear();
-const again = await validator.proposeAt(0, old, blockOf('another'));
-if (again.kind !== 'refused') fail(`height ${old}: expected a refusal of another block, found ${again.kind}`);
-else pass(`all disks were put back, and another block is refused: ${again.description}`);
+
+/** @param start - starts the cosigners */
+async function checkPutBack(image, how, start) {
+  await putBack(image);
+  await start();
+  const again = await validator.proposeAt(0, old, blockOf('another'));
+  if (again.kind !== 'refused') fail(`${how}: expected a refusal of another block, found ${again.kind}`);
+  else pass(`all disks were put back, ${how}, and another block is refused: ${again.description}`);
+}
+await checkPutBack('unused', 'to before the first vote', () => cluster.startAll());
+await checkPutBack('old', 'Redis starts later', async () => {
+  await redis.save();
+  await server.kill();
+  await cluster.startAll();
+  const heard = () => cluster.names.flatMap((name) => cluster.log(name).match(/Redis remembers a later/g) ?? []).length;
+  const before = heard();
+  server.run();
+  await until('two cosigners to hear from Redis', () => heard() >= before + 2).catch(({ message }) => fail(message));
+});
+await checkPutBack('old', 'the cosigners start slowly', async () => {
+  const slow = [process.execPath, ...NODE_FLAGS, join(import.meta.dirname, 'slow-build.mjs')];
+  for (const name of cluster.names) cluster.programs.set(name, slow);
+  await cluster.startAll();
+  cluster.programs.clear();
+});
+await checkPutBack('old', 'Redis fails the first question', async () => {
+  await redis.acl('SETUSER', 'quorumsign', '-hmget');
+  await redis.acl('LOG', 'RESET');
+  const started = cluster.startAll();
+  await until('a refused question', async () => (await redis.acl('LOG')).length > 0);
+  await sleep(300);
+  await redis.acl('SETUSER', 'quorumsign', '+hmget');
+  await started;
+});
 await vote(1);
 // A sentry that still waits would ask again in the control below.
 await validator.pending;
@@ -215,7 +247,7 @@ await validator.pending;
 await checkReset();
 
 // The same must fail without Redis, or the check above says nothing.
-putBack();
+await putBack('old');
 configure((text) => text.replace(/redis: \{.*\} \}/, 'redis: null }'));
 await cluster.startAll();
 const control = await validator.nodes[0].signProposal({

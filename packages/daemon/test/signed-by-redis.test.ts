@@ -1,4 +1,5 @@
 import { generateKeyPairSync, sign } from 'node:crypto';
+import { neverSignedBudget } from '@quorumsign/cosigner';
 import type { Signed } from '@quorumsign/redis';
 import { silentLogger } from '@quorumsign/runtime';
 import { encodeExtensionSignBytes, encodeVoteSignBytes, nextKeyId, parseSignBytes } from '@quorumsign/sign-state';
@@ -52,6 +53,16 @@ describe('the signed messages in Redis', () => {
   });
 
   it.each([
+    ['made', (ms) => ({ heights: new Map([[CHAIN, neverSignedBudget(ms)]]) })],
+    ['reset', (ms) => ({ lives: new Map([[CHAIN, { life: 1, resetMs: ms }]]) })],
+  ])('counts for such a store if its signed time is after the store was %s', async (_, begun) => {
+    const thread = { readSigned: async () => [entry(vote(100n))] };
+    const count = async (ms) =>
+      (await signedByRedis(thread, { shareSet, marks: [], ...begun(ms), now: NOW, logger: silentLogger })).size;
+    expect([await count(500), await count(2500)]).toEqual([1, 0]);
+  });
+
+  it.each([
     ['signed with another key', entry(vote(100n), { key: generateKeyPairSync('ed25519').privateKey })],
     ['of another chain', entry(vote(100n, 'chain-2'))],
     [
@@ -85,7 +96,7 @@ describe('the signed messages in Redis', () => {
     expect([...found.values()]).toMatchObject([{ chainId: CHAIN, height: 101n }]);
   });
 
-  it('is done without if Redis fails', async () => {
-    expect(await heightsOf(Promise.reject(new Error('connection refused')))).toEqual([]);
+  it('is not taken for absent if Redis fails', async () => {
+    await expect(heightsOf(Promise.reject(new Error('connection refused')))).rejects.toThrow('refused');
   });
 });

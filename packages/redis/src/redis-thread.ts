@@ -11,6 +11,8 @@ import type { Signed, SignedBy } from './signed.js';
 
 /** After the thread has ended by a fault. */
 const AGAIN_MS = 5000;
+/** After a question that has failed. */
+const REPEAT_MS = 200;
 const HEAP_MB_MAX = 64;
 /** So many different reasons are logged in one outage. */
 const REASONS_MAX = 8;
@@ -23,6 +25,7 @@ export interface RedisThreadDeps {
 interface Asked {
   resolve(signed: readonly Signed[]): void;
   reject(error: Error): void;
+  repeat(error: Error): void;
 }
 
 export class RedisThread {
@@ -108,19 +111,27 @@ export class RedisThread {
 
   #ask(message: Extract<ToThread, { id: number }>, msMax: number): Promise<readonly Signed[]> {
     return new Promise((resolve, reject) => {
+      let failure: Error | undefined;
+      let cancelRepeat: (() => void) | undefined;
       const cancel = limitWait(msMax, {
         clock: this.#deps.clock,
         isLoading: () => this.#isLoading,
-        giveUp: (reason) => end(() => reject(new Error(reason))),
+        giveUp: (reason) => end(() => reject(failure ?? new Error(reason))),
       });
       const end = (then: () => void): void => {
         cancel();
+        cancelRepeat?.();
         this.#asked.delete(message.id);
         then();
       };
       this.#asked.set(message.id, {
         resolve: (signed) => end(() => resolve(signed)),
         reject: (error) => end(() => reject(error)),
+        // Redis may be starting too, or the client has taken a stall of this process for silence.
+        repeat: (error) => {
+          failure = error;
+          cancelRepeat = this.#deps.clock.setTimer(REPEAT_MS, () => this.#tell(message));
+        },
       });
       this.#tell(message);
     });
@@ -133,7 +144,7 @@ export class RedisThread {
     else if (message.kind === 'newer')
       this.#deps.logger.warn({ reason: message.reason }, 'for this chain, only the store of this cosigner counts');
     else if (message.kind === 'answer') this.#asked.get(message.id)?.resolve(message.signed);
-    else this.#asked.get(message.id)?.reject(new Error(message.reason));
+    else this.#asked.get(message.id)?.repeat(new Error(message.reason));
   }
 
   #changed(problem: string | undefined): void {

@@ -49,6 +49,8 @@ export interface Cosigner {
    * @returns false while a change of epoch may need them; then nothing was changed
    */
   forgetChain?(chainId: string): boolean;
+  /** Reads `CosignerDeps.signed` again, after the start. */
+  recall?(): void;
   /**
    * An operator says that a chain is at a height.
    *

@@ -343,6 +343,10 @@ class CosignerShell implements Cosigner {
     return true;
   }
 
+  recall(): void {
+    if (!this.#stopped) for (const { chainId } of this.#config.chains) this.#chains.recall(chainId);
+  }
+
   proposeChange(wanted: WantedChange): NamedChange {
     return this.#propose(wanted, (name) => this.#peers.addressOf(name), false);
   }

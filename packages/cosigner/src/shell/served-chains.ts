@@ -147,7 +147,10 @@ export class ServedChains {
   /** What others remember of a chain counts also if the chain is served only after a reload. */
   #begin(chain: Chain & Partial<SharedChain>): void {
     this.set(chain);
-    const { chainId } = chain;
+    this.recall(chain.chainId);
+  }
+
+  recall(chainId: string): void {
     const signed = this.#deps.signed?.get(chainId);
     if (signed === undefined || this.#deps.core.ask((core) => core.remember(signed), true)) return;
     // A chain may have begun again under the same id. The old messages are far above it.

@@ -23,7 +23,7 @@ export interface OpenHistory {
   recent(): ConsoleRecent;
   /** The history grows with the number of chains. It shrinks only at a start. */
   configure(config: Config): void;
-  /** Returns, by chain id, the signed message in Redis if it is above the mark in the store. */
+  /** Returns, by chain id, the signed message in Redis if it is above the mark in the store. Rejects without an answer. */
   signedAbove(store: DurableLog, shareSet: Pick<KeyShareSet, 'chains'> | undefined): Promise<Map<string, MarkRecord>>;
   /**
    * Returns the reason why Redis does not get the history. It is undefined if Redis works or is not
@@ -72,8 +72,8 @@ export async function openHistory(
     recent: () => recent.get(),
     async signedAbove(store, shareSet) {
       if (!redis || !thread) return new Map();
-      const { marks, lives } = foldRecords(store.recovered.records);
-      return redis.signedByRedis(thread, { shareSet, marks, lives, now: context.now(), logger });
+      const { marks, lives, heights } = foldRecords(store.recovered.records);
+      return redis.signedByRedis(thread, { shareSet, marks, lives, heights, now: context.now(), logger });
     },
     redisProblem: () => problem ?? thread?.problem,
     async close() {

@@ -3,7 +3,7 @@
  * message of each chain.
  */
 
-import type { KeyShareSet, Lives } from '@quorumsign/cosigner';
+import { type KeyShareSet, type Lives, neverSignedBudget } from '@quorumsign/cosigner';
 import type { Config, RedisConfig } from '@quorumsign/home';
 import { homePaths } from '@quorumsign/home';
 import { RedisThread } from '@quorumsign/redis';
@@ -15,10 +15,7 @@ import { claimedBy, signedMark } from './signed-mark.js';
 
 export { readRedisSettings } from './redis-files.js';
 
-/**
- * A start waits at most this long for Redis. It is much quicker if Redis answers, or refuses the
- * connection.
- */
+/** A start waits at most this long for Redis. */
 const START_MS_MAX = 3000;
 /** `state reset` waits longer, because it must not go on without an answer. */
 const FORGET_MS_MAX = 5000;
@@ -50,6 +47,8 @@ export interface RememberedOptions {
   readonly marks: readonly MarkRecord[];
   /** Of the chains that were reset. */
   readonly lives?: Lives | undefined;
+  /** The height budgets in the store. */
+  readonly heights?: ReadonlyMap<string, { readonly openUntilMs?: number | undefined }>;
   readonly now: Date;
   readonly logger: Pick<Logger, 'info' | 'warn'>;
 }
@@ -58,20 +57,21 @@ export interface RememberedOptions {
  * Returns the signed messages in Redis that are above the marks in the store, by chain. If the
  * disks of all cosigners were set back, only Redis knows them. An attacker who can write to Redis
  * can hide a signature, but cannot make one: each is checked with the validator's key. A store
- * without a mark is new, perhaps because the chain begins again. Redis is then ignored for that
- * chain.
+ * without a mark is new, perhaps because the chain begins again. So it takes only a message that is
+ * dated after its own beginning.
  *
- * @returns an empty map if Redis does not answer soon
+ * @throws Error if Redis does not answer soon
  */
 export async function signedByRedis(
   thread: Pick<RedisThread, 'readSigned'>,
-  { shareSet, marks, lives, now, logger }: RememberedOptions,
+  { shareSet, marks, lives, heights, now, logger }: RememberedOptions,
 ): Promise<Map<string, MarkRecord>> {
   const found = new Map<string, MarkRecord>();
   const chains = (shareSet?.chains ?? []).flatMap(({ chainId: keyId, group }) => {
     const chainId = chainOfKeyId(keyId);
     const stored = marks.find((mark) => mark.chainId === chainId);
-    return stored === undefined ? [] : [{ chainId, key: group.groupKey, stored }];
+    const begunMs = lives?.get(chainId)?.resetMs || openedMs(heights?.get(chainId)?.openUntilMs);
+    return stored === undefined && begunMs === undefined ? [] : [{ chainId, key: group.groupKey, stored, begunMs }];
   });
   if (chains.length === 0) return found;
   const wanted = chains.map(({ chainId, key }) => ({
@@ -79,12 +79,7 @@ export async function signedByRedis(
     key: Buffer.from(key).toString('base64'),
     reset: lives?.get(chainId)?.life,
   }));
-  const entries = await thread.readSigned(wanted, START_MS_MAX).catch((error: Error) => error.message);
-  if (typeof entries === 'string') {
-    logger.warn({ reason: entries }, 'Redis does not say what was signed; only the store of this cosigner counts');
-    return found;
-  }
-  for (const entry of entries) {
+  for (const entry of await thread.readSigned(wanted, START_MS_MAX)) {
     // Around a rotation, a chain has two keys and one mark.
     const own = chains.filter(({ chainId }) => chainId === entry.chain);
     const [[chain], [signed]] = [own, own.flatMap((each) => signedMark(claimedBy(entry), each, now) ?? [])];
@@ -96,14 +91,22 @@ export async function signedByRedis(
       continue;
     }
     const { chainId, height } = signed;
-    if (compareHrs(signed, found.get(chainId) ?? chain.stored) <= 0) continue;
+    const known = found.get(chainId) ?? chain.stored;
+    if (known !== undefined && compareHrs(signed, known) <= 0) continue;
+    if (chain.stored === undefined && Number(signed.signBytes?.timestamp.seconds) * 1000 < (chain.begunMs ?? 0))
+      continue;
     found.set(chainId, signed);
     logger.info(
-      { chainId, height: height.toString(), stored: chain.stored.height.toString() },
+      { chainId, height: height.toString(), stored: String(chain.stored?.height ?? 0) },
       'Redis remembers a later signature than the store of this cosigner; nothing below it is signed here',
     );
   }
   return found;
+}
+
+/** When a store was told that the chain's key has never signed. */
+function openedMs(openUntilMs: number | undefined): number | undefined {
+  return openUntilMs && openUntilMs - (neverSignedBudget(0).openUntilMs ?? 0);
 }
 
 /**

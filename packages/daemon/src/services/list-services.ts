@@ -12,6 +12,7 @@ import { type Service, serviceOf } from './lifecycle.js';
 import type { Parts } from './open-parts.js';
 
 const READY_POLL_MS = 50;
+const RECALL_MS = 1000;
 
 export function listServices(parts: Parts, hangups: Hangups): Service[] {
   const { config, metrics, cosigner, watch, rotation, health, backups } = parts;
@@ -28,6 +29,7 @@ export function listServices(parts: Parts, hangups: Hangups): Service[] {
     serviceOf('admin', () => serveAdmin(parts)),
     { name: 'chain-watch', start: () => watch.start(), stop: () => watch.stop() },
     { name: 'cosigner', start: () => cosigner.start(), stop: () => cosigner.stop() },
+    serviceOf('recall', () => recallLate(parts)),
     { name: 'rotation', start: () => rotation.start(), stop: () => rotation.stop() },
     { name: 'health', start: () => health.start(status), stop: () => health.stop() },
     {
@@ -72,6 +74,17 @@ async function serveAdmin(parts: Parts): Promise<Service['stop']> {
     await server.stop();
     await rm(socketPath, { force: true });
   };
+}
+
+/** Redis may come up after the cosigners, whose disks were set back. */
+function recallLate({ context, config, recall, cosigner }: Parts): Service['stop'] {
+  if (config.audit.redis === null) return () => {};
+  const { epoch } = cosigner.status();
+  const ask = async (): Promise<void> => {
+    // The question has the reset numbers of the start, and a later epoch may have others.
+    if ((await recall.askAgain()) && cosigner.status().epoch === epoch) cosigner.recall?.();
+  };
+  return context.every(RECALL_MS, () => void ask());
 }
 
 function lookForSilence({ context, reports, logger }: Parts): Service['stop'] {

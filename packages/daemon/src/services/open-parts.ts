@@ -17,7 +17,6 @@ import {
 } from '@quorumsign/home';
 import { openNames } from '@quorumsign/home/internal';
 import { type Logger, systemClock } from '@quorumsign/runtime';
-import type { MarkRecord } from '@quorumsign/sign-state';
 import { BackupWatch } from '../backup/backup-watch.js';
 import { BlockTally } from '../chain/block-tally.js';
 import { type OpenWatch, openChainWatch, readAddedChains } from '../chain/open-watch.js';
@@ -31,6 +30,7 @@ import { RequestWatch } from '../health/request-watch.js';
 import { SilenceWatch } from '../health/silence-watch.js';
 import { createObserver } from '../history/observer.js';
 import { openHistory } from '../history/open-history.js';
+import { Recall } from '../history/recall.js';
 import { NotifyWatch } from '../notify/notify-watch.js';
 import type { DaemonOptions } from '../options.js';
 import { openRaftTrace } from '../raft-trace.js';
@@ -62,8 +62,7 @@ interface BaseParts extends Startup, Omit<Reporting, 'cosigner' | 'rotation' | '
   readonly config: Config;
   readonly metrics: Metrics;
   readonly addressBook: AddressBook;
-  /** What Redis remembers above the store's marks. The cosigner reads it whenever it takes up a chain. */
-  readonly signed: Map<string, MarkRecord>;
+  readonly recall: Recall;
 }
 
 export interface Parts extends BaseParts, Reporting {
@@ -135,6 +134,8 @@ async function openBase(startup: Startup): Promise<BaseParts> {
   const names = openNames(context, logger);
   lifecycle.adopt('resolver', () => names.close());
   const homeIdentity = (): string | undefined => shares.files.homeKey()?.identity;
+  const recall = new Recall((chains) => history.signedAbove(store, { chains }), logger);
+  await recall.ask(latest?.chains ?? []);
   return {
     ...startup,
     config,
@@ -148,12 +149,12 @@ async function openBase(startup: Startup): Promise<BaseParts> {
     health: new HealthWatch(config, { home, logger, context }),
     backups: new BackupWatch(config, { home, frost, logger, context, homeIdentity }),
     notify: new NotifyWatch(config, { home, logger, now, clock: systemClock, addressBook: names.addressBook }),
-    signed: await history.signedAbove(store, latest),
+    recall,
   };
 }
 
 function openCosigner(base: BaseParts, hooks: CosignerHooks): Promise<Cosigner> {
-  const { logger, bad, problems, addressBook, signed } = base;
+  const { logger, bad, problems, addressBook, recall } = base;
   const { store, shares, admittedBy } = base.opened;
   const file = base.options.raftTrace;
   const traceEnded = (reason: string): void => logger.warn({ file, reason }, "Raft's trace ends here");
@@ -170,7 +171,7 @@ function openCosigner(base: BaseParts, hooks: CosignerHooks): Promise<Cosigner> 
     sharesAreChecked: true,
     shareFiles: shares.files,
     heldKeys: shares.heldKeys,
-    signed,
+    signed: recall.signed,
     admittedBy,
     leftOut: (chainId, error) => {
       bad.add(chainId, error);
@@ -180,9 +181,9 @@ function openCosigner(base: BaseParts, hooks: CosignerHooks): Promise<Cosigner> 
 }
 
 function reloaderOf(parts: Omit<Parts, 'reloader' | 'reports'>, applied: (config: Config) => string[]): Reloader {
-  const { cosigner, logger, problems, watch, evidence, history, signed } = parts;
+  const { cosigner, logger, problems, watch, evidence, recall } = parts;
   const { home, from, passphraseFile } = parts.options;
-  const { frost, store, shares, cosigner: loaded } = parts.opened;
+  const { frost, shares, cosigner: loaded } = parts.opened;
   return createReloader(
     {
       home,
@@ -200,8 +201,7 @@ function reloaderOf(parts: Omit<Parts, 'reloader' | 'reports'>, applied: (config
       prepareWatch: watch.prepare,
       lookAhead: async (next, added) => evidence.lookAhead(await readAddedChains(home, next, added), watch.watchAhead),
       recall: async (chains) => {
-        if (chains.length > 0)
-          for (const [chainId, mark] of await history.signedAbove(store, { chains })) signed.set(chainId, mark);
+        if (chains.length > 0) await recall.ask(chains);
       },
       applied,
     },

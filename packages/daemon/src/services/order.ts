@@ -13,6 +13,7 @@ export const ORDER = {
     // A cosigner looks at the chains before it serves a node.
     'chain-watch',
     'cosigner',
+    'recall',
     // These read the cosigner's status, or ask its peers.
     'rotation',
     'validators',
@@ -28,7 +29,17 @@ export const ORDER = {
   ],
   stop: [
     // No timer or signal may begin new work on a cosigner that stops.
-    ['reload-mounted', 'reload-on-hangup', 'start-log', 'silence', 'notify', 'backups', 'health', 'validators'],
+    [
+      'reload-mounted',
+      'reload-on-hangup',
+      'start-log',
+      'silence',
+      'notify',
+      'backups',
+      'health',
+      'validators',
+      'recall',
+    ],
     // These are one step, so that a slow RPC thread cannot delay the hand-over of the leadership.
     ['chain-watch', 'rotation', 'cosigner'],
     // The cosigner needs these until it has stopped. The servers report on it for as long.
