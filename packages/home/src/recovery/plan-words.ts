@@ -89,7 +89,9 @@ export function warningTexts(plan: RecoveryPlan, { chains }: Pick<Config, 'chain
   });
   const holds = [...(plan.records ?? [])].flatMap(([chainId, { hold, foreign, entry }]) => {
     const why = hold === undefined ? foreign && secondSignerText(chainId, foreign.message) : holdText(chainId, hold);
-    return why === undefined || entry === 'gone' ? [] : `${chainId} IS NOT SIGNED after the start: ${why}.`;
+    const isLeftOut = plan.leftOut.some((each) => each.chainId === chainId);
+    const first = isLeftOut ? ' Before that, it needs its key back: see quorumsign keys rescue.' : '';
+    return why === undefined || entry === 'gone' ? [] : `${chainId} IS NOT SIGNED after the start: ${why}.${first}`;
   });
   return [...new Set(plan.warnings.map((warning) => warningText(warning, plan))), ...floors, ...holds];
 }
