@@ -834,4 +834,18 @@ export const MUTANTS = [
     to: 'held.has(address) && false ?',
     tests: ['packages/keystore/test/sealed-seed.test.ts'],
   },
+  {
+    rule: 'what comes late: a resume does not end a pause that was given after it',
+    file: 'packages/daemon/src/admin/overtaken.ts',
+    from: 'givenMs < hold',
+    to: 'nowMs < hold',
+    tests: ['packages/daemon/test/overtaken.test.ts'],
+  },
+  {
+    rule: 'what comes late: Redis is asked until it answers',
+    file: 'packages/daemon/src/history/recall.ts',
+    from: 'for (const chain of chains) this.#open.set(chain.chainId, chain);',
+    to: '',
+    tests: ['packages/daemon/test/recall.test.ts'],
+  },
 ];

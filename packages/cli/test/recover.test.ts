@@ -139,6 +139,7 @@ describe('recover', () => {
     const answers = ['--floor', '10', '--destroyed', 'gamma', '--restored', 'beta'];
     const [alpha] = await Promise.all([scripted('alpha', ...answers), scripted('beta')]);
     expect(alpha.err).toMatch(/main-1 +NOT RECOVERED: only alpha has a share/);
+    expect(alpha.err).toMatch(/main-1 IS NOT SIGNED .* it needs its key back/);
     await cluster.start(['alpha', 'beta']);
     expect(cluster.log('alpha')).toContain('main-1 was not recovered');
     expect((await cluster.sideVotes(11n)).signed).toEqual([true]);
