@@ -4,6 +4,7 @@
 import { equal, notEqual } from 'node:assert/strict';
 import { cpSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { SENTRIES } from '../support/chain/net.mjs';
 import { listenForSigner, onNet } from '../support/chain/served-row.mjs';
 import { Cluster, HEIGHT_JUMP } from '../support/cluster.mjs';
@@ -58,6 +59,8 @@ async function assertRefuses(node, { height, round, step }) {
     notEqual(answer.kind, 'signed', `Horcrux has signed another block at height ${last.height}`);
     console.log(`   Horcrux, asked for a conflict: ${JSON.stringify(answer)}`);
     if (/lastSignBytes|Progress already started/.test(JSON.stringify(answer))) return;
+    // If Horcrux has dialled its leader before that one listened, it refuses at once until it dials again.
+    await sleep(500);
   }
   throw new Error('Horcrux has never named its state');
 }
