@@ -842,6 +842,13 @@ export const MUTANTS = [
     tests: ['packages/daemon/test/overtaken.test.ts'],
   },
   {
+    rule: 'what comes late: a resume from another computer is as old as the command there',
+    file: 'packages/home/src/channel/serve.ts',
+    from: 'call.receivedMs - ageMs',
+    to: 'call.receivedMs',
+    tests: ['packages/cluster-file/test/channel.test.ts'],
+  },
+  {
     rule: 'what comes late: Redis is asked until it answers',
     file: 'packages/daemon/src/history/recall.ts',
     from: 'for (const chain of chains) this.#open.set(chain.chainId, chain);',

@@ -22,6 +22,8 @@ export interface CommandContext {
   /** For a cosigner's log, in place of `stderr`. `write` never waits, and returns false if it drops the line. */
   readonly log?: { write(text: string): boolean } | undefined;
   now(): Date;
+  /** When the operator gave the command, ms since 1970. A `resume` ends no later pause. */
+  readonly givenMs?: number | undefined;
   randomBytes(length: number): Uint8Array;
   /** Reads a secret without showing it; undefined if there is no terminal. */
   readonly promptSecret: ((question: string) => Promise<string>) | undefined;

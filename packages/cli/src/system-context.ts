@@ -48,6 +48,7 @@ export function systemContext(): SystemContext {
     stderr,
     log,
     now: () => new Date(),
+    givenMs: Math.floor(performance.timeOrigin),
     randomBytes: (length) => process.getBuiltinModule('node:crypto').randomBytes(length),
     promptSecret: process.stdin.isTTY ? (question) => promptSecret(question, process.stdin, process.stderr) : undefined,
     prompt: process.stdin.isTTY ? promptLine : undefined,

@@ -5,6 +5,8 @@ import type { CosignerEntry, Wanted } from './file/schema.js';
 import type { Machine } from './machines/machine.js';
 
 export interface ClusterContext extends HomeContext {
+  /** When the operator gave the command, ms since 1970. */
+  readonly givenMs?: number | undefined;
   connect(entry: CosignerEntry, wanted: Pick<Wanted, 'sshConfig'>): Machine;
   /** As `onStop`, for a terminal that is closed. */
   onHangup?(callback: () => void): () => void;

@@ -61,6 +61,15 @@ describe("the machine's end", () => {
     expect(exit).toHaveBeenCalled();
   });
 
+  it('dates a command by its own clock, and no later than it was given, however long the answer took', async () => {
+    vi.useFakeTimers({ toFake: ['Date'], now: 50_000 });
+    onTestFinished(() => void vi.useRealTimers());
+    const { perform, send } = await asked(ask('resume'));
+    vi.setSystemTime(62_000);
+    await send({ id: 1, ageMs: 3000 });
+    expect(perform).toHaveBeenCalledExactlyOnceWith(expect.anything(), expect.any(Function), 47_000);
+  });
+
   it('refuses a field that it does not know', async () => {
     const { write, send, perform } = await asked(ask('resume', { onlyIfQuiet: true }));
     await send({ id: 1 });

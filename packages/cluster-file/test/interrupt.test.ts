@@ -1,8 +1,9 @@
 // The operator's command and the one on the machine are real processes of the built program.
 
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { open } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -109,4 +110,19 @@ it('a state file reaches the machine beside the pings', async () => {
   const said = await resume('kubectl', '--state=state.json').said;
   await vi.waitFor(() => expect(holds(), said).toEqual([undefined, undefined, undefined]), PATIENCE);
   expect(await cluster.must('alpha', 'state', 'show')).toContain(`${height}`);
+});
+
+it('a resume that a slow login has held up does not end a later pause, and one after the pause does', async () => {
+  const [gate, floor] = [join(desk, 'gate'), `--floor=${chain.height + 2}`];
+  execFileSync('mkfifo', [gate]);
+  const { said } = resume('ssh', floor);
+  const login = await open(gate, 'w');
+  await cluster.must('beta', 'pause', 'main-1');
+  rmSync(gate);
+  await login.close();
+  expect(await said).toContain('HELD_AGAIN');
+  await vi.waitFor(() => expect(holds()).toEqual(['operator', 'operator', 'operator']), PATIENCE);
+
+  const again = await resume('ssh', floor).said;
+  await vi.waitFor(() => expect(holds(), again).toEqual([undefined, undefined, undefined]), PATIENCE);
 });

@@ -14,6 +14,8 @@ export interface AdminRequest {
   readonly body?: unknown;
   /** The request fails after this much silence. Default 5,000. */
   readonly timeoutMs?: number;
+  /** When the operator gave the command, ms since 1970. Default: now. */
+  readonly givenMs?: number | undefined;
 }
 
 export interface AdminAnswer {
@@ -34,7 +36,7 @@ export const ANSWER_BYTES_MAX: number = 32 * 1024 * 1024;
  * @throws ConsoleError `ADMIN_UNREACHABLE`, `ADMIN_SILENT`, `ADMIN_ANSWER`; NewerFormatError
  */
 export async function adminRequest(socketPath: string, options: AdminRequest): Promise<AdminAnswer> {
-  const given = { [GIVEN_HEADER]: `${Date.now()}` };
+  const given = { [GIVEN_HEADER]: `${options.givenMs ?? Date.now()}` };
   if (options.method === 'POST') await assertAwake(socketPath, options);
   const response = await send(socketPath, options, given);
   const newer = checkAdminVersion(response, { sender: `the cosigner at ${socketPath}`, receiver: 'this command' });

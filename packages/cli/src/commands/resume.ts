@@ -49,7 +49,8 @@ export async function resume(
   };
   await confirm(chainId, riskOfResume(chainId), options, context);
   if (waitsForBlocks(flags)) context.stderr.write(WAITING);
-  const answer = await ask(options, { method: 'POST', path: '/resume', body, timeoutMs: QUIET_WAIT_MS_MAX + 30_000 });
+  const timeoutMs = QUIET_WAIT_MS_MAX + 30_000;
+  const answer = await ask(options, { method: 'POST', path: '/resume', body, timeoutMs, givenMs: context.givenMs });
   const {
     floor,
     exact = `height ${floor}`,

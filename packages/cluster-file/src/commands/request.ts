@@ -59,7 +59,8 @@ export async function readOn(
   const isQuick = operation.do === 'pause' && session.host(name).whyNoChannel === undefined;
   const timeoutMs = isQuick ? PAUSE_MS_MAX : COMMAND_MS_MAX + waitMs;
   const onSays = (text: string): void => session.context.tell(text.trimEnd().replace(/^/gm, `${name}: `));
-  return { name, ...(await session.host(name).call({ operation, output }, { timeoutMs, onSays, ...options })) };
+  const calling = { timeoutMs, onSays, givenMs: session.context.givenMs, ...options };
+  return { name, ...(await session.host(name).call({ operation, output }, calling)) };
 }
 
 /** A signal cancels the operation. If it gets no clear answer, the operator is told what is known of it. */

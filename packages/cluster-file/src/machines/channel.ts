@@ -21,6 +21,8 @@ const STDERR_CHARACTERS_MAX = 4096;
 
 export interface CallOptions {
   readonly timeoutMs: number;
+  /** When the operator gave the command, ms since 1970. Default: at this call. */
+  readonly givenMs?: number | undefined;
   /** Ends the channel. */
   readonly signal?: AbortSignal | undefined;
   /** Gets warnings and progress as they come. */
@@ -46,6 +48,7 @@ export interface Channel {
 
 interface Call extends CallOptions {
   readonly request: Request;
+  readonly givenMs: number;
   stage: Cut['stage'];
   saidCharacters: number;
   silence?: NodeJS.Timeout;
@@ -81,7 +84,7 @@ export class ProcessChannel implements Channel {
   }
 
   call(request: Request, options: CallOptions): Promise<Reply | Cut> {
-    const { timeoutMs, signal } = options;
+    const { timeoutMs, signal, givenMs = Date.now() } = options;
     const interrupt = (): void => this.#giveUp('interrupted');
     if (signal?.aborted) interrupt();
     return new Promise((resolve) => {
@@ -94,7 +97,7 @@ export class ProcessChannel implements Channel {
         this.#calls.delete(id);
         resolve(end);
       };
-      const call: Call = { ...options, request, stage: 'not sent', saidCharacters: 0, settle };
+      const call: Call = { ...options, request, givenMs, stage: 'not sent', saidCharacters: 0, settle };
       this.#calls.set(id, call);
       signal?.addEventListener('abort', interrupt);
       if (this.#isGreeted) this.#offer(id, call);
@@ -135,7 +138,7 @@ export class ProcessChannel implements Channel {
     if (call.saidCharacters > LINE_CHARACTERS_MAX) this.#giveUp('its answer is too long');
     else if (reply !== undefined) call.settle(reply);
     else if (says !== undefined) call.onSays?.(says);
-    else this.#send(call, 'begun', { id });
+    else this.#send(call, 'begun', { id, ageMs: Math.max(0, Date.now() - call.givenMs) });
   }
 
   #giveUp(stderr: string): void {

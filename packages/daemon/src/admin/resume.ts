@@ -73,7 +73,7 @@ export async function resume(body: unknown, deps: ResumeDeps): Promise<z.output<
   const { hold, wasHeld } = await carryOut({ kind: 'survey', chainId }, deps);
   if (wasHeld && deps.givenMs !== undefined && isOvertaken(hold, deps.givenMs, deps.now().getTime()))
     throw new Error(
-      `HELD_AGAIN: ${chainId} was paused while this command waited for the cosigner. Nothing was changed. Run this again only if no other signer has the key`,
+      `HELD_AGAIN: ${chainId} was paused after this command was given. Nothing was changed. Run this again only if no other signer has the key`,
     );
   const warnings: string[] = [];
   let given: Pick<Claim, 'floor' | 'proof'> | undefined;

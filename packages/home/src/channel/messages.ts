@@ -5,7 +5,7 @@
  *     {"hello":1}             ->
  *                             <-   {"id":7,"request":…}
  *     {"id":7}                ->   a ping, each second
- *                             <-   {"id":7}   the request begins at the first answer
+ *                             <-   {"id":7,"ageMs":900}   the request begins at the first answer
  *     {"id":7,"says":"…"}     ->
  *     {"id":7,"reply":…}      ->
  */
@@ -43,7 +43,12 @@ const replySchema = z.object({
   refusal: z.object({ code: z.string(), message: z.string() }).optional(),
 });
 
-export const fromOperatorSchema = z.object({ id: z.int(), request: z.unknown().optional() });
+export const fromOperatorSchema = z.object({
+  id: z.int(),
+  request: z.unknown().optional(),
+  /** How long ago the operator gave the command. A date would need the two clocks to agree. */
+  ageMs: z.number().optional(),
+});
 export const fromMachineSchema = z.object({ id: z.int(), says: z.string().optional(), reply: replySchema.optional() });
 
 export type Request = z.input<typeof requestSchema>;

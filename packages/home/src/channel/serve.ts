@@ -27,14 +27,16 @@ export interface ServeDeps {
   readonly input: Readable;
   write(text: string): void;
   every(intervalMs: number, callback: () => void): unknown;
-  /** Never rejects. */
-  perform(request: CheckedRequest, say: (text: string) => void): Promise<Reply>;
+  /** Never rejects. @param givenMs - when the operator gave the command, by this machine's clock */
+  perform(request: CheckedRequest, say: (text: string) => void, givenMs: number): Promise<Reply>;
   /** Ends the process at once. That closes the admin socket, so the cosigner drops what it was asked. */
   exit(): void;
 }
 
 interface Call {
   readonly request: CheckedRequest;
+  /** Before the first ping, and so before the caller has read the age. A delay can only make the command look older. */
+  readonly receivedMs: number;
   hasBegun: boolean;
   unanswered: number;
 }
@@ -52,12 +54,12 @@ export function serve({ input, write, every, perform, exit }: ServeDeps): void {
   };
   const receive = (id: number, given: unknown): void => {
     const request = requestSchema.safeParse(given).data;
-    if (request !== undefined) calls.set(id, { request, hasBegun: false, unanswered: 1 });
+    if (request !== undefined) calls.set(id, { request, receivedMs: Date.now(), hasBegun: false, unanswered: 1 });
     send({ id, reply: request ? undefined : { code: 2, text: '', refusal: { code: 'USAGE', message: UNKNOWN } } });
   };
-  const begin = async (id: number, call: Call): Promise<void> => {
+  const begin = async (id: number, call: Call, ageMs = 0): Promise<void> => {
     call.hasBegun = true;
-    send({ id, reply: await perform(call.request, (says) => send({ id, says })) });
+    send({ id, reply: await perform(call.request, (says) => send({ id, says }), call.receivedMs - ageMs) });
     calls.delete(id);
     if (isCallerGone) loseCaller();
   };
@@ -69,7 +71,7 @@ export function serve({ input, write, every, perform, exit }: ServeDeps): void {
     if (message.request !== undefined) receive(message.id, message.request);
     else if (call !== undefined) {
       call.unanswered = 0;
-      if (!call.hasBegun) void begin(message.id, call);
+      if (!call.hasBegun) void begin(message.id, call, message.ageMs);
     }
   };
   readLines(input.on('end', loseCaller).on('error', loseCaller), onLine, exit);

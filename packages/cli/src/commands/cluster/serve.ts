@@ -15,7 +15,7 @@ export function serveCaller({ home }: GlobalOptions, context: CommandContext): P
       exit: caller.cancel,
       write: (text) => context.stdout.write(text),
       every: context.every,
-      perform: (request, say) => perform(request, say, home, context),
+      perform: (request, say, givenMs) => perform(request, say, home, { ...context, givenMs }),
     }),
   );
 }
