@@ -10,6 +10,7 @@ import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { join } from 'node:path';
 import { NODE_FLAGS, root, sleep } from '../support/cluster.mjs';
 import { signingCluster, stopAtEnd } from '../support/fixture.mjs';
+import { refreshShares } from '../support/members.mjs';
 import { blocksOf } from '../support/pages.mjs';
 import { fail, onEnd, pass, skipAllIf, suite } from '../support/suite.mjs';
 import { until } from '../support/until.mjs';
@@ -24,6 +25,7 @@ const { flags } = suite({
 const CHAIN = 'redis-1';
 /** Time between two votes. */
 const PACE_MS = 50;
+const SET_BACK = ['store', 'shares'];
 const PASSWORD = 'a-password-of-this-test';
 
 await skipAllIf('redis', install('redis').reason);
@@ -128,15 +130,17 @@ async function checkReset() {
 async function snapshot(image) {
   await Promise.all(cluster.names.map((name) => cluster.kill(name)));
   for (const name of cluster.names)
-    cpSync(join(cluster.home(name), 'store'), join(cluster.directory, image, name), { recursive: true });
+    for (const part of SET_BACK)
+      cpSync(join(cluster.home(name), part), join(cluster.directory, image, name, part), { recursive: true });
 }
 
 async function putBack(image) {
   await Promise.all(cluster.names.map((name) => cluster.kill(name)));
-  for (const name of cluster.names) {
-    rmSync(join(cluster.home(name), 'store'), { recursive: true });
-    cpSync(join(cluster.directory, image, name), join(cluster.home(name), 'store'), { recursive: true });
-  }
+  for (const name of cluster.names)
+    for (const part of SET_BACK) {
+      rmSync(join(cluster.home(name), part), { recursive: true });
+      cpSync(join(cluster.directory, image, name, part), join(cluster.home(name), part), { recursive: true });
+    }
 }
 
 /** Waits for a log line of a cosigner. One that has no events to send says nothing. */
@@ -216,15 +220,18 @@ async function checkPutBack(image, how, start) {
   else pass(`all disks were put back, ${how}, and another block is refused: ${again.description}`);
 }
 await checkPutBack('unused', 'to before the first vote', () => cluster.startAll());
-await checkPutBack('old', 'Redis starts later', async () => {
+async function startRedisLater(meanwhile = async () => {}) {
   await redis.save();
   await server.kill();
   await cluster.startAll();
+  await meanwhile();
   const heard = () => cluster.names.flatMap((name) => cluster.log(name).match(/Redis remembers a later/g) ?? []).length;
   const before = heard();
   server.run();
   await until('two cosigners to hear from Redis', () => heard() >= before + 2).catch(({ message }) => fail(message));
-});
+}
+await checkPutBack('old', 'Redis starts later', startRedisLater);
+await checkPutBack('old', 'Redis starts after a change of epoch', () => startRedisLater(() => refreshShares(cluster)));
 await checkPutBack('old', 'the cosigners start slowly', async () => {
   const slow = [process.execPath, ...NODE_FLAGS, join(import.meta.dirname, 'slow-build.mjs')];
   for (const name of cluster.names) cluster.programs.set(name, slow);
