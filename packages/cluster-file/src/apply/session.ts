@@ -4,7 +4,7 @@ import { hostname } from 'node:os';
 import { LEASE_MS } from '@quorumsign/home/apply';
 import { type ClusterContext, refused } from '../context.js';
 import { withLocalFiles } from '../file/load.js';
-import type { Wanted } from '../file/schema.js';
+import { serviceOf, type Wanted } from '../file/schema.js';
 import type { Host } from '../machines/host.js';
 import { hostsOf, LATE, observe } from '../observe.js';
 import type { Observed, Seen } from '../plan/types.js';
@@ -70,7 +70,7 @@ export class Session {
    * @throws HomeError `REFUSED`; MachineError
    */
   async lock(): Promise<boolean> {
-    const open = this.observed.seen.filter(({ isRead, lease }) => isRead && lease?.run !== this.run);
+    const open = this.observed.seen.filter((each) => canChange(each) && each.lease?.run !== this.run);
     for (const { name, lease } of open.toSorted((a, b) => (a.name < b.name ? -1 : 1))) {
       if (this.#locked.has(name)) throw refused(`Another run has taken over ${name}. Wait until it has ended`);
       if (lease !== undefined && lease.idleMs < LEASE_MS && !hasEnded(lease.run))
@@ -88,6 +88,11 @@ export class Session {
     await Promise.allSettled([...this.#locked].map((name) => this.host(name).change({ do: 'unlock', run: this.run })));
     this.#locked.clear();
   }
+}
+
+/** Only the operator makes a home at an entry's own path. Until then, there may be no directory for a lease. */
+function canChange({ isRead, entry, config, hasStore, hasShares }: Seen): boolean {
+  return isRead && (serviceOf(entry) !== 'operator' || config !== undefined || hasStore || hasShares);
 }
 
 function computer(): string {

@@ -160,7 +160,9 @@ function planNewcomers(
   const listed = wanted.chains.filter(({ chainId }) => chains.some((each) => each.chainId === chainId));
   for (const { name, entry } of empty) {
     if (serviceOf(entry) === 'operator')
-      refusals.push(`${entry.home} of ${name} is empty. Correct it, or see ${BY_HAND}`);
+      refusals.push(
+        `${entry.home} of ${name} is empty. Correct the path, or make its home with members change ${change.add.includes(name) ? '--add' : '--renew'}: ${BY_HAND}`,
+      );
     const present = { ...emptySettings(wanted, entry, firstEpoch(wanted)), chains };
     const settings = settingsFor({ ...wanted, chains: listed }, entry, present, []);
     const text = `make its home, as ${change.add.includes(name) ? 'a new member' : 'a member that has lost its disk'}`;

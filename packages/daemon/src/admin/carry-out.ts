@@ -10,7 +10,7 @@ export interface OrderDeps {
 export async function carryOut(order: Order, { cosigner }: OrderDeps): Promise<OrderDone> {
   const known = cosigner.status().chains.map(({ chainId }) => chainId);
   if (!known.includes(order.chainId) || cosigner.order === undefined)
-    throw new Error(`${order.chainId} is no chain of quorumsign.yaml (${known.join(', ')})`);
+    throw new Error(`${order.chainId} is no chain of quorumsign.yaml (${known.join(', ')}), or has no key share here`);
   const outcome = await cosigner.order(order);
   if (outcome.kind === 'done') return outcome;
   const { code, text } = outcome;
