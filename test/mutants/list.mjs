@@ -849,6 +849,13 @@ export const MUTANTS = [
     tests: ['packages/cluster-file/test/channel.test.ts'],
   },
   {
+    rule: 'what comes late: an answer of Redis counts only under the reset number of its question',
+    file: 'packages/daemon/src/history/recall.ts',
+    from: 'this.signed.delete(chainId)',
+    to: 'void chainId',
+    tests: ['packages/daemon/test/recall.test.ts'],
+  },
+  {
     rule: 'what comes late: Redis is asked until it answers',
     file: 'packages/daemon/src/history/recall.ts',
     from: 'for (const chain of chains) this.#open.set(chain.chainId, chain);',

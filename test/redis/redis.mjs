@@ -212,10 +212,10 @@ await vote(2);
 await checkStream('a restart');
 
 /** @param start - starts the cosigners */
-async function checkPutBack(image, how, start) {
+async function checkPutBack(image, how, start, signed = old) {
   await putBack(image);
   await start();
-  const again = await validator.proposeAt(0, old, blockOf('another'));
+  const again = await validator.proposeAt(0, signed, blockOf('another'));
   if (again.kind !== 'refused') fail(`${how}: expected a refusal of another block, found ${again.kind}`);
   else pass(`all disks were put back, ${how}, and another block is refused: ${again.description}`);
 }
@@ -252,6 +252,18 @@ await vote(1);
 await validator.pending;
 
 await checkReset();
+for (const name of ['beta', 'gamma']) await cluster.must(name, 'state', 'reset', CHAIN, '--reset-number', '1', '--yes');
+await cluster.startAll();
+// A chain without a floor leaves its first height out.
+await validator.proposeAt(0, ++height, blockOf('first'));
+await vote(1);
+await snapshot('reset');
+const afterReset = height + 1n;
+await cluster.startAll();
+await vote(1);
+await checkStream('a reset');
+await checkPutBack('reset', 'Redis starts later for a chain that was reset', startRedisLater, afterReset);
+await validator.pending;
 
 // The same must fail without Redis, or the check above says nothing.
 await putBack('old');

@@ -25,9 +25,9 @@ it('keeps an answer only for the chains that have the reset number of the questi
   const asked = new Map(['same', 'further'].map((chainId) => [chainId, { life: 1 }]));
   recall.dropOtherLives(asked, [
     { chainId: 'never' },
-    { chainId: 'same', life: 1 },
-    { chainId: 'first', life: 1 },
-    { chainId: 'further', life: 2 },
+    { chainId: 'same', resetNumber: 1 },
+    { chainId: 'first', resetNumber: 1 },
+    { chainId: 'further', resetNumber: 2 },
   ]);
   expect([...recall.signed.keys()]).toEqual(['never', 'same']);
 });

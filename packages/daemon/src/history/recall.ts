@@ -1,6 +1,6 @@
 /** What Redis remembers above the marks in the store. A question stays open until Redis has answered it. */
 
-import type { KeyShareSet, Lives } from '@quorumsign/cosigner';
+import type { CosignerStatus, KeyShareSet, Lives } from '@quorumsign/cosigner';
 import type { Logger } from '@quorumsign/runtime';
 import type { MarkRecord } from '@quorumsign/sign-state';
 
@@ -39,9 +39,9 @@ export class Recall {
    *
    * @param asked - the reset numbers that the question had
    */
-  dropOtherLives(asked: Lives | undefined, chains: readonly { chainId: string; life?: number | undefined }[]): void {
-    for (const { chainId, life = 0 } of chains)
-      if (life !== (asked?.get(chainId)?.life ?? 0)) this.signed.delete(chainId);
+  dropOtherLives(asked: Lives | undefined, chains: CosignerStatus['chains']): void {
+    for (const { chainId, resetNumber = 0 } of chains)
+      if (resetNumber !== (asked?.get(chainId)?.life ?? 0)) this.signed.delete(chainId);
   }
 
   /** @returns why there is no answer */
