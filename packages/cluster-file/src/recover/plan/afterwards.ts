@@ -21,6 +21,8 @@ export function leftToOperator(
         : `Start ${name} yourself: nothing is signed before that. Then run ${APPLY}`;
     if (machine === undefined)
       return `${name} is missing. Empty its machine, or replace it in the file. Then run ${APPLY}`;
+    if (empty.includes(machine) && serviceOf(entry) === 'operator')
+      return `${name} has no home. When the others sign, renew it: docs/by-hand/changing-the-members.md`;
     if (empty.includes(machine))
       return caProblem === undefined ? [] : `${name} gets a new home from ${APPLY}, which needs the CA`;
     return machine.admitted
