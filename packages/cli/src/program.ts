@@ -212,6 +212,7 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
     .option('--replaces <height>', 'the mistyped floor that this one corrects')
     .option('--accept-floor <height>', 'set this floor although the RPC endpoints speak against it')
     .option('--address <hex>', "the address of the key, if it has replaced the chain's key on purpose")
+    .option('--given-at <time>', 'end no pause after this time, such as 2027-01-04T12:00:00Z; default: now')
     .action(async (chainId: string, flags: ResumeFlags, command: Command) =>
       resume(chainId, flags, globals(command), context),
     );

@@ -135,6 +135,17 @@ it('a resume that has waited at a hung cosigner does not end a later pause', asy
   await cluster.must('beta', 'resume', 'main-1', '--floor', `${height}`, '--yes');
 });
 
+it('a resume that names the time of its decision does not end a later pause', async () => {
+  const resume = (at: string) =>
+    cluster.command('beta', 'resume', 'main-1', '--floor', `${chain.height + 2}`, '--yes', '--given-at', at);
+  const before = new Date(Date.now() - 1).toISOString();
+  await cluster.must('alpha', 'pause', 'main-1');
+  expect(await resume(before)).toMatchObject({ code: 1, err: expect.stringContaining('HELD_AGAIN') });
+  expect(await resume('yesterday')).toMatchObject({ code: 2, err: expect.stringContaining('--given-at') });
+  await everywhere({ cause: 'operator' });
+  expect(await resume(new Date().toISOString())).toMatchObject({ code: 0 });
+});
+
 it('pause prints the state for another signer, and a mistyped floor is refused or corrected', async () => {
   const resume = (...flags: string[]) => cluster.command('alpha', 'resume', 'main-1', '--yes', ...flags);
   const { height, state } = JSON.parse(await cluster.must('beta', 'pause', 'main-1', '-o', 'json'));

@@ -4,6 +4,7 @@ import type { Claim } from '@quorumsign/cosigner';
 import { QUIET_WAIT_MS_MAX, resumedSchema } from '@quorumsign/daemon';
 import { readStateFloor } from '@quorumsign/home';
 import { encodeMarkRecord, floorMark } from '@quorumsign/sign-state';
+import { z } from 'zod';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
 import { parseHeight } from '../create/floor.js';
 import { usageError } from '../errors.js';
@@ -27,6 +28,7 @@ export interface ResumeFlags {
   readonly replaces?: string | undefined;
   readonly acceptFloor?: string | undefined;
   readonly address?: string | undefined;
+  readonly givenAt?: string | undefined;
 }
 
 /** @throws CliError `USAGE`, `REFUSED`; ConsoleError `ADMIN_UNREACHABLE`; KeystoreError */
@@ -38,6 +40,7 @@ export async function resume(
 ): Promise<void> {
   const { floor: given, proof } = await givenClaim(chainId, flags, context);
   const { neverSigned, address } = flags;
+  const givenMs = timeOf(flags.givenAt, context.givenMs);
   const body = {
     chainId,
     floor: given && base64(encodeMarkRecord(given)),
@@ -50,7 +53,7 @@ export async function resume(
   await confirm(chainId, riskOfResume(chainId), options, context);
   if (waitsForBlocks(flags)) context.stderr.write(WAITING);
   const timeoutMs = QUIET_WAIT_MS_MAX + 30_000;
-  const answer = await ask(options, { method: 'POST', path: '/resume', body, timeoutMs, givenMs: context.givenMs });
+  const answer = await ask(options, { method: 'POST', path: '/resume', body, timeoutMs, givenMs });
   const {
     floor,
     exact = `height ${floor}`,
@@ -113,6 +116,13 @@ async function givenClaim(
   if (mark === undefined) throw usageError(warning ?? `${state} has no height`);
   if (warning !== undefined) context.stderr.write(`warning: ${warning}\n`);
   return { floor: mark, proof };
+}
+
+/** The time may come from a fast clock, so it can only make the command older. */
+function timeOf(text: string | undefined, startedMs = Date.now()): number {
+  if (text === undefined) return startedMs;
+  if (z.iso.datetime({ offset: true }).safeParse(text).success) return Math.min(Date.parse(text), startedMs);
+  throw usageError(`--given-at: expected a time such as 2027-01-04T12:00:00Z, found ${JSON.stringify(text)}`);
 }
 
 function heightOf(text: string | undefined, flag: string): string | undefined {

@@ -20,7 +20,11 @@ const ARGUMENTS: Readonly<Partial<Record<Operation['do'], string>>> = {
 /** These fields have the text of a file. */
 const FILES: readonly string[] = ['state', 'sealed', 'change'];
 
-export function commandOf(request: Request): { readonly args: string[]; readonly stdin: string | undefined } {
+/** @param givenMs - when the operator gave the command. Release 0.3.0 would refuse its flag */
+export function commandOf(
+  request: Request,
+  givenMs?: number,
+): { readonly args: string[]; readonly stdin: string | undefined } {
   if ('part' in request)
     return { args: ['--output=json', 'cluster', 'part', '/dev/stdin'], stdin: JSON.stringify(request.part) };
   const { do: name, ...fields } = request.operation;
@@ -34,6 +38,7 @@ export function commandOf(request: Request): { readonly args: string[]; readonly
       if (field === ARGUMENTS[name]) last.push('--', String(value));
       else flags.push(value === true ? flag : `${flag}=${value}`);
   }
+  if (name === 'resume' && givenMs !== undefined) flags.push(`--given-at=${new Date(givenMs).toISOString()}`);
   return { args: [`--output=${request.output}`, '--yes', ...name.split(' '), ...flags, ...last], stdin };
 }
 

@@ -16,6 +16,7 @@ import { inShell, withoutGreeting } from './shell.js';
 const COMMAND_MS_MAX = 90_000;
 /** The exit code for an unknown command. */
 const EXIT_USAGE = 2;
+const OLD_RELEASE = 'it has release 0.3.0';
 
 export { MachineError };
 
@@ -89,7 +90,7 @@ export class Host {
     if (!('stage' in end)) return end;
     const isOld = end.stage === 'not sent' && end.code === EXIT_USAGE;
     if (!wasOpen && (isOld || end.stage === 'held back')) {
-      this.#noChannel.set(this.program, isOld ? 'it has release 0.3.0' : 'its login is very slow, or holds input back');
+      this.#noChannel.set(this.program, isOld ? OLD_RELEASE : 'its login is very slow, or holds input back');
       return await this.#asCommand(request, options);
     }
     const cut = replyOf(
@@ -115,7 +116,7 @@ export class Host {
   }
 
   async #asCommand(request: Request, options: CallOptions): Promise<Asked> {
-    const { args, stdin } = commandOf(request);
+    const { args, stdin } = commandOf(request, this.whyNoChannel === OLD_RELEASE ? undefined : options.givenMs);
     const reply = replyOf(await this.run(this.command(args), { ...options, stdin }), options.onSays);
     return reply.code === NO_ANSWER ? { ...reply, fate: 'MAY STILL RUN there' } : reply;
   }
