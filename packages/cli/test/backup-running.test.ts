@@ -30,7 +30,7 @@ it('a scheduled refresh waits until every member has a backup, says why, and the
   await mkdir(lab.path('beta'));
   await cluster.must('beta', 'config', 'reload');
   await cluster.must('gamma', 'backup', '--out', lab.path('gamma'), ...lab.pass);
-  const both = [expect.stringMatching(/alpha-epoch-1-\d{8}T/), expect.stringMatching(/alpha-epoch-2-\d{8}T/)];
+  const both = [expect.stringMatching(/alpha-epoch-1-\d{8}T/), expect.stringMatching(/alpha-epoch-2-\d{8}T.*age$/)];
   await vi.waitFor(async () => expect(await lab.backups('alpha')).toEqual(both), PATIENCE);
 
   // The passphrase is lost with the machine.
