@@ -19,8 +19,6 @@ const HALF_MS_MIN = 20_000;
 const RECOVERY_MS = 20_000;
 /** Errors that an honest cosigner is right to log about altered frames. */
 const LIAR_BLAMED = new RegExp(`"peer":"${LIAR}","reason":"(NEWER_RELEASE|.*"msg":"peer refused")`);
-/** The liar may ask for any height below the ceiling, and the node's votes are then refused until it gets there. */
-const LEFT_BEHIND = /"cause":"refused".*height-regression.*"msg":"no votes are signed"/;
 /** This error must come when the liar lies about epochs, and never otherwise. */
 const blamesEpochLie = (line) =>
   line.includes(`"peer":"${LIAR}"`) && line.includes('"msg":"bad message in the change of epoch"');
@@ -79,7 +77,7 @@ async function runHalf(target, durationMs, aboutEpochs) {
     for (const each of checker.problems()) target.blame(target.cases, each);
     for (const name of HONEST) {
       const faults = ownFaults(cluster.log(name)).filter(
-        (line) => !LIAR_BLAMED.test(line) && !LEFT_BEHIND.test(line) && !(aboutEpochs && blamesEpochLie(line)),
+        (line) => !LIAR_BLAMED.test(line) && !(aboutEpochs && blamesEpochLie(line)),
       );
       for (const line of faults.slice(0, 3)) target.blame(target.cases, line);
     }
