@@ -850,10 +850,24 @@ export const MUTANTS = [
   },
   {
     rule: 'what comes late: an answer of Redis counts only under the reset number of its question',
-    file: 'packages/daemon/src/history/recall.ts',
-    from: 'this.signed.delete(chainId)',
-    to: 'void chainId',
-    tests: ['packages/daemon/test/recall.test.ts'],
+    file: 'packages/cosigner/src/epochs/current-core.ts',
+    from: 'lives: this.#livesAtStart',
+    to: 'lives: this.lives',
+    tests: ['packages/cosigner/test/epochs/reset.test.ts'],
+  },
+  {
+    rule: 'what comes late: an answer of Redis counts also for a chain that was reset before the start',
+    file: 'packages/cosigner/src/epochs/current-core.ts',
+    from: 'this.#livesAtStart = restored.lives;',
+    to: 'this.#livesAtStart = undefined;',
+    tests: ['packages/cosigner/test/epochs/reset.test.ts'],
+  },
+  {
+    rule: 'what comes late: an answer of Redis between two epochs counts in the next one',
+    file: 'packages/cosigner/src/epochs/current-core.ts',
+    from: 'this.#remembered.set(chainId, signed);',
+    to: '',
+    tests: ['packages/cosigner/test/permission/epochs.test.ts'],
   },
   {
     rule: 'what comes late: Redis is asked until it answers',

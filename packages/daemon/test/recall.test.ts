@@ -17,17 +17,3 @@ it('goes on without Redis, warns once, and asks for the same chains until it ans
   expect(read).toHaveBeenCalledExactlyOnceWith([one, two]);
   expect([...recall.signed]).toEqual([['one', mark]]);
 });
-
-it('keeps an answer only for the chains that have the reset number of the question', async () => {
-  const answer = ['never', 'same', 'first', 'further'].map((chainId) => [chainId, { height: 7n }]);
-  const recall = new Recall(async () => new Map(answer), { warn: vi.fn() });
-  await recall.ask([]);
-  const asked = new Map(['same', 'further'].map((chainId) => [chainId, { life: 1 }]));
-  recall.dropOtherLives(asked, [
-    { chainId: 'never' },
-    { chainId: 'same', resetNumber: 1 },
-    { chainId: 'first', resetNumber: 1 },
-    { chainId: 'further', resetNumber: 2 },
-  ]);
-  expect([...recall.signed.keys()]).toEqual(['never', 'same']);
-});

@@ -6,10 +6,11 @@
  * epoch.
  */
 
+import type { MarkRecord } from '@quorumsign/sign-state';
 import { CosignerCore } from '../core/core.js';
 import { type Epoch, NO_EPOCH } from '../core/epoch.js';
 import { OwnPosition } from '../core/fence/own-position.js';
-import type { Lives } from '../core/lives/chain-lives.js';
+import { type Lives, lifeOf } from '../core/lives/chain-lives.js';
 import { storedRecords } from '../core/storage/chain-record.js';
 import { livesRecords } from '../core/storage/lives-record.js';
 import {
@@ -45,6 +46,9 @@ export class CurrentCore {
   readonly #deps: CoreDeps;
   readonly #components: CurrentCoreComponents;
   readonly #position: OwnPosition;
+  readonly #livesAtStart: Lives | undefined;
+  /** What {@link remember} was told while there was no core, by chain. */
+  readonly #remembered = new Map<string, MarkRecord>();
   /** The state that is on disk. While there is a core, the core knows its own part better. */
   #restored: RestoredStore;
   #epoch: Epoch;
@@ -59,6 +63,7 @@ export class CurrentCore {
     this.#components = components;
     this.#position = new OwnPosition(deps);
     this.#restored = restored;
+    this.#livesAtStart = restored.lives;
     this.#epoch = restored.epoch;
     if (this.#epoch.number > 0) {
       if (this.shareSet === undefined) throw new Error(noShares(this.#epoch, options.shareSets));
@@ -120,6 +125,18 @@ export class CurrentCore {
   }
 
   /**
+   * As {@link CosignerCore.remember}, for the life that the chain had at the start. A later life must not be
+   * held up by it. Between two epochs, it waits for the next core.
+   */
+  remember(signed: MarkRecord): boolean {
+    const { chainId } = signed;
+    if (lifeOf(this, chainId) !== lifeOf({ lives: this.#livesAtStart }, chainId)) return true;
+    if (this.#core !== undefined) return this.#core.remember(signed);
+    this.#remembered.set(chainId, signed);
+    return true;
+  }
+
+  /**
    * The next epoch begins. The old core is gone at once.
    *
    * @param durable - called when that is on disk
@@ -177,6 +194,8 @@ export class CurrentCore {
     if (before !== undefined) this.#core.inherit(before);
     for (const chain of policies.chainsOf(shareSet)) this.#core.setChain(chain, policies.floor(chain.chainId));
     if (policies.listed !== undefined) this.#core.setListed(policies.listed);
+    for (const signed of this.#remembered.values()) this.remember(signed);
+    this.#remembered.clear();
     for (const connection of connections.values()) this.connected(connection);
     requests.use(this.#core);
   }

@@ -208,9 +208,9 @@ export class EpochedCore {
     this.#core?.setListed(chainIds);
   }
 
-  /** See {@link CosignerCore.remember}. A newcomer gets its marks with its first epoch. */
+  /** See {@link CurrentCore.remember}. */
   remember(signed: MarkRecord): boolean {
-    return this.#core?.remember(signed) ?? true;
+    return this.#current.remember(signed);
   }
 
   /** See {@link CosignerCore.order}. */

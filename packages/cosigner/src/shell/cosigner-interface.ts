@@ -143,7 +143,7 @@ export interface CosignerDeps {
   readonly store?: DurableLog;
   /**
    * For each chain, a signed message from outside the store (Redis). The caller has verified it.
-   * This cosigner signs nothing below it, whatever its own store says.
+   * Under the reset number that the store had at the start, this cosigner signs nothing below it.
    */
   readonly signed?: ReadonlyMap<string, MarkRecord>;
   /** One set for each epoch of which this home has shares. */

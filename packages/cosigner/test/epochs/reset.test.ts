@@ -1,4 +1,4 @@
-import { encodeVoteSignBytes } from '@quorumsign/sign-state';
+import { encodeVoteSignBytes, floorMark } from '@quorumsign/sign-state';
 import { describe, expect, it } from 'vitest';
 import { mismatchProblem } from '../../src/core/lives/mismatch-problem.js';
 import { beginBudget } from '../../src/core/signer/height-budget.js';
@@ -262,4 +262,34 @@ it.each([
   cluster.until(() => cluster.core('a').status().epoch.number === 2);
   cluster.run(1000);
   expect(cluster.vote('a', 1n, 2)).toBe(answer);
+});
+
+describe('a signature that is remembered outside the store', () => {
+  const remember = (cluster: TwoChains, name: string) =>
+    cluster.input(name, (core) => core.remember(floorMark(20n, CHAIN, 5)));
+
+  it('counts for a chain that was reset before the start', () => {
+    const cluster = TwoChains.signed();
+    cluster.resetAndStart(...NAMES);
+    expect(cluster.vote('a', 1n)).toBe('signed');
+    for (const name of NAMES) remember(cluster, name);
+    expect(cluster.vote('a', 2n)).toBe('denied');
+  });
+
+  it.each([
+    ['has begun', ({ epoch }) => epoch.number === 2],
+    ['is on its way to the disk', ({ chains }) => chains.length === 0],
+  ])('does not hold up the later life of an epoch that %s', (_title, isDue) => {
+    const cluster = TwoChains.signed();
+    cluster.resetAndStart('a', 'b');
+    expect(cluster.vote('a', 1n)).toBe('signed');
+    cluster.authorise(cluster.change(NAMES, 2, NAMES), NAMES);
+    cluster.until(() => isDue(cluster.core('c').status()));
+    expect(cluster.core('c').lifeOf(CHAIN)).toBe(1);
+    remember(cluster, 'c');
+    cluster.run(1000);
+    cluster.kill('b');
+    cluster.run(1000);
+    expect(cluster.vote('c', 2n)).toBe('signed');
+  });
 });

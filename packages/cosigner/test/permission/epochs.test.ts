@@ -95,6 +95,31 @@ it('a signature that the chain has shown refutes a floor after a refresh too', (
   expect(cluster.release('a', 5n)).toMatchObject({ code: 'SIGNED_ABOVE' });
 });
 
+it.each([
+  ['in the closed epoch', ({ isClosed }) => isClosed],
+  ['while the next epoch is on its way to the disk', ({ chains }) => chains.length === 0],
+])('a signature that is remembered %s forbids a vote that waits for that epoch', (_title, isDue) => {
+  const cluster = signing();
+  const left = new Set(THREE);
+  let waiting = () => undefined;
+  cluster.authorise(cluster.change(THREE, 2, THREE), THREE);
+  cluster.until(() => {
+    for (const name of left) {
+      if (!isDue(cluster.core(name).status())) continue;
+      cluster.input(name, (core) => core.remember(at(20n)));
+      left.delete(name);
+      if (left.size === 0) waiting = cluster.ask(name, 19n);
+    }
+    return left.size === 0;
+  });
+  cluster.run(2000);
+  expect(cluster.epochs()).toEqual([2, 2, 2]);
+  expect(waiting()?.kind).toBe('denied');
+  expect(cluster.states()).toEqual(all('20'));
+  cluster.restart();
+  expect([cluster.vote('a', 19n), cluster.vote('a', 21n)]).toEqual(['denied', 'signed']);
+});
+
 it('a mark that would fall in the next epoch stops the process', () => {
   const next = { shareSet: { members: [], chains: [] }, marks: [at(4n)], lives: new Map() };
   expect(() => atEpoch(next, { name: 'a', wallMs: 0 }, foldRecords([markRecord(at(5n))]))).toThrow('would fall');

@@ -1,6 +1,6 @@
 /** What Redis remembers above the marks in the store. A question stays open until Redis has answered it. */
 
-import type { CosignerStatus, KeyShareSet, Lives } from '@quorumsign/cosigner';
+import type { KeyShareSet } from '@quorumsign/cosigner';
 import type { Logger } from '@quorumsign/runtime';
 import type { MarkRecord } from '@quorumsign/sign-state';
 
@@ -32,16 +32,6 @@ export class Recall {
     const chains = [...this.#open.values()];
     this.#open.clear();
     return chains.length > 0 && (await this.#try(chains)) === undefined;
-  }
-
-  /**
-   * A new epoch can bring a later reset number. What was signed under an earlier one must not hold the chain up.
-   *
-   * @param asked - the reset numbers that the question had
-   */
-  dropOtherLives(asked: Lives | undefined, chains: CosignerStatus['chains']): void {
-    for (const { chainId, resetNumber = 0 } of chains)
-      if (resetNumber !== (asked?.get(chainId)?.life ?? 0)) this.signed.delete(chainId);
   }
 
   /** @returns why there is no answer */

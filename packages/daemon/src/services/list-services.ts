@@ -2,7 +2,6 @@
 
 import { rm } from 'node:fs/promises';
 import { createAdminServer, createHttpServer, noKeyYet, type RunningServer } from '@quorumsign/console';
-import { foldRecords } from '@quorumsign/cosigner';
 import { homePaths } from '@quorumsign/home';
 import { systemClock } from '@quorumsign/runtime';
 import { adminRoutes } from '../admin/routes.js';
@@ -78,12 +77,10 @@ async function serveAdmin(parts: Parts): Promise<Service['stop']> {
 }
 
 /** Redis may come up after the cosigners, whose disks were set back. */
-function recallLate({ context, config, recall, cosigner, opened }: Parts): Service['stop'] {
+function recallLate({ context, config, recall, cosigner }: Parts): Service['stop'] {
   if (config.audit.redis === null) return () => {};
   const ask = async (): Promise<void> => {
-    if (!(await recall.askAgain())) return;
-    recall.dropOtherLives(foldRecords(opened.store.recovered.records).lives, cosigner.status().chains);
-    cosigner.recall?.();
+    if (await recall.askAgain()) cosigner.recall?.();
   };
   return context.every(RECALL_MS, () => void ask());
 }
