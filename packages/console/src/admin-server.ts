@@ -127,7 +127,8 @@ async function answerTo(options: AdminServerOptions, request: IncomingMessage, g
   const command = method === 'POST' && url !== undefined ? options.commands?.[url] : undefined;
   if (command !== undefined) {
     try {
-      const givenMs = Number(request.headers[GIVEN_HEADER]) || Date.now();
+      const given = Number(request.headers[GIVEN_HEADER]);
+      const givenMs = Number.isNaN(given) ? Date.now() : given;
       return { status: 200, body: await command(await readBody(request), gone, givenMs) };
     } catch (error) {
       const coded = error instanceof Error && 'code' in error ? { code: String(error.code) } : {};

@@ -49,6 +49,13 @@ describe('admin socket', () => {
     expect((await stat(socketPath)).mode & 0o777).toBe(0o600);
   });
 
+  it.each([-1, 0, 1_700_000_000_000])('tells a command that it was given at %d ms', async (givenMs) => {
+    const commands = { '/resume': async (_body, _gone, at) => ({ at }) };
+    running = await createAdminServer({ socketPath, status: sampleStatus, commands });
+    const answer = await adminRequest(socketPath, { method: 'POST', path: '/resume', body: {}, givenMs });
+    expect(answer.body).toEqual({ at: givenMs });
+  });
+
   it('reloads, and says what changed', async () => {
     await serve();
     const answer = await adminRequest(socketPath, { method: 'POST', path: '/config/reload', body: {} });
