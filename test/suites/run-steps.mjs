@@ -2,6 +2,7 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { stripVTControlCharacters } from 'node:util';
 
 const TAIL_LINES = 60;
 
@@ -40,7 +41,8 @@ async function runStep({ name, seconds, command }, { maySkip, write }) {
     write(text);
   });
   const [status] = await once(child, 'close');
-  const lines = output.split('\n');
+  // With CI set, vitest begins what a test prints with colour codes, which would hide a skip.
+  const lines = stripVTControlCharacters(output).split('\n');
   const skips = lines.filter((line) => line.startsWith('!! SKIPPED'));
   const hasFailed = status !== 0 || (skips.length > 0 && !maySkip);
   const verdict = hasFailed ? 'FAILED' : skips.length > 0 ? 'skipped' : 'passed';

@@ -39,6 +39,7 @@ it.runIf(spawnSync('timeout', ['1', 'true']).status === 0).each([
   ['hangs', 'sleep 60', true, '0 passed, 1 failed'],
   ['skips', 'echo "!! SKIPPED" >&2', true, '0 passed, 0 failed'],
   ['skips in a release', 'echo "!! SKIPPED"', false, '0 passed, 1 failed'],
+  ['skips in colour', 'echo "\x1b[22m\x1b[39m!! SKIPPED"', false, '0 passed, 1 failed'],
 ])('a step that %s is counted so', async (name, command, maySkip, last) => {
   let output = '';
   const write = (text: string) => {
