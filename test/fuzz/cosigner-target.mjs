@@ -11,6 +11,7 @@ import { ContestingChecker } from '../support/contest.mjs';
 import { blockOf } from '../support/validator.mjs';
 import { CHAIN, LIAR, lieTo } from './liar-link.mjs';
 import { VERSIONS } from './peer-target.mjs';
+import { Sizes } from './sizes.mjs';
 import { ownFaults } from './watch.mjs';
 
 const HONEST = ['beta', 'gamma'];
@@ -49,13 +50,20 @@ async function runHalf(target, durationMs, aboutEpochs) {
     const alive = () => HONEST.every((name) => cluster.processes.has(name));
     const endMs = performance.now() + durationMs;
     const lies = { bootId, aboutEpochs, goesOn: () => performance.now() < endMs && alive() };
+    const sizes = new Sizes(new Map(cluster.processes));
+    const watching = sizes.watch(lies.goesOn);
     const answeredIn = (await Promise.all(HONEST.map((name) => lieTo(target, cluster, name, lies)))).flat();
     if (aboutEpochs && !HONEST.some((name) => ownFaults(cluster.log(name)).some(blamesEpochLie)))
       target.blame(target.cases, 'no lie about a change of epoch was reported');
     for (const version of VERSIONS.filter((each) => !answeredIn.includes(each)))
       target.blame(target.cases, `no lie was answered in protocol version ${version}, so the run says nothing of it`);
     votes.running = false;
-    await voting;
+    await Promise.all([voting, watching]);
+    await sizes.quiet();
+    for (const { name, line, wrong } of sizes.report(durationMs / 60_000)) {
+      console.log(`cosigner: ${name} beside the liar: ${line}`);
+      for (const each of wrong) target.blame(target.cases, `${name}: ${each}`);
+    }
     const mustRecover = async (when) => {
       if (!alive()) return;
       if (await recovers(node, checker, votes)) await checker.contest([node], when);
