@@ -83,7 +83,7 @@ async function run() {
     await runTarget(target, goesOn);
     late.delete(target.name);
   });
-  await Promise.all([sizes.watch(goesOn), ...runs]);
+  await Promise.all([sizes.watch(goesOn), followMarks(targets, goesOn), ...runs]);
   await sizes.quiet();
   await canary.stop();
 
@@ -95,6 +95,16 @@ async function run() {
     console.log(`${name.padEnd(8)} ${line}; ${(cluster.log(name).length / 1024).toFixed(0)} KiB of log`);
     checkNone(`${name} is as large as before`, wrong);
     checkNone(`${name} logs no fault of its own`, ownFaults(cluster.log(name)));
+  }
+}
+
+/** Asks the status, because a refusal over gRPC names the mark in compressed headers, which the fuzzer does not read. */
+async function followMarks(targets, goesOn) {
+  while (goesOn()) {
+    const status = await cluster.status(cluster.names[0]);
+    for (const { chainId, height } of status?.chains ?? [])
+      targets.find(({ name }) => chainId === `fuzz-${name}`)?.oracle.follow(BigInt(height ?? 0));
+    await sleep(1000);
   }
 }
 

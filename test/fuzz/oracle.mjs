@@ -101,7 +101,6 @@ export class Oracle {
     );
     if (found[2]?.[1]?.[1] !== undefined && hex(found[2][1][1]) !== this.#keyHex)
       blame('the public key of somebody else');
-    this.#followRefusal(`${(found[4] ?? found[6])?.[2]?.[2]}`);
     if (!bearing) return [2, 4, 6, 10].some((field) => found[field]?.[2] !== undefined) ? 'refusal' : 'answer';
     this.signatures++;
     if ('why' in meaning) blame(`a signature for what nobody may sign (${meaning.why})`);
@@ -110,13 +109,12 @@ export class Oracle {
   }
 
   /**
-   * A case may jump ahead and leave before its answer. Then only the refusals say that it was signed.
+   * A case may jump ahead and leave before its answer. Then only the signer knows that its mark has moved.
    * A height that nobody asked for is not followed, so that the signer's alarm fails the run.
    *
-   * @param {string} description
+   * @param {bigint} height - of the signer's mark
    */
-  #followRefusal(description) {
-    const height = BigInt(/last signed height (\d+)/.exec(description)?.[1] ?? 0);
+  follow(height) {
     if (height > this.#toldHeight && this.#askedHeights.has(height)) this.#toldHeight = height;
   }
 

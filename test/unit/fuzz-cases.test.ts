@@ -18,9 +18,7 @@ test.each([
 ])('the cases %s', (_, told, next) => {
   const oracle = new Oracle('fuzz-unix', Buffer.alloc(32));
   oracle.ask(prevote(900n));
-  const description = Buffer.from(`height-regression: last signed height ${told} round 0 prevote`);
-  const refusal = encode([{ field: 4, fields: [{ field: 2, fields: [{ field: 2, bytes: description }] }] }]);
-  expect(oracle.judge(oracle.ask(prevote(5n)), refusal)).toBe('refusal');
+  oracle.follow(told);
   expect(new Target('unix', 1, oracle).next().height).toBe(next);
 });
 
