@@ -168,8 +168,11 @@ it('looks at the chain before a chain that a reload brings in signs', async () =
   await list('chainId: side-1', `chainId: seen-1, floor: 1, rpc: ["${endpoint.url}"]`);
   await cluster.must('alpha', 'config', 'reload');
   expect(seenFirst).toBe(5);
+  const asked = endpoint.calls.length;
   const mark = () => cosigner.status().chains.find(({ chainId }) => chainId === 'seen-1')?.mark;
   await vi.waitFor(() => expect(mark()?.height).toBe(5n), PATIENCE);
+  // Node leaves the modules of a thread open if it is ended while it loads them. A request shows that it is past that.
+  await vi.waitFor(() => expect(endpoint.calls.length).toBeGreaterThan(asked), PATIENCE);
   await list('chainId: side-1');
   await reload();
 });
