@@ -30,7 +30,7 @@ describe('commands.md', () => {
   const row = ({ flags, description, argChoices, defaultValue, envVar, mandatory }: Option) => {
     const form = flags.replace(/<(.+)>/, (_, name: string) => argChoices?.join('|') ?? name.toUpperCase());
     const notes = [mandatory ? 'required' : [], typeof defaultValue === 'string' ? `default \`${defaultValue}\`` : []];
-    return `| \`${cell(form)}\`${envVar ? '' : '†'} | ${cell([description, ...notes.flat()].join('; '))} |\n`;
+    return `| \`${cell(form)}\`${envVar ? '†' : ''} | ${cell([description, ...notes.flat()].join('; '))} |\n`;
   };
 
   it('has the flags of each command, as --help says them', async () => {

@@ -23,6 +23,7 @@ import type { ResumeFlags } from './commands/resume.js';
 import type { RolloutFlags } from './commands/rollout.js';
 import type { StartFlags } from './commands/start.js';
 import type { ResetFlags } from './commands/state-reset.js';
+import { refuseUnreadVariables, withVariable } from './commands/variables.js';
 import { type CommandContext, type GlobalOptions, warnOn, withoutControls } from './context.js';
 import type { CreateFlags } from './create/create-options.js';
 import { exitCodeOf, usageError } from './errors.js';
@@ -72,23 +73,22 @@ export async function run(args: readonly string[], context: CommandContext): Pro
 
 /** The whole tree of commands. `end` gets the exit code of a command that has one of its own. */
 export function build(context: CommandContext, end: (code: ExitCode) => void): Command {
-  const option = (flags: string, description: string): Option => {
-    const made = new Option(flags, description);
-    return made.env(`QUORUMSIGN_${made.name().replaceAll('-', '_').toUpperCase()}`);
-  };
   const program = new Command('quorumsign')
     .description('Threshold remote signer for Tendermint and CometBFT validators')
     .version(VERSION, '--version', 'version of this program')
-    .addOption(option('--home <dir>', 'home of this cosigner').default(defaultHome(context)))
-    .addOption(option('-o, --output <form>', 'form of answers').choices(['text', 'json']).default('text'))
+    .addOption(withVariable('--home <dir>', 'home of this cosigner').default(defaultHome(context)))
+    .addOption(withVariable('-o, --output <form>', 'form of answers').choices(['text', 'json']).default('text'))
     .addOption(
-      option('--log-level <level>', 'lowest level that is logged; default as in quorumsign.yaml').choices(LOG_LEVELS),
+      withVariable('--log-level <level>', 'lowest level that is logged; default as in quorumsign.yaml').choices(
+        LOG_LEVELS,
+      ),
     )
-    .addOption(option('--log-format <format>', 'form of log lines; default as in quorumsign.yaml').choices(LOG_FORMATS))
-    .addOption(option('-y, --yes', 'ask no questions; a passphrase is still needed'));
+    .addOption(
+      withVariable('--log-format <format>', 'form of log lines; default as in quorumsign.yaml').choices(LOG_FORMATS),
+    )
+    .option('-y, --yes', 'ask no questions; a passphrase is still needed');
   const configure = (command: Command): Command =>
     command
-      .hook('preAction', (each) => readSwitches(each, context.environment))
       .exitOverride()
       .configureHelp({ showGlobalOptions: true })
       .showHelpAfterError(`see ${nameOf(command)} --help`)
@@ -97,6 +97,8 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
         writeErr: (text) => context.stderr.write(text),
       });
   configure(program).hook('preSubcommand', () => assertNotRemoved(program.args));
+  // The program's hook runs before those that send a command to the machines.
+  program.hook('preAction', (_program, command) => refuseUnreadVariables(command, context.environment));
   const verb = (parent: Command, name: string, description: string, options?: CommandOptions): Command =>
     configure(parent.command(name, options).description(description));
   const globals = (command: Command): GlobalOptions => {
@@ -123,15 +125,14 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
       'create',
       'CA, certificates, key shares and homes for a new cluster',
     ),
-    option,
   ).action(async (flags: Record<string, unknown>, command: Command) =>
     clusterCreate(createFlags(flags), globals(command), context),
   );
   verb(program, 'start', 'run this cosigner in the foreground')
-    .addOption(option('--passphrase-file <file>', 'passphrase of the shares'))
-    .addOption(option('--from <dir>', 'files of the home that are mounted here, as Kubernetes does with secrets'))
+    .addOption(withVariable('--passphrase-file <file>', 'passphrase of the shares'))
+    .addOption(withVariable('--from <dir>', 'files of the home that are mounted here, as Kubernetes does with secrets'))
     .option('--paused', 'run no cosigner, only wait: for commands in a container that need it stopped')
-    .addOption(option('--raft-trace <file>', 'append what Raft does, without what is signed: for a bug report'))
+    .addOption(withVariable('--raft-trace <file>', 'append what Raft does, without what is signed: for a bug report'))
     .action(async ({ passphraseFile, from, paused = false, raftTrace }: Partial<StartFlags>, command: Command) => {
       end(await start({ passphraseFile, from, paused, raftTrace }, globals(command), context));
     });
@@ -156,11 +157,11 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
     .action(async (name: string | undefined, _flags: object, command: Command) =>
       leaderTransfer(name, globals(command), context),
     );
-  addKeys(verb(program, 'keys', 'key shares'), { verb, option, globals }, context);
-  addBackup(verb(program, 'backup', 'encrypted copies of this home'), { verb, option, globals }, context);
+  addKeys(verb(program, 'keys', 'key shares'), { verb, globals }, context);
+  addBackup(verb(program, 'backup', 'encrypted copies of this home'), { verb, globals }, context);
   addCerts(
     verb(program, 'certs', 'certificates between cosigners, and of connections with nodes'),
-    { verb, option, globals },
+    { verb, globals },
     context,
   );
   const state = verb(program, 'state', 'what was signed');
@@ -169,22 +170,22 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
   );
   verb(state, 'export', 'what was signed of a chain, for another signer; on the last cosigner, stopped')
     .argument('<chain-id>', 'the chain')
-    .addOption(option('--to <signer>', 'who reads it').choices(['tmkms', 'cometbft', 'horcrux']).makeOptionMandatory())
+    .addOption(
+      new Option('--to <signer>', 'who reads it').choices(['tmkms', 'cometbft', 'horcrux']).makeOptionMandatory(),
+    )
     .action(async (chainId: string, { to }: { to: 'tmkms' | 'cometbft' | 'horcrux' }, command: Command) =>
       stateExport(chainId, to, globals(command), context),
     );
   verb(state, 'allow-jump', 'tell the running cosigner how high a chain really is')
     .argument('<chain-id>', 'the chain')
-    .addOption(option('--to <height>', 'where the chain is, read from a node that you trust').makeOptionMandatory())
+    .requiredOption('--to <height>', 'where the chain is, read from a node that you trust')
     .action(async (chainId: string, flags: { to: string }, command: Command) =>
       stateAllowJump(chainId, flags.to, globals(command), context),
     );
   verb(state, 'reset', 'forget what was signed of a chain that begins again under the same id; this cosigner stopped')
     .argument('<chain-id>', 'the chain')
-    .addOption(option('--floor <height>', 'nothing at or below is ever signed'))
-    .addOption(
-      option('--reset-number <number>', '1 for the first reset, then 2, …; with it the command is safe to repeat'),
-    )
+    .option('--floor <height>', 'nothing at or below is ever signed')
+    .option('--reset-number <number>', '1 for the first reset, then 2, …; with it the command is safe to repeat')
     .option('--forget-up-to <height>', 'the height that a refusal names, if those votes are of a chain that has ended')
     .option('--accept-floor <height>', 'set this floor although the RPC endpoints speak against it')
     .action(async (chainId: string, flags: ResetFlags, command: Command) =>
@@ -195,14 +196,13 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
     'init',
     'make the first store of a cosigner whose volume is empty',
   )
-    .addOption(option('--never-signed', 'chains without a floor have never signed anything'))
+    .option('--never-signed', 'chains without a floor have never signed anything')
     .action(async (flags: { neverSigned?: boolean }, command: Command) =>
       storeInit({ neverSigned: flags.neverSigned === true }, globals(command), context),
     );
   verb(program, 'pause', 'stop signing a chain in the whole cluster, and print the state for another signer')
     .argument('<chain-id>', 'the chain')
     .action(async (chainId: string, _flags: unknown, command: Command) => pause(chainId, globals(command), context));
-  // No environment variables: a floor that is left over from another day could cost the stake.
   verb(program, 'resume', 'sign after a standby or a pause; on one running cosigner, the other signer stopped')
     .argument('<chain-id>', 'the chain')
     .option('--state <file>', "the stopped signer's state; without it or --floor, the RPC endpoints give the floor")
@@ -217,16 +217,16 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
       resume(chainId, flags, globals(command), context),
     );
   const members = verb(program, 'members', 'the cosigners: who is in, and how that changes');
-  addMembers(members, { verb, option, globals }, context);
-  addRecover({ program, members }, { verb, option, globals }, context);
+  addMembers(members, { verb, globals }, context);
+  addRecover({ program, members }, { verb, globals }, context);
   verb(program, 'explain', 'what happened at a height, from all cosigners that answer')
     .argument('<height>', 'height of the chain')
-    .addOption(option('--chain <id>', 'needed if this cosigner signs for several chains'))
+    .option('--chain <id>', 'needed if this cosigner signs for several chains')
     .action(async (height: string, { chain }: { chain?: string }, command: Command) =>
       explain(height, { chain }, globals(command), context),
     );
   verb(program, 'history', 'what this cosigner has seen')
-    .addOption(option('--since <duration>', 'how far back').default('1h'))
+    .option('--since <duration>', 'how far back', '1h')
     .option('--follow', 'show new events too')
     .action(async ({ since, follow = false }: { since: string; follow?: boolean }, command: Command) =>
       history({ since, follow }, globals(command), context),
@@ -249,10 +249,10 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
     async (_flags: object, command: Command) => configReload(globals(command), context),
   );
   verb(program, 'rollout', 'in Kubernetes: have every pod run the new version, one after the other')
-    .addOption(option('--selector <labels>', 'labels of the stateful sets and pods').makeOptionMandatory())
-    .addOption(option('--wait <duration>', 'longest wait for each cosigner').default('5m'))
+    .requiredOption('--selector <labels>', 'labels of the stateful sets and pods')
+    .option('--wait <duration>', 'longest wait for each cosigner', '5m')
     .action(async (flags: RolloutFlags) => rollout(flags, context));
-  addRelay(program, { verb, option, globals }, context);
+  addRelay(program, { verb, globals }, context);
   verb(program, 'demo', 'a whole cluster and a node on this machine, with a leader killed')
     .option('--plain', 'print lines instead of a live view')
     .option('--block-time <duration>', 'time from one height to the next', '1s')
@@ -270,31 +270,12 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
       context.stdout.write(completionScript(program, shell));
     });
   addChainIdFlags(program);
-  addClusterFile(program, { verb, option, globals }, context, end);
+  addClusterFile(program, { verb, globals }, context, end);
   return program;
 }
 
 function defaultHome({ userDirectory }: CommandContext): string | undefined {
   return userDirectory === undefined ? undefined : join(userDirectory, '.quorumsign');
-}
-
-/**
- * commander turns a flag without a value on if its environment variable exists, whatever the value
- * is. This function reads the value as `true` or `false`.
- *
- * @throws CliError `USAGE` for any other value
- */
-function readSwitches(command: Command, environment: CommandContext['environment']): void {
-  for (const option of command.options) {
-    const { envVar } = option;
-    if (envVar === undefined || !option.isBoolean()) continue;
-    if (command.getOptionValueSource(option.attributeName()) !== 'env') continue;
-    const found = environment[envVar] ?? '';
-    if (['true', '1'].includes(found)) continue;
-    if (!['false', '0', ''].includes(found))
-      throw usageError(`${envVar}: expected true or 1, false or 0, found ${JSON.stringify(found)}`);
-    command.setOptionValue(option.attributeName(), undefined);
-  }
 }
 
 /** The name of a command, with the nouns before it. */
@@ -303,15 +284,15 @@ function nameOf(command: Command): string {
   return parent === null ? command.name() : `${nameOf(parent)} ${command.name()}`;
 }
 
-function addClusterCreate(command: Command, option: (flags: string, description: string) => Option): Command {
+function addClusterCreate(command: Command): Command {
   return command
-    .addOption(option('--chain-id <id>', 'chain to sign for'))
+    .option('--chain-id <id>', 'chain to sign for')
     .addOption(
       listOption('--chains <file>', 'instead: many chains, as a list in YAML, a tmkms.toml or a kms.yaml; repeatable'),
     )
     .option('--tmkms-dir <dir>', 'the working directory of tmkms, where relative paths in a tmkms.toml start')
-    .addOption(option('--cluster <name>', 'name in every certificate and handshake; default the chain id'))
-    .addOption(option('--threshold <t>', 'cosigners needed for a signature; above half'))
+    .option('--cluster <name>', 'name in every certificate and handshake; default the chain id')
+    .option('--threshold <t>', 'cosigners needed for a signature; above half')
     .addOption(
       listOption('--cosigner <name=host:port>', 'once for each cosigner; the order gives the share ids 1, 2, …'),
     )
@@ -320,21 +301,19 @@ function addClusterCreate(command: Command, option: (flags: string, description:
     )
     .addOption(listOption('--rpc <url>', 'RPC endpoint of the chain, http://, https:// or tcp://; repeatable'))
     .addOption(listOption('--listen <url>', 'grpc://HOST:PORT where nodes dial; NAME=URL for one cosigner; repeatable'))
-    .addOption(option('--tls <mode>', 'for --listen: one-way or mutual; without it plain text, on loopback only'))
-    .addOption(option('--tls-certificate <file>', 'certificate shown to nodes that dial, with its intermediates'))
-    .addOption(option('--tls-key <file>', 'its key'))
-    .addOption(option('--tls-client-ca <file>', 'CA of the nodes, for --tls mutual'))
+    .option('--tls <mode>', 'for --listen: one-way or mutual; without it plain text, on loopback only')
+    .option('--tls-certificate <file>', 'certificate shown to nodes that dial, with its intermediates')
+    .option('--tls-key <file>', 'its key')
+    .option('--tls-client-ca <file>', 'CA of the nodes, for --tls mutual')
     .addOption(
       listOption(
         '--http <host:port>',
         'health, metrics, status; or NAME=HOST:PORT; default 127.0.0.1:7080, and the next ports on the same host',
       ),
     )
-    .addOption(
-      option(
-        '--key <file>',
-        'priv_validator_key.json, output of gen-validator or a softsign key of tmkms; without it a new key is made',
-      ),
+    .option(
+      '--key <file>',
+      'priv_validator_key.json, output of gen-validator or a softsign key of tmkms; without it a new key is made',
     )
     .addOption(
       listOption(
@@ -343,14 +322,14 @@ function addClusterCreate(command: Command, option: (flags: string, description:
       ),
     )
     .option('--no-key', 'no key yet: the running cosigners make it together; not with --helm')
-    .addOption(option('--state <file>', 'priv_validator_state.json of that key, or the state file of tmkms'))
-    .addOption(option('--floor <height>', 'nothing at or below is ever signed'))
-    .addOption(option('--never-signed', 'the key has never signed anything'))
+    .option('--state <file>', 'priv_validator_state.json of that key, or the state file of tmkms')
+    .option('--floor <height>', 'nothing at or below is ever signed')
+    .option('--never-signed', 'the key has never signed anything')
     .addOption(listOption('--home-key <name=file>', 'from keys init; once for each cosigner'))
-    .addOption(option('--passphrase-file <file>', 'instead: one passphrase for all'))
-    .addOption(option('--plaintext-shares', 'stores the shares in the clear'))
-    .addOption(option('--out <dir>', 'where the homes are written').default('cluster'))
-    .addOption(option('--helm <dir>', 'writes values and Secrets for the Helm chart there, instead of homes'));
+    .addOption(withVariable('--passphrase-file <file>', 'instead: one passphrase for all'))
+    .option('--plaintext-shares', 'stores the shares in the clear')
+    .option('--out <dir>', 'where the homes are written', 'cluster')
+    .option('--helm <dir>', 'writes values and Secrets for the Helm chart there, instead of homes');
 }
 
 function createFlags(flags: Record<string, unknown>): CreateFlags {

@@ -36,10 +36,10 @@ describe('--chain-id', () => {
     await expect(chainOf(`${command} ${other} --chain-id a-1`)).rejects.toThrow('two chains, b-1 and a-1');
   });
 
-  it('wins over the environment, and never comes from there', async () => {
+  it('never comes from the environment', async () => {
     vi.stubEnv('QUORUMSIGN_CHAIN', 'b-1').stubEnv('QUORUMSIGN_CHAIN_ID', 'c-1');
     expect(await chainOf('explain 5 --chain-id a-1')).toBe('a-1');
-    expect(await chainOf('explain 5')).toBe('b-1');
+    expect(await chainOf('explain 5')).not.toMatch(/-1$/);
     await expect(chainOf('state reset')).rejects.toThrow("missing required argument 'chain-id'");
   });
 });

@@ -1,7 +1,6 @@
 /**
  * Operators type `--chain-id` by habit. So every command takes it in place of its argument
- * `<chain-id>`, or of `--chain`. It has no environment variable there: one that is left over from
- * another command must not choose which chain is paused or reset.
+ * `<chain-id>`, or of `--chain`.
  */
 
 import type { Command } from 'commander';
@@ -22,9 +21,7 @@ export function addChainIdFlags(command: Command): void {
     });
   } else if (has('--chain')) {
     command.option('--chain-id <id>', 'the same as --chain').hook('preAction', () => {
-      const chain: string | undefined = command.getOptionValue('chain');
-      const typed = command.getOptionValueSource('chain') === 'cli' ? chain : undefined;
-      command.setOptionValue('chain', oneChain(command, typed) ?? chain);
+      command.setOptionValue('chain', oneChain(command, command.getOptionValue('chain')));
     });
   }
 }

@@ -79,7 +79,7 @@ export async function demo(flags: DemoFlags, options: GlobalOptions, context: Co
 }
 
 function createCluster(signal: AbortSignal): LocalCluster {
-  // Nothing of the operator's environment: QUORUMSIGN_KEY and the like may name a real key. The
+  // Nothing of the operator's environment: QUORUMSIGN_FROM and the like may name a real home. The
   // launcher finds this very Node in the PATH.
   const environment = { PATH: dirname(process.execPath) };
   try {

@@ -60,7 +60,7 @@ async function chooseLocks<Key extends PublicKey>(
   }
   if (flags.plaintextShares || flags.passphraseFile !== undefined)
     throw usageError(
-      '--home-key needs no passphrase. Leave out --passphrase-file and --plaintext-shares, and their environment variables',
+      '--home-key needs no passphrase. Leave out --passphrase-file, QUORUMSIGN_PASSPHRASE_FILE and --plaintext-shares',
     );
   const homeKeys = new Map<string, Key>();
   for (const text of given) {

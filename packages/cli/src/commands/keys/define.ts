@@ -5,6 +5,7 @@ import type { CommandContext } from '../../context.js';
 import { usageError } from '../../errors.js';
 import { onDemand } from '../../on-demand.js';
 import { type CommandMaker, listOption } from '../command-maker.js';
+import { withVariable } from '../variables.js';
 import type { AddSeedFlags } from './add-seed.js';
 import type { ExportFlags } from './export.js';
 import type { InitFlags } from './home-key.js';
@@ -29,17 +30,17 @@ const { keysNext, keysRemove, keysSwitch } = onDemand(() => import('./rotation.j
 const { keysPubkey, keysShow } = onDemand(() => import('./show.js'));
 const { keysSplit } = onDemand(() => import('./split.js'));
 
-export function addKeys(keys: Command, { verb, option, globals }: CommandMaker, context: CommandContext): void {
+export function addKeys(keys: Command, { verb, globals }: CommandMaker, context: CommandContext): void {
   verb(keys, 'init', "the key of a future home, under this machine's own passphrase")
     .requiredOption('--out <file>', 'for --home-key')
-    .addOption(option('--passphrase-file <file>', 'encrypts the key'))
+    .addOption(withVariable('--passphrase-file <file>', 'encrypts the key'))
     .action(async (flags: InitFlags, command: Command) => keysInit(flags, globals(command), context));
   verb(keys, 'show', 'public key, address, share fingerprint')
-    .addOption(option('--prefix <prefix>', 'also the address and key in bech32, such as cosmosvalcons'))
+    .option('--prefix <prefix>', 'also the address and key in bech32, such as cosmosvalcons')
     .option('--chain-id <id>', 'only this chain')
     .option('--node-identity', "print this cosigner's peer id (for noise://) and its id over tcp instead")
     .addOption(new Option('--home-key', "print this home's public key instead").conflicts('nodeIdentity'))
-    .addOption(option('--passphrase-file <file>', 'for --home-key, if the cosigner is stopped'))
+    .addOption(withVariable('--passphrase-file <file>', 'for --home-key, if the cosigner is stopped'))
     .action(async (flags: GivenShowFlags, command: Command) => {
       const { prefix, chainId, nodeIdentity = false } = flags;
       if (flags.homeKey === true) await showHomeKey(flags.passphraseFile, globals(command), context);
@@ -58,33 +59,35 @@ export function addKeys(keys: Command, { verb, option, globals }: CommandMaker, 
     keysRefresh(globals(command), context),
   );
   verb(keys, 'rotate-passphrase', 'another passphrase for the shares of this home')
-    .addOption(option('--passphrase-file <file>', 'the old passphrase'))
-    .addOption(option('--new-passphrase-file <file>', 'the new passphrase'))
-    .addOption(option('--identity <file>', 'private key of a backup key, if the old passphrase is lost'))
+    .addOption(withVariable('--passphrase-file <file>', 'the old passphrase'))
+    .addOption(withVariable('--new-passphrase-file <file>', 'the new passphrase'))
+    .option('--identity <file>', 'private key of a backup key, if the old passphrase is lost')
     .action(async (flags: Partial<RotateFlags>, command: Command) => {
       const { passphraseFile, newPassphraseFile, identity } = flags;
       await keysRotatePassphrase({ passphraseFile, newPassphraseFile, identity }, globals(command), context);
     });
-  addImport(
-    verb(keys, 'import', 'the shard of another threshold signer becomes the share of this home'),
-    option,
-  ).action(async (folder: string, flags: GivenImportFlags, command: Command) => {
-    const { keyDir, chainId, out, floor, neverSigned = false, passphraseFile, plaintextShares = false } = flags;
-    const source = { folder, keyDir, chainId };
-    if (flags.public === true) await importPublic({ ...source, out }, globals(command), context);
-    else
-      await importShare({ ...source, floor, neverSigned, passphraseFile, plaintextShares }, globals(command), context);
-  });
-  addLeaving(keys, { verb, option, globals }, context);
+  addImport(verb(keys, 'import', 'the shard of another threshold signer becomes the share of this home')).action(
+    async (folder: string, flags: GivenImportFlags, command: Command) => {
+      const { keyDir, chainId, out, floor, neverSigned = false, passphraseFile, plaintextShares = false } = flags;
+      const source = { folder, keyDir, chainId };
+      if (flags.public === true) await importPublic({ ...source, out }, globals(command), context);
+      else
+        await importShare(
+          { ...source, floor, neverSigned, passphraseFile, plaintextShares },
+          globals(command),
+          context,
+        );
+    },
+  );
+  addLeaving(keys, { verb, globals }, context);
   addSplit(
     verb(
       keys,
       'generate',
       'a new key for a chain; all running cosigners make it together if the chain has key: generate',
     ),
-    option,
   )
-    .addOption(option('--out <dir>', 'where the shares of a key that is made here are written').default('shares'))
+    .option('--out <dir>', 'where the shares of a key that is made here are written', 'shares')
     .action(async (flags: GivenSplitFlags, command: Command) => {
       const { chainId, helm, floor, plaintextShares } = flags;
       const isHere = command.getOptionValueSource('out') !== 'default' || helm !== undefined;
@@ -100,21 +103,21 @@ export function addKeys(keys: Command, { verb, option, globals }: CommandMaker, 
         );
       await keysGenerate(chainId, globals(command), context);
     });
-  addSplit(verb(keys, 'split', 'shares of existing keys, for more chains of this cluster'), option, false)
+  addSplit(verb(keys, 'split', 'shares of existing keys, for more chains of this cluster'), false)
     .addOption(listOption('--chains <file>', 'many chains, as a list in YAML, a tmkms.toml or a kms.yaml; repeatable'))
     .option('--tmkms-dir <dir>', 'the working directory of tmkms, where relative paths in a tmkms.toml start')
-    .addOption(option('--out <dir>', 'where the shares are written').default('shares'))
-    .addOption(option('--key <file>', 'priv_validator_key.json, or a softsign key of tmkms'))
-    .addOption(option('--state <file>', 'priv_validator_state.json of that key'))
-    .addOption(option('--never-signed', 'the key has never signed anything'))
+    .option('--out <dir>', 'where the shares are written', 'shares')
+    .option('--key <file>', 'priv_validator_key.json, or a softsign key of tmkms')
+    .option('--state <file>', 'priv_validator_state.json of that key')
+    .option('--never-signed', 'the key has never signed anything')
     .addOption(listOption('--rpc <url>', 'RPC endpoint; without a state or floor the chain stands by; repeatable'))
     .action(async (flags: Partial<SplitFlags>, command: Command) => {
       if (!flags.chains?.length && (flags.chainId === undefined || flags.key === undefined))
         throw usageError('Give --chain-id ID and --key FILE, or --chains FILE');
       await keysSplit(await splitFlags(flags), globals(command), context);
     });
-  addRotation(keys, { verb, option, globals }, context);
-  addSplit(verb(keys, 'rescue', 'use a key again that a refresh or a change of the members left behind'), option)
+  addRotation(keys, { verb, globals }, context);
+  addSplit(verb(keys, 'rescue', 'use a key again that a refresh or a change of the members left behind'))
     .addOption(
       listOption(
         '--from <dir>',
@@ -134,23 +137,21 @@ export function addKeys(keys: Command, { verb, option, globals }: CommandMaker, 
     });
 }
 
-function addLeaving(keys: Command, { verb, option, globals }: CommandMaker, context: CommandContext): void {
+function addLeaving(keys: Command, { verb, globals }: CommandMaker, context: CommandContext): void {
   verb(
     keys,
     'export',
     'the whole key for another signer. Without --file: on the last cosigner, stopped, which never signs again',
   )
     .addOption(
-      option('--to <signer>', 'the other signer').choices(['cometbft', 'horcrux', 'tmkms']).makeOptionMandatory(),
+      new Option('--to <signer>', 'the other signer').choices(['cometbft', 'horcrux', 'tmkms']).makeOptionMandatory(),
     )
-    .addOption(option('--out <dir>', 'where the files are written').makeOptionMandatory())
-    .addOption(
-      option(
-        '--chain-id <id>',
-        'the chain that leaves; without --file: only this id of a key, if its other ids are over',
-      ),
+    .requiredOption('--out <dir>', 'where the files are written')
+    .option(
+      '--chain-id <id>',
+      'the chain that leaves; without --file: only this id of a key, if its other ids are over',
     )
-    .addOption(option('--passphrase-file <file>', 'passphrase of the shares'))
+    .addOption(withVariable('--passphrase-file <file>', 'passphrase of the shares'))
     .option('--shards <n>', 'for Horcrux: its cosigners; default 3')
     .option('--threshold <t>', 'for Horcrux: its threshold; default the smallest majority')
     .option('--dry-run', 'only check; on any cosigner, while it signs')
@@ -162,15 +163,15 @@ function addLeaving(keys: Command, { verb, option, globals }: CommandMaker, cont
     .action(async (flags: AddSeedFlags, command: Command) => keysAddSeed(flags, globals(command), context));
 }
 
-function addRotation(keys: Command, { verb, option, globals }: CommandMaker, context: CommandContext): void {
-  const chain = () => option('--chain-id <id>', 'the chain').makeOptionMandatory();
+function addRotation(keys: Command, { verb, globals }: CommandMaker, context: CommandContext): void {
+  const chain = () => new Option('--chain-id <id>', 'the chain').makeOptionMandatory();
   verb(keys, 'next', "a chain's next consensus key; all running cosigners make it together, unless you give --key")
     .addOption(chain())
     .option('--key <file>', 'split this key file instead')
     .option('--never-signed', 'with --key, this or --while-held: it has never signed on this chain')
     .option('--out <dir>', 'for --key: where the shares are written; default shares')
     .addOption(listOption('--home-key <name=key>', 'for --key: as for keys split'))
-    .addOption(option('--passphrase-file <file>', 'instead: one passphrase for all'))
+    .addOption(withVariable('--passphrase-file <file>', 'instead: one passphrase for all'))
     .option('--plaintext-shares', 'for --key: stores the shares in the clear')
     .option('--helm <dir>', 'for --key: writes Secrets for the Helm chart there')
     .action(async (flags: GivenSplitFlags, command: Command) => {
@@ -218,36 +219,34 @@ interface GivenImportFlags {
   readonly plaintextShares?: boolean;
 }
 
-function addImport(command: Command, option: CommandMaker['option']): Command {
+function addImport(command: Command): Command {
   return command
     .argument('<dir>', 'the home of Horcrux')
     .addOption(new Option('--from <signer>', 'the old signer').choices(['horcrux']).makeOptionMandatory())
-    .addOption(option('--chain-id <id>', 'only this chain'))
-    .addOption(option('--key-dir <dir>', 'where the shards are, if not where config.yaml says'))
+    .option('--chain-id <id>', 'only this chain')
+    .option('--key-dir <dir>', 'where the shards are, if not where config.yaml says')
     .option('--public', 'only write what others may know of the shard; Horcrux may go on')
-    .addOption(option('--out <file>', 'for --public; default shardN.json, or a directory for all chains'))
-    .addOption(
-      option(
-        '--floor <height>',
-        'nothing at or below is ever signed; one above the state of Horcrux counts if that is higher',
-      ),
+    .option('--out <file>', 'for --public; default shardN.json, or a directory for all chains')
+    .option(
+      '--floor <height>',
+      'nothing at or below is ever signed; one above the state of Horcrux counts if that is higher',
     )
-    .addOption(option('--never-signed', 'needed without --floor if Horcrux has no state, or one of height 0'))
-    .addOption(option('--passphrase-file <file>', 'encrypts the share'))
-    .addOption(option('--plaintext-shares', 'stores the share in the clear'));
+    .option('--never-signed', 'needed without --floor if Horcrux has no state, or one of height 0')
+    .addOption(withVariable('--passphrase-file <file>', 'encrypts the share'))
+    .option('--plaintext-shares', 'stores the share in the clear');
 }
 
 /** Flags that were not given are missing. */
 type GivenSplitFlags = Partial<SplitFlags> & { readonly chainId: string };
 
-function addSplit(command: Command, option: CommandMaker['option'], needsId = true): Command {
+function addSplit(command: Command, needsId = true): Command {
   return command
-    .addOption(option('--chain-id <id>', 'chain to sign for').makeOptionMandatory(needsId))
-    .addOption(option('--floor <height>', 'nothing at or below is ever signed'))
+    .addOption(new Option('--chain-id <id>', 'chain to sign for').makeOptionMandatory(needsId))
+    .option('--floor <height>', 'nothing at or below is ever signed')
     .addOption(listOption('--home-key <name=key>', 'from keys show --home-key; once for each cosigner'))
-    .addOption(option('--passphrase-file <file>', 'instead: one passphrase for all'))
-    .addOption(option('--plaintext-shares', 'stores the shares in the clear'))
-    .addOption(option('--helm <dir>', 'writes Secrets for the Helm chart there, instead of homes'));
+    .addOption(withVariable('--passphrase-file <file>', 'instead: one passphrase for all'))
+    .option('--plaintext-shares', 'stores the shares in the clear')
+    .option('--helm <dir>', 'writes Secrets for the Helm chart there, instead of homes');
 }
 
 async function splitFlags(flags: Partial<SplitFlags>): Promise<SplitFlags> {

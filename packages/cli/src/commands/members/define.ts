@@ -4,11 +4,12 @@ import type { Command } from 'commander';
 import type { CommandContext } from '../../context.js';
 import { onDemand } from '../../on-demand.js';
 import { type CommandMaker, listOption } from '../command-maker.js';
+import { withVariable } from '../variables.js';
 
 const { membersAdmit } = onDemand(() => import('./admit.js'));
 const { membersApply, membersChange, membersShow, membersWithdraw } = onDemand(() => import('./ask.js'));
 
-export function addMembers(members: Command, { verb, option, globals }: CommandMaker, context: CommandContext): void {
+export function addMembers(members: Command, { verb, globals }: CommandMaker, context: CommandContext): void {
   verb(members, 'show', 'who is in, and how far a change is').action(async (_flags: object, command: Command) =>
     membersShow(globals(command), context),
   );
@@ -21,7 +22,6 @@ export function addMembers(members: Command, { verb, option, globals }: CommandM
       ),
     )
     .addOption(listOption('--renew <name>', 'this cosigner has lost its disk, and gets a new home; repeatable'))
-    // Without environment variables: one left from `cluster create` must not change a cluster.
     .option('--threshold <t>', 'cosigners needed for a signature; default as it is')
     .option('--out <file>', 'for quorumsign members admit; needed with --add and --renew; - prints it')
     .action(
@@ -39,9 +39,9 @@ export function addMembers(members: Command, { verb, option, globals }: CommandM
       '--sha256 <hex>',
       'of the file, as members change printed it; without it, the checksum is printed for you to compare',
     )
-    .addOption(option('--ca <dir>', "directory of the cluster's CA").default('ca'))
-    .addOption(option('--out <dir>', 'where the homes are written').default('new'))
-    .addOption(option('--helm <dir>', 'writes values and Secrets for the Helm chart there, instead of homes'))
+    .option('--ca <dir>', "directory of the cluster's CA", 'ca')
+    .option('--out <dir>', 'where the homes are written', 'new')
+    .option('--helm <dir>', 'writes values and Secrets for the Helm chart there, instead of homes')
     .addOption(
       listOption(
         '--http <host:port>',
@@ -49,8 +49,8 @@ export function addMembers(members: Command, { verb, option, globals }: CommandM
       ),
     )
     .addOption(listOption('--home-key <name=file>', 'from keys init; once for each new cosigner'))
-    .addOption(option('--passphrase-file <file>', 'instead: one passphrase for all'))
-    .addOption(option('--plaintext-shares', 'stores their shares in the clear'))
+    .addOption(withVariable('--passphrase-file <file>', 'instead: one passphrase for all'))
+    .option('--plaintext-shares', 'stores their shares in the clear')
     .action(
       async (
         file: string,

@@ -31,7 +31,6 @@ export function addRecover(
     .action(async (flags: AloneFlags, command: Command) => membersRecover(flags, globals(command), context));
 }
 
-/** None has an environment variable: an answer that is left over from another day could cost the stake. */
 function withAnswers(command: Command): Command {
   return command
     .addOption(
