@@ -122,7 +122,7 @@ export const CASES = [
     on: NAMES,
     before: (twin) => {
       twin.editHomes(({ chains }) => chains.push(NEW_CHAIN));
-      twin.operator.edit(({ chains }) => chains.push(NEW_CHAIN));
+      twin.operator.edit(({ chains }) => chains.push({ ...NEW_CHAIN, rpc: 'none' }));
     },
     says: /new-1/,
   },

@@ -29,7 +29,7 @@ export async function rented({ hosts, state, archive, extras, 'old-systemd': old
   const operator = new Operator(join(state, 'rented desk'));
   Object.assign(cosigners[0], { ssh: 'admin@plain', sudo: true });
   cosigners[1].settings = { keys: { passphraseCommand: ['/usr/bin/fetch-secret'] } };
-  const chains = [{ chainId: 'rented-1', key: 'generate' }];
+  const chains = [{ chainId: 'rented-1', key: 'generate', rpc: 'none' }];
   const file = { cluster: 'rented', threshold: 2, release: archive, sshConfig: hosts.sshConfig, cosigners, chains };
   writeFileSync(join(operator.desk, 'cluster.yaml'), JSON.stringify({ ...file, backups: 'backups' }));
   const lab = {

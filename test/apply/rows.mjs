@@ -78,7 +78,7 @@ async function addChain({ net, operator, state }) {
   net.launch('side', net.program, 'start', '--home', home);
   const chainId = JSON.parse(readFileSync(join(home, 'config/genesis.json'), 'utf8')).chain_id;
   const keyFile = join(home, 'config/priv_validator_key.json');
-  operator.edit((file) => file.chains.push({ chainId, keyFile, nodes: [{ address }] }));
+  operator.edit((file) => file.chains.push({ chainId, keyFile, nodes: [{ address }], rpc: 'none' }));
   await operator.apply();
   await until('blocks of the old signer', async () => (await height()) > 1);
   const last = await height();
@@ -136,6 +136,7 @@ async function addTwenty({ net, hosts, operator }) {
   const chains = Array.from({ length: 20 }, (_, at) => ({
     chainId: at === 0 ? ODD_ID : `many-${at}`,
     keyFile: `key ${at}.json`,
+    rpc: 'none',
   }));
   for (const { keyFile } of chains)
     writeFileSync(join(operator.desk, keyFile), run(net.program, 'gen-validator'), { mode: 0o600 });

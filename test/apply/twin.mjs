@@ -40,7 +40,7 @@ export class Twin {
     for (const name of NAMES) cosigners.push({ ...(await hosts.start(this.machine(name))), name });
     await this.node.start();
     this.give('side.key', Buffer.alloc(32, 'side').toString('base64'));
-    const side = { chainId: 'side-1', keyFile: 'side.key', nodes: [{ address: this.node.address }] };
+    const side = { chainId: 'side-1', keyFile: 'side.key', nodes: [{ address: this.node.address }], rpc: 'none' };
     const file = { cluster: 'twin', threshold: 2, release, sshConfig: hosts.sshConfig, backups: 'backups', cosigners };
     writeFileSync(join(operator.desk, 'cluster.yaml'), stringify({ ...file, chains: [side, ...chains] }));
     const { code, all } = await operator.run(['cluster', 'apply', '--yes']);

@@ -76,7 +76,7 @@ async function toHorcrux({ net, operator, horcrux, keep }) {
 async function serveWithNewKey(net, nodes, operator) {
   const { chainId } = net;
   operator.edit(({ chains }) =>
-    chains.push({ chainId, key: 'generate', nodes: nodes.map((address) => ({ address })) }),
+    chains.push({ chainId, key: 'generate', nodes: nodes.map((address) => ({ address })), rpc: 'none' }),
   );
   // This is not the job yet.
   operator.edits = 0;

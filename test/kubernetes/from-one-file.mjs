@@ -27,7 +27,7 @@ export function eventsFromOneFile({ program, cluster, names, upgrade }) {
     const before = await uids();
     await must(program, ['cluster', 'init', '-f', file, ...names.flatMap((name) => ['--pod', `${NAMESPACE}/${name}`])]);
     writeFileSync(join(cluster, 'side.json'), await must(net.program, ['gen-validator']), { mode: 0o600 });
-    edit(file, ({ chains }) => chains.push({ chainId: 'side-1', keyFile: 'side.json' }));
+    edit(file, ({ chains }) => chains.push({ chainId: 'side-1', keyFile: 'side.json', rpc: 'none' }));
     const [, entry] = /helm upgrade: (.*)/.exec(await apply(1));
     edit(join(cluster, 'values.yaml'), ({ config }) => config.chains.push(JSON.parse(entry)));
     await upgrade(...(await sameImage()));

@@ -15,8 +15,14 @@ const CLUSTER_FILE = [
     'cluster-file/src/plan/settings',
     'plan',
     ['an existing key begins in standby', 'standBy: true', 'standBy: false'],
-    ['new settings keep a floor', 'floor, standBy, nextKey },', 'standBy, nextKey },'],
-    ['new settings keep a standby', 'floor, standBy, nextKey },', 'floor, nextKey },'],
+    ['new settings keep a floor', 'floor, standBy, nextKey }];', 'standBy, nextKey }];'],
+    ['new settings keep a standby', 'floor, standBy, nextKey }];', 'floor, nextKey }];'],
+  ],
+  [
+    'cluster-file/src/plan/endpoints',
+    'plan-rpc',
+    ['an old file keeps the last endpoint', 'given.length === 0 ? present :', 'given.length === 0 ? undefined :'],
+    ['a new chain needs rpc', 'listed.has(chain.chainId) || without.length === 0', 'true'],
   ],
   [
     'cluster-file/src/plan/refusals',
@@ -93,7 +99,7 @@ const CLUSTER_FILE = [
     ['a member that is left out stays', '!leavers(wanted).includes(each)', 'false'],
     ['t members keep their homes', '- renew.length <', '<'],
     ['a member that runs is not renewed', 'peer.name === name && peer.connected', 'false'],
-    ['a newcomer gets floor and standby', '=> ({ chainId, floor, standBy })', '=> ({ chainId })'],
+    ['a newcomer gets floor and standby', '    floor,\n    standBy,\n', ''],
   ],
   [
     'cluster-file/src/plan/members',

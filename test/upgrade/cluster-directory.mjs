@@ -25,8 +25,8 @@ export async function makeClusterDirectory(release) {
     await initFile(lab.context, { file: join(lab.desk, 'cluster.yaml'), version: VERSION, from: [] });
     renameSync(lab.addChain('main-1').keyFile, join(lab.desk, KEY_FILE));
     lab.file.chains = [
-      { chainId: 'main-1', keyFile: KEY_FILE },
-      { chainId: 'side-1', key: 'generate' },
+      { chainId: 'main-1', keyFile: KEY_FILE, rpc: 'none' },
+      { chainId: 'side-1', key: 'generate', rpc: 'none' },
     ];
     const done = await lab.apply();
     if (!isComplete(done)) throw new Error(planText(done));

@@ -202,7 +202,7 @@ describe('a cluster that runs', () => {
     await lab.cluster.configure('beta', (text) =>
       text.replace('chains:\n', '$&  - { chainId: new-1, key: generate }\n'),
     );
-    const planned = lab.plan({ chains: [...lab.file.chains, { chainId: 'new-1', ...source }] });
+    const planned = lab.plan({ chains: [...lab.file.chains, { chainId: 'new-1', rpc: 'none', ...source }] });
     await expectRefused(planned, 'would not begin in standby').finally(() =>
       lab.cluster.configure('beta', () => before),
     );
@@ -375,12 +375,16 @@ describe('a cluster that runs', () => {
     await lab.apply();
   });
 
-  it('init describes it, without the secret in a URL, and apply keeps that', async () => {
-    const url = `http://user:hunter2@${(await lab.entry('rpc')).address}`;
+  it.each([
+    ['a password', 'user:hunter2@HOST'],
+    ['a path', 'HOST/v1/hunter2'],
+    ['only a user', 'hunter2@HOST'],
+  ])('init leaves a URL with %s on the machines, and apply keeps that', async (what, rest) => {
+    const url = `http://${rest.replace('HOST', (await lab.entry('rpc')).address)}`;
     const before = configOf('alpha');
     await lab.cluster.configure('alpha', (text) => text.replace('- chainId: pod-1\n', `$&    rpc: ["${url}"]\n`));
     await lab.cluster.must('alpha', 'config', 'reload');
-    const file = join(lab.desk, 'found.yaml');
+    const file = join(lab.desk, `found with ${what}.yaml`);
     await initFile(lab.context, { file, version: VERSION, from: ALL.map((ssh) => ({ name: ssh, ssh })) });
     expect(readFileSync(file, 'utf8')).not.toContain('hunter2');
     expect(stepsOf(await planFile(lab.context, { file }))).toEqual(['backup alpha']);

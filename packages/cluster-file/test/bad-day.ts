@@ -155,7 +155,7 @@ export class BadDay {
 
   #correctFile(): void {
     this.listenAt('127.0.0.1:0');
-    this.lab.file.chains[0].rpc = undefined;
+    this.lab.file.chains[0].rpc = 'none';
   }
 
   async #beginAgain(names: readonly string[]): Promise<void> {

@@ -10,7 +10,10 @@ import { GONE, Lab } from './lab.js';
 
 const lab = await Lab.create();
 beforeAll(async () => {
-  lab.file.chains.push({ chainId: 'main-1', key: 'generate' }, { chainId: 'test-1', key: 'generate' });
+  lab.file.chains.push(
+    { chainId: 'main-1', key: 'generate', rpc: 'none' },
+    { chainId: 'test-1', key: 'generate', rpc: 'none' },
+  );
   await lab.apply();
 });
 afterAll(() => lab.cluster.end());

@@ -27,7 +27,7 @@ describe('after a kill at any step the same command finishes', () => {
 
   it('new chains and a restart, and two dealings never mix', async () => {
     lab.addChain('side-1');
-    lab.file.chains.push({ chainId: 'new-1', key: 'generate' });
+    lab.file.chains.push({ chainId: 'new-1', key: 'generate', rpc: 'none' });
     lab.file.settings = { signing: { deadline: '3s' } };
     expect(await lab.applyWithKills()).toEqual(onAll('deliver', 'accept', 'settings', 'activate'));
     expect([publicParts('side-1').size, publicParts('new-1').size]).toEqual([1, 1]);

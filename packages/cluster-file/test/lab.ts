@@ -150,7 +150,7 @@ export class Lab {
     const pub_key = { type: 'tendermint/PubKeyEd25519', value: publicKey.toString('base64') };
     const priv_key = { type: 'tendermint/PrivKeyEd25519', value: Buffer.concat([seed, publicKey]).toString('base64') };
     writeFileSync(keyFile, JSON.stringify({ address, pub_key, priv_key }), { mode: 0o600 });
-    this.file.chains.push({ chainId, keyFile });
+    this.file.chains.push({ chainId, keyFile, rpc: 'none' });
     return { address, seed, keyFile };
   }
 

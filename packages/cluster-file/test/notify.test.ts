@@ -16,7 +16,11 @@ it('apply carries the tokens, a new one needs no restart, and none is in a log, 
   const [lab, mocks] = [await Lab.create(), await new MockReceivers().start()];
   onTestFinished(() => lab.cluster.end().then(() => mocks.stop()));
   const { heartbeat: _heartbeat, ...notify } = mocks.save(lab.desk);
-  Object.assign(lab.file, { notify, backups: undefined, chains: [{ chainId: 'main-1', key: 'generate' }] });
+  Object.assign(lab.file, {
+    notify,
+    backups: undefined,
+    chains: [{ chainId: 'main-1', key: 'generate', rpc: 'none' }],
+  });
   const shown: unknown[] = [await lab.plan(), await lab.apply()];
   const copy = join(lab.cluster.home('beta'), 'notify', 'slack');
   expect([lab.questions, statSync(copy).mode & 0o777]).toEqual([1, 0o600]);

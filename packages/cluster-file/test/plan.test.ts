@@ -49,7 +49,7 @@ describe('standby and floors', () => {
   it.each([{ keyFile: 'side.json' }, { keyOf: 'main-1' }])(
     'a chain with %j begins in standby, or is refused',
     (key) => {
-      const file = { chains: [MAIN, { chainId: 'side-1', ...key }] };
+      const file = { chains: [MAIN, { chainId: 'side-1', rpc: 'none' as const, ...key }] };
       expect(written(planned({}, file))?.[1]?.standBy).toBe(true);
       const beta = listing('beta', { chainId: 'main-1' }, { chainId: 'side-1', key: 'generate' });
       expect(refusal(planned({ beta }, file))).toContain('would not begin in standby');

@@ -9,7 +9,7 @@ import type { Plan, Seen } from '../src/plan/types.js';
 export const NAMES = ['alpha', 'beta', 'gamma'];
 export const CA = '-----BEGIN CERTIFICATE-----a-----END CERTIFICATE-----';
 export const KEY = { keyId: 'main-1', address: 'A'.repeat(40), dealing: 'first' };
-export const MAIN = { chainId: 'main-1', keyFile: 'main.json' };
+export const MAIN = { chainId: 'main-1', keyFile: 'main.json', rpc: 'none' } as const;
 export const entryOf = (name: string) => ({ name, ssh: name, address: `${name}.example:7070` });
 export const WANTED: Wanted = {
   cluster: 'lab',
@@ -27,7 +27,7 @@ export const WANTED: Wanted = {
   fetched: [],
 };
 export const EPOCH = firstEpoch(WANTED);
-export const SIDE = { chains: [MAIN, { chainId: 'side-1', keyFile: 'side.json' }] };
+export const SIDE = { chains: [MAIN, { chainId: 'side-1', keyFile: 'side.json', rpc: 'none' as const }] };
 export const STOPPED = { status: undefined };
 export const EMPTY = { ...STOPPED, hasStore: false, hasShares: false, epoch: undefined, settings: undefined, keys: [] };
 export type Status = NonNullable<Seen['status']>;

@@ -15,7 +15,7 @@ afterEach(() => lab.cluster.end());
 it('one chain leaves after all checks, while the other signs on, and can come back', async () => {
   const { keyFile } = lab.addChain('one');
   const key = JSON.parse(readFileSync(keyFile, 'utf8'));
-  lab.file.chains.push({ chainId: 'two', key: 'generate' });
+  lab.file.chains.push({ chainId: 'two', key: 'generate', rpc: 'none' });
   await lab.apply();
   rmSync(keyFile);
   await lab.forward('resume', '--floor=70', 'one');

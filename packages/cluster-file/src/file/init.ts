@@ -16,7 +16,7 @@ import {
   type CosignerEntry,
   clusterJsonSchema,
   clusterSchema,
-  hasSecret,
+  mayHaveSecret,
   type Settings,
 } from './schema.js';
 
@@ -38,7 +38,7 @@ const COMMENTS: Readonly<Record<string, string>> = {
   cosigners:
     'address: where the other cosigners dial it. ssh: a login as root, or add "sudo: true".\nFor a new machine, change the entry to a new name, and add "replaces: OLD_NAME".',
   chains:
-    'Entries as in quorumsign.yaml. A keyFile is split on this computer, and its chain stands by until\nyou resume it. For a new validator, write "key: generate" in its place.',
+    'Entries as in quorumsign.yaml. A keyFile is split on this computer, and its chain stands by until\nyou resume it. For a new validator, write "key: generate" in its place.\nA new chain needs rpc, which shows a second signer, or "rpc: none".',
   settings: 'More of quorumsign.yaml. A cosigner can have settings of its own, too.',
 };
 
@@ -73,8 +73,6 @@ export async function initFile(context: ClusterContext, request: InitRequest): P
   const backups = from.some(({ kubectl }) => kubectl) ? undefined : 'backups';
   const text = render({ cluster, threshold, release, sshConfig, offline: 'offline', backups, ...rest });
   parseWritten(clusterSchema, text, file);
-  if (/https?:\/\/[^/\s]+\/\w/.test(text))
-    context.tell(`!! A URL in ${file} has a path. If that is a token, keep the file out of Git`);
   await writeFile(join(dirname(file), SCHEMA_FILE), `${JSON.stringify(clusterJsonSchema(), undefined, 2)}\n`);
   // A key file may get any name, and be committed before the first apply.
   await ignoreSecrets(
@@ -162,7 +160,8 @@ function sharedSettings(settings: Settings): object {
 }
 
 function sharedEntry(chain: Settings['chains'][number]): object {
-  return { ...without(chain, ['floor', 'standBy', 'nextKey']), rpc: chain.rpc?.filter((each) => !hasSecret(each)) };
+  const rpc = chain.rpc?.filter((each) => !mayHaveSecret(each));
+  return { ...without(chain, ['floor', 'standBy', 'nextKey']), rpc: rpc?.length ? rpc : undefined };
 }
 
 function divide(all: readonly object[]): { common: object; rest: (object | undefined)[] } {

@@ -1,6 +1,7 @@
 /** The shape of cluster.yaml. Chain entries and settings are those of quorumsign.yaml. */
 
 import {
+  asHttp,
   CHAINS_MAX,
   chainIdText,
   configSchema,
@@ -28,8 +29,17 @@ const settings = configSchema
   .omit({ version: true, cluster: true, cosigner: true, threshold: true, cosigners: true, chains: true })
   .partial();
 
+/** A list answers for its own faults, which a plain union would hide behind one message. */
+const endpoints = shape.chains.element.shape.rpc.unwrap();
+const rpcOrNone = z.union([endpoints, z.literal('none')], {
+  error: ({ input, errors }) =>
+    Array.isArray(input) ? errors[0]?.[0]?.message : 'give a list of URLs, such as ["http://10.0.1.9:26657"], or none',
+});
+
 /** Whether a chain may be signed is for `resume` and `pause` to say, so the file has no floor. */
-const chain = shape.chains.element.omit({ floor: true, standBy: true, nextKey: true });
+const chain = shape.chains.element.omit({ floor: true, standBy: true, nextKey: true }).extend({
+  rpc: rpcOrNone.optional().describe('A new chain needs it. Only none takes the last endpoint away'),
+});
 
 const cosigner = z.strictObject({
   name: cosignerName,
@@ -125,6 +135,7 @@ export type CosignerEntry = ClusterFile['cosigners'][number];
 export type RelayEntry = z.input<typeof relay>;
 /** A quorumsign.yaml as it is written, without defaults. */
 export type Settings = z.input<typeof configSchema>;
+export type Endpoint = string | RpcConfig;
 
 /** The file with absolute paths, and what lies beside it on this computer. */
 export interface Wanted extends ClusterFile {
@@ -179,14 +190,21 @@ export function releaseOf(
   return name && version && serviceOf(entry) === 'systemd' ? { archive, name, version } : undefined;
 }
 
-/** Such an endpoint stays in the quorumsign.yaml of its machine, and out of the file. */
-export function hasSecret(endpoint: string | RpcConfig): boolean {
+/** The file refuses such an endpoint. */
+export function hasSecret(endpoint: Endpoint): boolean {
   const urls = typeof endpoint === 'string' ? [endpoint] : [endpoint.url, endpoint.proxy ?? ''];
   return urls.some((url) => URL.canParse(url) && new URL(url).password + new URL(url).search !== '');
 }
 
-function secretProblem(rpc: readonly RpcConfig[] = []): string | undefined {
-  if (!rpc.some(hasSecret)) return undefined;
+/** Providers put tokens into the path and the user too. `init` leaves such an endpoint on its machine, and `apply` keeps it. */
+export function mayHaveSecret(endpoint: Endpoint): boolean {
+  const { url, passwordFile }: RpcConfig = typeof endpoint === 'string' ? { url: endpoint } : endpoint;
+  const { pathname, username } = new URL(asHttp(url));
+  return hasSecret(endpoint) || pathname !== '/' || (username !== '' && passwordFile === undefined);
+}
+
+function secretProblem(rpc: readonly RpcConfig[] | 'none' = []): string | undefined {
+  if (!Array.isArray(rpc) || !rpc.some(hasSecret)) return undefined;
   return 'an RPC URL has a password or a query, and this file holds no secrets. Use passwordFile or headersFile';
 }
 

@@ -1,6 +1,7 @@
 /** Plans the homes of a new cluster, and what every new home needs first. */
 
 import { passphraseCommandFor, serviceOf } from '../file/schema.js';
+import { newChainProblems } from './endpoints.js';
 import { dealText, keyProblem } from './keys.js';
 import { firstEpoch, sharesCa } from './refusals.js';
 import { emptySettings, settingsFor } from './settings.js';
@@ -52,7 +53,7 @@ export function planNewCluster(draft: Draft): void {
       'Only machines with systemd get their first homes from this file. Use quorumsign cluster create, start the cosigners, and write their file with quorumsign cluster init --local or --pod',
     );
   const chainIds = wanted.chains.flatMap(({ chainId, key, keyOf }) => (key || keyOf ? [] : chainId));
-  refusals.push(...chainIds.flatMap((chainId) => keyProblem(wanted, chainId) ?? []));
+  refusals.push(...chainIds.flatMap((chainId) => keyProblem(wanted, chainId) ?? []), ...newChainProblems(wanted, []));
   const epoch = firstEpoch(wanted);
   const homes = wanted.cosigners.map((entry) =>
     settingsFor(wanted, entry, emptySettings(wanted, entry, epoch), chainIds),

@@ -4,6 +4,7 @@
  */
 
 import { leavers, serviceOf, type Wanted } from '../file/schema.js';
+import { plainEndpoints } from './endpoints.js';
 import { planSecrets, startStep } from './homes.js';
 import { awaitedLinks, hasWholeQuorum } from './quorum.js';
 import { firstEpoch } from './refusals.js';
@@ -155,8 +156,13 @@ function planNewcomers(
   );
   if (!wanted.hasCaKey && !empty.every(isPod))
     refusals.push(`A new cosigner needs a certificate. Bring the cluster's CA back to ${wanted.offline}/ca`);
-  // Nothing else is taken from the proposer, which may be compromised.
-  const chains = (proposer.settings?.chains ?? []).map(({ chainId, floor, standBy }) => ({ chainId, floor, standBy }));
+  // Nothing else is taken from the proposer, which may be compromised. Its endpoints count if the file has none.
+  const chains = (proposer.settings?.chains ?? []).map(({ chainId, floor, standBy, rpc }) => ({
+    chainId,
+    floor,
+    standBy,
+    rpc: plainEndpoints(rpc),
+  }));
   const listed = wanted.chains.filter(({ chainId }) => chains.some((each) => each.chainId === chainId));
   for (const { name, entry } of empty) {
     if (serviceOf(entry) === 'operator')

@@ -8,6 +8,7 @@
 import { restartRank } from '@quorumsign/console/internal';
 import { safetyMarginWarning } from '@quorumsign/home';
 import { serviceOf, type Wanted } from '../file/schema.js';
+import { newChainProblems } from './endpoints.js';
 import { fitnessProblems, isLost, planCredential } from './fitness.js';
 import { acceptHome, awaitsFirstHome, needsBackupKey, planNewCluster, planPin, startStep } from './homes.js';
 import { acceptShares, planDelivered, planGenerated, planKeys } from './keys.js';
@@ -97,6 +98,12 @@ function planCluster(draft: Draft, newest: Seen, epoch: Epoch): void {
   planPin(draft);
   planDelivered(draft, epoch);
   const members = seen.filter((each) => each.epoch !== undefined);
+  draft.refusals.push(
+    ...newChainProblems(
+      wanted,
+      members.flatMap(({ settings }) => settings ?? []),
+    ),
+  );
   for (const machine of members.filter(({ status }) => status === undefined)) planStart(draft, machine, epoch);
   steps.push(...unfinished.map(({ name }) => startStep(name)));
   const homeless = seen.filter((each) => !members.includes(each) && !unfinished.includes(each));

@@ -1,13 +1,14 @@
 /**
  * The quorumsign.yaml that the file means for one cosigner. Some of it belongs to the machine, and is
- * kept: the first epoch, each floor and standby, and what holds or opens a secret.
+ * kept: the first epoch, each floor and standby, a chain's last endpoint, and what holds or opens a secret.
  */
 
 import { configSchema, peerListenOf } from '@quorumsign/home';
 import { tokenPath } from '@quorumsign/home/apply';
 import { withReceiverFiles } from '@quorumsign/home/internal';
-import { type CosignerEntry, hasSecret, type Settings, type Wanted } from '../file/schema.js';
+import type { CosignerEntry, Settings, Wanted } from '../file/schema.js';
 import { withRelays } from '../relays/plan/nodes.js';
+import { endpointsFor, givenEndpoints } from './endpoints.js';
 import type { Epoch } from './types.js';
 
 export { NEED_A_RESTART } from '@quorumsign/home/apply';
@@ -25,13 +26,11 @@ export function settingsFor(
   const made = wanted.backupKeys.filter(({ name }) => name === entry.name).map(({ recipient }) => recipient);
   const chains = wanted.chains.flatMap(({ keyFile: _keyFile, ...shared }): Settings['chains'] => {
     const listed = present.chains.find(({ chainId }) => chainId === shared.chainId);
-    const chain = withRelays(wanted, entry.name, { ...shared, ...entry.chains?.[shared.chainId] }, listed);
+    const rpc = endpointsFor(givenEndpoints(shared, entry), listed?.rpc);
+    const chain = withRelays(wanted, entry.name, { ...shared, ...entry.chains?.[shared.chainId], rpc }, listed);
     if (listed !== undefined) {
       const { floor, standBy, nextKey } = listed;
-      const secret = listed.rpc?.filter(hasSecret) ?? [];
-      return [
-        { ...chain, rpc: secret.length === 0 ? chain.rpc : [...(chain.rpc ?? []), ...secret], floor, standBy, nextKey },
-      ];
+      return [{ ...chain, floor, standBy, nextKey }];
     }
     // Another signer may have any key that exists, also that of an entry which comes back.
     if (keyed.includes(chain.chainId) || chain.keyOf !== undefined) return [{ ...chain, standBy: true }];

@@ -3,6 +3,7 @@
 import { mayStop } from '@quorumsign/console/internal';
 import { withoutRestart } from '@quorumsign/home/apply';
 import { releaseOf, type Settings, serviceOf } from '../file/schema.js';
+import { keptNotes, unwatched } from './endpoints.js';
 import { isLost } from './fitness.js';
 import { needsBackupKey } from './homes.js';
 import { needsReload } from './loaded.js';
@@ -14,6 +15,7 @@ import type { Draft, Seen } from './types.js';
 /** A month before the cosigner begins to warn. */
 const RENEW_MS = 60 * 86_400_000;
 const STOP = 'STOP SIGNING, and keep the key shares of';
+const STOP_WATCHING = 'STOP WATCHING for a second signer of';
 
 export function planInstall({ wanted, steps, refusals }: Draft, { name, entry, probe, isRead }: Seen): void {
   const release = releaseOf(wanted, entry);
@@ -100,6 +102,7 @@ export function planSettings(draft: Draft, machine: Seen, keyed: readonly string
   if (text !== '') draft.steps.splice(at, 0, { kind: 'settings', name, text, settings: now, needs });
   for (const { chainId, address } of droppedNodes(present, now))
     draft.notes.push(`This drops ${address} from the nodes of ${chainId}. If that is in use, put it into the file`);
+  draft.notes.push(...keptNotes(draft.wanted, entry, present));
 }
 
 function needsRestart(running: Settings, settings: Settings): boolean {
@@ -113,6 +116,7 @@ function changeText(draft: Draft, machine: Seen, settings: Settings): string {
   return Object.entries({
     add: both.flatMap(({ added }) => added),
     [STOP]: both.flatMap(({ removed }) => removed),
+    [STOP_WATCHING]: [present, running].flatMap((each) => unwatched(each, settings)),
     change: [...both.flatMap(({ changed }) => changed), ...(needsBackupKey(draft, machine) ? ['keys'] : [])].sort(),
   })
     .flatMap(([verb, list]) => (list.length === 0 ? [] : `${verb} ${[...new Set(list)].join(', ')}`))

@@ -26,8 +26,9 @@ function unwrap(schema: unknown): unknown {
       current = current.unwrap();
     // The schema transforms this object. The file has the keys of the input form.
     else if (current instanceof z.ZodPipe) current = current.in;
-    // An entry that is a text or an object.
-    else if (current instanceof z.ZodUnion) current = current.options.find((each) => each instanceof z.ZodObject);
+    // An entry that is a text, or else an object or a list.
+    else if (current instanceof z.ZodUnion)
+      current = current.options.find((each) => each instanceof z.ZodObject || each instanceof z.ZodArray);
     else return current;
   }
 }
