@@ -49,7 +49,15 @@ async function mount(made: string, name: string, home: string): Promise<void> {
 
 it('values and Secrets together are the home of each cosigner', async () => {
   const made = await create('cluster', '--floor', '40', '--node', 'tcp://10.0.1.9:26659');
-  expect(await readdir(made)).toEqual(['README.txt', 'alpha.yaml', 'beta.yaml', 'ca', 'gamma.yaml', 'values.yaml']);
+  expect(await readdir(made)).toEqual([
+    '.gitignore',
+    'README.txt',
+    'alpha.yaml',
+    'beta.yaml',
+    'ca',
+    'gamma.yaml',
+    'values.yaml',
+  ]);
   for (const name of NAMES) {
     const home = join(folder, 'homes', name);
     await mkdir(home, { recursive: true, mode: 0o700 });

@@ -1,5 +1,6 @@
 /** `keys export` and `state export`: the way back to one signer. */
 
+import { execFileSync } from 'node:child_process';
 import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -98,16 +99,14 @@ describe('keys export', () => {
   it('writes the key and the state, and the home never signs again', async () => {
     const [address] = await alone({ one: seeded() });
     expect(await exportKeys('--yes'), context.err).toBe(0);
-    expect((await readdir(out)).sort()).toEqual(['one-consensus.key', 'one-state.json']);
+    expect((await readdir(out)).sort()).toEqual(['.gitignore', 'one-consensus.key', 'one-state.json']);
     expect((await stat(join(out, 'one-consensus.key'))).mode & 0o777).toBe(0o600);
     expect(JSON.parse(await readFile(join(out, 'one-state.json'), 'utf8'))).toEqual({
       ...{ height: '9', round: '1', step: 1, block_id: null },
     });
     expect(context.out).toContain(`path = "${join(out, 'one-consensus.key')}"`);
-    expect(await sharesLeft()).toBe(0);
     expect(await command('start')).toBe(3);
     expect(context.err).toMatch(new RegExp(`RETIRED: the key of this home was exported on 20.*Z to ${out}`));
-    expect(await exportKeys('--yes')).toBe(3);
     // The key comes back with the same address.
     const again = join(folder, `again-${count}`);
     const cosigners = ['--cosigner', 'a=127.0.0.1:1', '--cosigner', 'b=127.0.0.1:2', '--threshold', '2'];
@@ -169,16 +168,34 @@ describe('keys export', () => {
     expect(await sharesLeft()).toBe(1);
   });
 
-  it('goes on if it was killed before the shares were destroyed, or before the files were written', async () => {
-    await alone({ one: seeded() });
-    await cp(join(home, 'shares'), join(home, 'kept'), { recursive: true });
-    const putBack = () => cp(join(home, 'kept'), join(home, 'shares'), { recursive: true });
+  it('an export leaves the shares, and can be repeated', async () => {
+    const [address] = await alone({ one: seeded() });
+    const before = await listDiskShares(join(home, 'shares'));
     expect(await exportKeys('--yes')).toBe(0);
-    await putBack();
+    expect(context.err).not.toContain('ITS state');
+    expect(await listDiskShares(join(home, 'shares'))).toEqual(before);
+    // The files were in memory, and the machine has restarted.
+    await rm(out, { recursive: true });
+    expect(await exportKeys('--dry-run'), context.err).toBe(0);
+    expect(await exportKeys()).toBe(2);
+    expect(context.err).toMatch(/was exported on 20.*stop that one, and use ITS state/);
+    expect(await exportKeys('--yes'), context.err).toBe(0);
+    expect(context.out).toContain(`the key of ${address}`);
     expect(await command('start')).toBe(3);
+  });
+
+  it('a retired home without shares says where its key went, and still has its state', async () => {
+    await alone({ one: seeded() });
+    expect(await exportKeys('--yes')).toBe(0);
+    await removeAllShares(join(home, 'shares'));
     expect(await exportKeys('--yes')).toBe(3);
-    expect(await sharesLeft()).toBe(0);
-    await putBack();
+    expect(context.err).toContain(`Z to ${out}`);
+    expect(await command('state', 'export', 'one', '--to', 'tmkms'), context.err).toBe(0);
+  });
+
+  it('goes on if it was killed before the files were written', async () => {
+    await alone({ one: seeded() });
+    expect(await exportKeys('--yes')).toBe(0);
     const unfinished = `${out}.0123456789ab.tmp`;
     await rename(out, unfinished);
     expect(await exportKeys('--yes'), context.err).toBe(0);
@@ -193,40 +210,30 @@ describe('keys export', () => {
     expect(context.err).toContain('give a directory outside it');
   });
 
-  it('never destroys a key that it does not write', async () => {
+  it('leaves no key behind in the home that it retires', async () => {
     const secret = seeded();
     await alone({ one: seeded(), two: secret, three: secret });
     expect(await exportKeys('--yes', '--chain-id', 'two')).toBe(2);
     expect(context.err).toContain('also has the key of one, which would stay behind');
     expect(await exportKeys('--yes')).toBe(0);
-    expect(await readdir(out)).toHaveLength(6);
+    expect(await readdir(out)).toHaveLength(7);
   });
 
-  it('keys export names every key on disk, and destroys none that it has not exported', async () => {
+  it('keys export names every key on disk', async () => {
     const [one, unlisted] = await alone({ one: seeded(), unlisted: seeded() });
     const shares = join(home, 'shares');
     // An earlier release has left this key behind in the first epoch.
     const old = frost.deal({ secret: seeded(), threshold: 2, identifiers: [1, 2, 3], epoch: 1, random });
-    const putOld = async () => {
-      for (const share of old.shares.slice(0, 1))
-        await writeShare({ directory: shares, chainId: 'old' }, old.group, share);
-    };
-    await putOld();
+    for (const share of old.shares.slice(0, 1))
+      await writeShare({ directory: shares, chainId: 'old' }, old.group, share);
     expect(await exportKeys('--yes')).toBe(1);
     for (const key of [`one (${one})`, `unlisted (${unlisted})`, `old (${addressOf(old.group.groupKey)})`])
       expect(context.err).toContain(key);
     expect(await readdir(home)).not.toContain('retired.json');
     for (const file of ['old.json', 'old.share']) await rm(join(shares, file));
-    await cp(shares, join(home, 'kept'), { recursive: true });
     expect(await exportKeys('--yes'), context.err).toBe(0);
     expect(context.out).toContain(`unlisted: the key of ${unlisted}`);
     expect(context.err).toContain('unlisted is not in quorumsign.yaml, and its state will say that nothing was signed');
-    // The export goes on after a kill, and finds the other key beside its own.
-    await cp(join(home, 'kept'), shares, { recursive: true });
-    await putOld();
-    expect(await exportKeys('--yes')).toBe(3);
-    expect(context.err).toMatch(/The key share of old \(\w+\) is kept in/);
-    expect(await readdir(shares)).toEqual(['old.json', 'old.share']);
   });
 
   it('refuses to leave out an id of the key that may be live, names it, and destroys nothing', async () => {
@@ -237,7 +244,7 @@ describe('keys export', () => {
     expect(await readdir(home)).not.toContain('retired.json');
     await expect(readdir(out)).rejects.toThrow(/ENOENT/);
     expect(await exportKeys('--yes'), context.err).toBe(0);
-    expect(await readdir(out)).toHaveLength(4);
+    expect(await readdir(out)).toHaveLength(5);
   });
 
   it('refuses while a new id of quorumsign.yaml has no share yet', async () => {
@@ -254,8 +261,28 @@ describe('keys export', () => {
     await alone({ one: secret, two: secret });
     expect(await exportKeys('--yes', '--chain-id', 'one')).toBe(0);
     expect(context.err).toContain('two has the same key, and has never signed. Its state is not written');
-    expect((await readdir(out)).sort()).toEqual(['one-consensus.key', 'one-state.json']);
+    expect((await readdir(out)).sort()).toEqual(['.gitignore', 'one-consensus.key', 'one-state.json']);
   });
+});
+
+it('git leaves out every secret directory', async () => {
+  await alone({ one: seeded() });
+  const repository = join(folder, 'repository');
+  await mkdir(repository);
+  const git = (...args: string[]): string =>
+    execFileSync('git', ['-c', 'core.excludesFile=/dev/null', ...args], { cwd: repository, encoding: 'utf8' });
+  git('init', '--quiet', '--initial-branch=main');
+  await writeFile(join(repository, 'notes'), '');
+  const cosigners = ['--cosigner', 'a=127.0.0.1:1', '--cosigner', 'b=127.0.0.1:2', '--threshold', '2'];
+  const create = ['cluster', 'create', '--chain-id', 'one', ...cosigners, '--plaintext-shares'];
+  for (const [at, args] of [
+    [...create, '--out'],
+    [...create, '--helm'],
+    ['keys', 'generate', '--chain-id', 'new', '--plaintext-shares', '--out'],
+    ['keys', 'export', '--to', 'horcrux', '--yes', '--out'],
+  ].entries())
+    expect(await command(...args, join(repository, `${at}`)), context.err).toBe(0);
+  expect(git('add', '--all', '--dry-run')).toBe("add 'notes'\n");
 });
 
 describe('state export', () => {
@@ -285,14 +312,6 @@ describe('keys export never leaves two signers, nor none', () => {
       () => true,
       () => false,
     );
-  /** As after a kill before the shares were destroyed. */
-  const exportedButNotDestroyed = async () => {
-    await alone({ one: seeded() });
-    const kept = join(home, 'kept');
-    await cp(join(home, 'shares'), kept, { recursive: true });
-    expect(await exportKeys('--yes')).toBe(0);
-    await cp(kept, join(home, 'shares'), { recursive: true });
-  };
 
   it('is refused while a cosigner starts in this home', async () => {
     await alone({ one: seeded() });
@@ -316,7 +335,8 @@ describe('keys export never leaves two signers, nor none', () => {
   });
 
   it('a home stays retired if the key was written once, and a second export fails', async () => {
-    await exportedButNotDestroyed();
+    await alone({ one: seeded() });
+    expect(await exportKeys('--yes')).toBe(0);
     // The operator has moved the files to tmkms, and starts that.
     await rm(out, { recursive: true });
     // The directory is taken after all checks.
@@ -334,13 +354,6 @@ describe('keys export never leaves two signers, nor none', () => {
       expect(context.err).toContain('give a directory outside it');
     },
   );
-
-  it('destroys what an interrupted run has left of the shares', async () => {
-    await exportedButNotDestroyed();
-    await rm(join(home, 'shares', '2-0123456789abcdef', '@epoch.json'));
-    expect(await exportKeys('--yes')).toBe(3);
-    expect(await sharesLeft()).toBe(0);
-  });
 
   it('the last signed state can be read later too', async () => {
     await alone({ one: seeded() });
@@ -423,8 +436,6 @@ describe('the formats', () => {
       const seed = random(32);
       const [address = ''] = await alone({ one: frost.secretFromSeed(seed) });
       await keepSealedSeed(join(home, 'shares'), address, [sealSeed(seed)]);
-      await cp(join(home, 'shares'), join(home, 'kept'), { recursive: true });
-      const putBack = () => cp(join(home, 'kept'), join(home, 'shares'), { recursive: true });
       await mkdir(out);
       await writeFile(join(out, 'mine'), '');
       expect(await exportTo(to, ...flags)).toBe(2);
@@ -432,22 +443,12 @@ describe('the formats', () => {
       await rm(join(out, 'mine'));
       expect(await exportTo(to, ...flags), context.err).toBe(0);
       // Killed before the directory had its name.
-      await putBack();
       await rename(out, `${out}.0123456789ab.tmp`);
       expect(await exportTo(to, ...flags, '-o', 'json'), context.err).toBe(0);
       const [{ key }] = JSON.parse(context.out).chains;
       const written = await readFile(key, 'utf8');
-      // Killed before the shares were destroyed. They stay while the export is damaged.
-      await putBack();
-      await writeFile(key, '{}');
       expect(await exportTo(to, ...flags)).toBe(2);
-      expect(await sharesLeft()).toBe(2);
-      await writeFile(key, written);
-      // Other flags make no second signer.
-      out = `${out}-second`;
-      expect(await exportTo('horcrux')).toBe(3);
-      await expect(readdir(out)).rejects.toThrow(/ENOENT/);
-      expect([await sharesLeft(), await readFile(key, 'utf8')]).toEqual([0, written]);
+      expect([await sharesLeft(), await readFile(key, 'utf8')]).toEqual([2, written]);
     });
   });
 });

@@ -37,7 +37,7 @@ const generate = (...more: string[]) =>
 describe('keys generate', () => {
   it('writes a share for every cosigner, and prints the entry for quorumsign.yaml', async () => {
     expect(await generate('--plaintext-shares', '--floor', '77')).toBe(0);
-    expect((await readdir(out())).sort()).toEqual(['README.txt', 'alpha', 'beta', 'gamma']);
+    expect((await readdir(out())).sort()).toEqual(['.gitignore', 'README.txt', 'alpha', 'beta', 'gamma']);
     expect((await readdir(join(out(), 'beta', 'shares'))).sort()).toEqual([
       expect.stringMatching(/^sealed-seed-/),
       'two.json',

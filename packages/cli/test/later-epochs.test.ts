@@ -415,7 +415,7 @@ it('shares for one more chain are dealt for the members of the current epoch, no
   const out = join(directory, 'more');
   const args = ['--chain-id', 'two', '--plaintext-shares', '--out', out, '--home', home()];
   expect(await run(['keys', 'generate', ...args], context), context.err).toBe(0);
-  expect((await readdir(out)).sort()).toEqual(['README.txt', 'alpha', 'beta', 'delta']);
+  expect((await readdir(out)).sort()).toEqual(['.gitignore', 'README.txt', 'alpha', 'beta', 'delta']);
 });
 
 /** A running cosigner of which only these commands are asked. */

@@ -166,7 +166,7 @@ describe('the home of a newcomer', () => {
     const args = ['members', 'admit', file, '--ca', join(out, 'ca'), '--helm', made, '--plaintext-shares'];
     const context = testContext(folder);
     expect(await run(args, context), context.err).toBe(0);
-    expect(await readdir(made)).toEqual(['delta-values.yaml', 'delta.yaml']);
+    expect(await readdir(made)).toEqual(['.gitignore', 'delta-values.yaml', 'delta.yaml']);
     const [, shares] = parseAllDocuments(await readFile(join(made, 'delta.yaml'), 'utf8')).map((each) => each.toJS());
     expect(Object.keys(shares.data)).toContain('admission.json');
     const { cosigners } = parse(await readFile(join(made, 'delta-values.yaml'), 'utf8'));

@@ -67,7 +67,7 @@ describe('keys generate without --out', () => {
     const { status, stdout, stderr } = generate('--chain-id', 'two', '--floor', '7', '--plaintext-shares');
     expect(status, stderr).toBe(0);
     expect(JSON.parse(stdout)).toMatchObject({ out: join(directory, 'shares'), chainId: 'two', floor: '7' });
-    expect(await readdir(join(directory, 'shares'))).toEqual(['README.txt', 'alpha', 'beta', 'gamma']);
+    expect(await readdir(join(directory, 'shares'))).toEqual(['.gitignore', 'README.txt', 'alpha', 'beta', 'gamma']);
     expect(stderr).toContain('two is not in quorumsign.yaml, so this machine makes its key');
   });
 

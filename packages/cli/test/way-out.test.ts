@@ -53,7 +53,7 @@ it('t shares give back the key file that was split', async () => {
   await cluster.stop();
   await cluster.must('alpha', ...exporting());
   expect(await exported('priv_validator_key.json')).toBe(KEY_TEXT);
-  for (const name of ALL) expect(await readdir(cluster.shares(name))).toEqual([]);
+  for (const name of ['beta', 'gamma']) expect(await readdir(cluster.shares(name))).toEqual([]);
 });
 
 it('t − 1 shares do not', async () => {

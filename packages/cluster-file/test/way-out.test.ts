@@ -57,7 +57,7 @@ it('one chain leaves after all checks, while the other signs on, and can come ba
   expect(held()).toEqual(['one']);
   expect(read('one/priv_validator_key.json')).toEqual(key);
   expect(read('one/priv_validator_state.json')).toMatchObject({ height: '70', step: 3 });
-  expect(readFileSync(join(lab.desk, '.gitignore'), 'utf8')).toContain('/out\n');
+  expect(readFileSync(join(lab.desk, 'out', '.gitignore'), 'utf8')).toBe('*\n');
   await expect(leave({ only: ['alpha', 'beta'] })).rejects.toThrow('WOULD_OVERWRITE');
 
   lab.between = (_call, pass) => pass();

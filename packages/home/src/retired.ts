@@ -1,6 +1,6 @@
 /**
- * A home whose key went to another signer (`keys export`). It must never sign again, also if
- * somebody puts its shares back from a backup.
+ * A home whose key went to another signer (`keys export`). It keeps its shares, and must never
+ * sign again.
  */
 
 import { stat } from 'node:fs/promises';

@@ -1,8 +1,8 @@
 /**
  * The one rule by which key shares are destroyed (`docs/internals/epochs.md`).
  *
- * A share is *spent* when its key is safe elsewhere: a change of epoch has passed the key on, or it
- * was exported. The caller names the safe keys. Every other share stays, because it may be among the
+ * A share is *spent* when its key is safe elsewhere: a change of epoch has passed the key on.
+ * The caller names the safe keys. Every other share stays, because it may be among the
  * last of its key. The key decides, and never the chain id: one id can have had two keys, and one
  * key several ids.
  */

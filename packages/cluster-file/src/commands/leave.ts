@@ -14,7 +14,6 @@ import { z } from 'zod';
 import { fetchNewBackups } from '../apply/backups.js';
 import { Session } from '../apply/session.js';
 import { type ClusterContext, messageOf, refused } from '../context.js';
-import { ignoreSecrets } from '../file/git-ignore.js';
 import { loadFile } from '../file/load.js';
 import { MachineError } from '../machines/host.js';
 import { identityProblems, isSameEpoch } from '../plan/refusals.js';
@@ -60,7 +59,6 @@ export async function leave(context: ClusterContext, request: LeaveRequest): Pro
     if (!(await request.approve({ address, out }))) return;
     await session.look();
     if (settledKey(session, chainId) !== address) throw refused(`${chainId} has another key now. Run this again`);
-    await ignoreSecrets(context, file, [out]);
     const back = `quorumsign resume ${shellWord(chainId)} -f ${shellWord(file)}`;
     if (!wasHeld) context.tell(`Pausing ${chainId}. If no files follow, run this again, or sign on with: ${back}`);
     request.show({ ...(await write(await pausedMark(session, chainId))), warnings });

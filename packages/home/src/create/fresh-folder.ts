@@ -1,11 +1,12 @@
 /**
  * Writes the folder that `--out` names. Everything first goes into a new folder beside it. The new
  * folder gets the final name only when it is complete. So nothing is ever overwritten, and a
- * failure leaves nothing behind.
+ * failure leaves nothing behind. Such folders hold keys, so Git is told to leave each out, wherever it lies.
  */
 
 import { lstat, readdir, rename, rm, rmdir } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
+import { writePrivateFile } from '@quorumsign/keystore';
 import { makePrivateFolder } from '@quorumsign/keystore/internal';
 import type { HomeContext } from '../context.js';
 import { HomeError } from '../errors.js';
@@ -42,6 +43,8 @@ export async function writeFreshFolder(
   await assertNothingThere(out);
   const building = await makeBeside(out, context);
   try {
+    // It comes first, because a killed run leaves the folder behind.
+    await writePrivateFile(join(building, '.gitignore'), '*\n');
     await fill(building);
     await assertNothingThere(out);
     await rmdir(out).catch(() => undefined); // Removes an empty folder. If it is not empty, `rename` fails.

@@ -1,6 +1,5 @@
 /** All that differs between the signers to which a key can go: which files it gets, and what is in them. */
 
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { clampedFromSecret, type ForeignShares, type Frost, type RandomBytes } from '@quorumsign/frost';
 import {
@@ -75,13 +74,6 @@ export function horcruxSize({ shards = 3, threshold = majorityOf(shards) }: Form
   throw usageError(
     `--threshold: Horcrux needs ${majorityOf(shards)} to ${shards} of ${shards} shards, not ${threshold}`,
   );
-}
-
-/** What an earlier export may have written there. A second run may have other flags than the first. */
-export function formatsIn(folder: string): ExportFormat[] {
-  const shards = upTo(COSIGNERS_MAX).findLast((id) => existsSync(join(folder, horcruxHome(id)))) ?? 0;
-  const thresholds = upTo(shards).filter((each) => each >= majorityOf(shards));
-  return [TMKMS, COMETBFT, ...thresholds.map((threshold) => horcrux(shards, threshold))];
 }
 
 const COMETBFT: ExportFormat = {

@@ -1,23 +1,14 @@
 /**
  * Hands the whole key of the last cosigner to another signer. The home is retired by it.
  *
- * First the home is retired, then the files are written and synced, and then the shares are
- * destroyed. So a crash never leaves two signers, and never loses the key: the same command goes
- * on. Only the shares of exported keys are destroyed.
+ * First the home is retired, and then the files are written. So a crash never leaves two signers.
+ * Nothing is destroyed: the files may lie in memory or get lost, and then the same command runs again.
  */
 
 import { realpath, rm } from 'node:fs/promises';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { loadFrost } from '@quorumsign/frost';
-import {
-  type DiskShare,
-  listAllShares,
-  listDiskShares,
-  listShares,
-  removeSpentShares,
-  restoreKeys,
-  syncFolder,
-} from '@quorumsign/keystore';
+import { listDiskShares, listShares, restoreKeys, syncFolder } from '@quorumsign/keystore';
 import type { HomeContext, Warn } from '../context.js';
 import { assertMakeable, assertNothingThere, unfinishedFolders, writeFreshFolder } from '../create/fresh-folder.js';
 import { HomeError, usageError } from '../errors.js';
@@ -26,7 +17,7 @@ import { findPassphrase, passphraseCommandOf } from '../passphrase.js';
 import type { PassphraseCommand } from '../passphrase-command.js';
 import { assertNotRetired, type Retirement, readRetirement, writeRetirement } from '../retired.js';
 import type { CurrentEpoch } from '../shares/current-epoch.js';
-import { findLeftBehind, keptText, keyName, leftBehindText } from '../shares/keys-aside.js';
+import { findLeftBehind, keyName, leftBehindText } from '../shares/keys-aside.js';
 import { restoredText } from '../shares/stale-files.js';
 import {
   asIfStopped,
@@ -36,7 +27,7 @@ import {
   withStoppedSigner,
 } from '../store/last-signer.js';
 import { chooseChains } from './export-choice.js';
-import { chooseFormat, type ExportFormat, type FormatRequest, type FormatTools, formatsIn } from './export-formats.js';
+import { chooseFormat, type ExportFormat, type FormatRequest, type FormatTools } from './export-formats.js';
 import { areExported, type ExportedChain, openChains, writeChains } from './exported-chains.js';
 
 export interface ExportRequest extends FormatRequest {
@@ -66,7 +57,7 @@ export interface ExportedKeys {
  *   StoreError
  */
 export async function exportKeys(context: HomeContext, request: ExportRequest): Promise<ExportedKeys> {
-  // No cosigner can start here before the shares are gone.
+  // No cosigner can start here before the home is retired.
   return await withStoppedSigner(request.home, context.now(), (signer) => exportFrom(signer, request, context));
 }
 
@@ -77,10 +68,7 @@ async function exportFrom(signer: StoppedSigner, request: ExportRequest, context
   const format = chooseFormat(request);
   const tools = await toolsOf(context);
   const before = await readRetirement(home);
-  if (before !== undefined && (await isDone(before, shares, tools))) {
-    await destroyExported(shares, before.chains, warn);
-    await assertNotRetired(home);
-  }
+  await assertNotEmptied(home);
   const current = await assertLast(signer);
   for (const stale of await restoreKeys(shares)) warn(restoredText(stale));
   const { out, chains } = await prepare({ signer, current, format, tools }, request, context);
@@ -102,9 +90,8 @@ async function exportFrom(signer: StoppedSigner, request: ExportRequest, context
     throw new HomeError({
       code: 'FILE',
       path: out,
-      problem: "the key that was read back is not the validator's key; the shares are kept",
+      problem: "the key that was read back is not the validator's key; export it again, to another directory",
     });
-  await destroyExported(shares, exported, warn);
   const files = exported.map((each) => {
     const { keys, states } = format.paths(each.chainId);
     return { ...each, key: join(out, keys[0] ?? ''), state: join(out, states[0] ?? '') };
@@ -131,7 +118,7 @@ export async function rehearseExport(
   request: Omit<ExportRequest, 'approve'>,
 ): Promise<RehearsedExport> {
   const format = chooseFormat(request);
-  await assertNotRetired(request.home);
+  await assertNotEmptied(request.home);
   const signer = await asIfStopped(request.home, context.now());
   const current = await assertMayBeLast(signer);
   const { out, chains } = await prepare({ signer, current, format, tools: await toolsOf(context) }, request, context);
@@ -166,6 +153,11 @@ async function prepare(
   const passphrase = await passphraseFor(current, request, passphraseCommandOf(home, config), context);
   const chains = await openChains(signer, { current, chainIds, passphrase, format }, tools);
   for (const warning of warnings) request.warn(warning);
+  const earlier = await readRetirement(home);
+  if (earlier !== undefined)
+    request.warn(
+      `The key was exported on ${earlier.at} to ${earlier.to}, and the state will have only what this home has signed. If another signer has had the key meanwhile, stop that one, and use ITS state.`,
+    );
   return { out, chains };
 }
 
@@ -173,13 +165,9 @@ async function toolsOf(context: HomeContext): Promise<FormatTools> {
   return { frost: await loadFrost(), randomBytes: (length) => context.randomBytes(length) };
 }
 
-/** Names each share that stays. */
-async function destroyExported(shares: string, exported: Retirement['chains'], warn: Warn): Promise<void> {
-  const kept = await removeSpentShares(
-    shares,
-    exported.map(({ address }) => address),
-  );
-  for (const share of kept) warn(keptText(share));
+/** An export of release 0.4.0 has destroyed the shares. The error says where the key went. */
+async function assertNotEmptied(home: string): Promise<void> {
+  if ((await listDiskShares(homePaths(home).shares)).length === 0) await assertNotRetired(home);
 }
 
 /** A retired home can rescue no key, and its operator is about to destroy it. @throws HomeError `REFUSED` */
@@ -193,25 +181,7 @@ async function assertNoneLeftBehind(shares: string, current: CurrentEpoch): Prom
   throw new HomeError({ code: 'REFUSED', problem });
 }
 
-/**
- * Whether an earlier export has written its files. The shares may not be destroyed yet, or only
- * some of them.
- */
-async function isDone({ to, chains }: Retirement, shares: string, tools: FormatTools): Promise<boolean> {
-  // The files may have been moved to where they are used.
-  const ofEpochs = (await listAllShares(shares)).map(({ file }) => file);
-  const isLeft = ({ file, address }: DiskShare) =>
-    ofEpochs.includes(file) && (address === undefined || chains.some((each) => each.address === address));
-  if (!(await listDiskShares(shares)).some(isLeft)) return true;
-  for (const format of formatsIn(to)) {
-    if (!(await areExported(to, chains, format, tools))) continue;
-    await syncFolder(dirname(to));
-    return true;
-  }
-  return false;
-}
-
-/** The home is not the place for the key: its shares are destroyed. @throws HomeError `USAGE` */
+/** The home is not the place for the key: its operator is about to destroy it. @throws HomeError `USAGE` */
 async function assertOutside(home: string, out: string): Promise<void> {
   // The name of a new folder is durable only if the folder around it is.
   const around = await realpath(dirname(out)).catch(() => undefined);

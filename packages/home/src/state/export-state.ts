@@ -22,7 +22,7 @@ export async function exportState(
 ): Promise<string> {
   return await withStoppedSigner(home, context.now(), async (signer) => {
     const { config, restored, markOf } = signer;
-    // A retired home has no shares any more, but still knows what it has signed.
+    // A retired home may have lost its shares, and still knows what it has signed.
     if ((await readRetirement(home)) === undefined) await assertLast(signer);
     const known = new Set([...config.chains, ...restored.marks].map((each) => each.chainId));
     if (!known.has(chainId)) throw usageError(`there is no chain ${chainId}; this home has ${[...known].join(', ')}`);

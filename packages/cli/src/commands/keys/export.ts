@@ -38,8 +38,7 @@ export async function keysExport(flags: ExportFlags, options: GlobalOptions, con
     approve: ({ chainId, address, out }) =>
       confirm(
         chainId,
-        `The whole key of ${chainId} (${address}) goes to ${out}, for ${SIGNERS[flags.to]}. A person who has that directory can sign alone. This home never signs again, and its shares ` +
-          `are destroyed. Their backups are still the key: destroy those, too.${flags.to === 'tmkms' ? ` ${TMKMS_LIMIT}` : ''}`,
+        `The whole key of ${chainId} (${address}) goes to ${out}, for ${SIGNERS[flags.to]}. A person who has that directory can sign alone. This home never signs again.${flags.to === 'tmkms' ? ` ${TMKMS_LIMIT}` : ''}`,
         options,
         context,
       ),
@@ -51,7 +50,7 @@ export async function keysExport(flags: ExportFlags, options: GlobalOptions, con
       ...chains.map(
         ({ chainId, address }) => `${chainId}: the key of ${address}, and what it has signed, are in ${out}`,
       ),
-      'The shares of these keys are destroyed, and this home never signs again',
+      'This home never signs again. It and its backups are still the key: destroy them when the new signer signs, and its key has a backup',
       handOverText(request, exported),
     ].join('\n'),
   });
