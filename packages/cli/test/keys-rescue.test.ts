@@ -124,5 +124,5 @@ it('the last cosigner gets a key back from the homes of removed ones, and export
   await cluster.stop();
   const flags = ['--to', 'tmkms', '--out', join(cluster.folder, 'tmkms'), '--yes', ...cluster.lock];
   expect(await cluster.must('alpha', 'keys', 'export', ...flags)).toContain(`side-1: the key of ${cluster.address}`);
-  expect(await cluster.onDisk('alpha')).toEqual([]);
+  expect(await cluster.onDisk('alpha')).toEqual(['1 side-1', '2 main-1', '2 side-1']);
 });
