@@ -364,6 +364,22 @@ describe('the page', () => {
   });
 });
 
+it('the status says that a chain is not watched, and raises no alarm', () => {
+  const blind = withChains(PLAIN);
+  const { text, page, codes } = shown(blind, { others: agreeing(blind) });
+  for (const each of [text, page]) expect(each).toContain('NOT WATCHED: no cosigner that answers has an RPC endpoint');
+  expect(page).toMatch(/<td class="note">not watched<\/td>/);
+  expect(codes).toEqual([]);
+  const seeing = withChains(watching('sss').chain());
+  expect([blind, seeing].map((each) => renderStatus(each).chains[0]?.watched)).toEqual([false, true]);
+  const byOthers = shown(blind, { others: agreeing(seeing) });
+  expect(byOthers.text + byOthers.page).not.toMatch(/not watched/i);
+  const fleet = fleetStatus(2);
+  const chains = fleet.chains.map((chain, at) => (at === 0 ? chain : { ...chain, onChain: undefined }));
+  const table = clusterText(viewCluster(renderStatus({ ...fleet, chains }), []), false);
+  expect(table.match(/^\S+(?= +not watched)/gm)).toEqual(['chain-1']);
+});
+
 describe('a relay', () => {
   const address = `tcp://${'a'.repeat(40)}@node:1`;
   const saying = (relay: string, ...more: ConsoleChain['nodes']) =>

@@ -63,9 +63,10 @@ describe('recent blocks', () => {
     expect(shown(bad, good).text).toContain('3 missed');
   });
 
-  it('are nowhere without rpc', () => {
+  it('are nowhere without rpc, but for the line that says so', () => {
     const { text, page } = shown(PLAIN);
-    expect(text + page.replace(/<style>.*<\/style>/s, '')).not.toMatch(/blocks|RPC|strip/);
+    const line = /^ {2}blocks {2}NOT WATCHED.*$|<li><b>blocks<\/b><span class="note">NOT WATCHED[^<]*|<style>[^<]*/gm;
+    expect((text + page).replace(line, '')).not.toMatch(/blocks|RPC|strip/);
     expect(new BlockTally(new ManualChainWatch()).addTo([PLAIN])).toStrictEqual([PLAIN]);
   });
 

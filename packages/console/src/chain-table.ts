@@ -67,6 +67,7 @@ const STATES: readonly (Omit<Line, 'name'> & { readonly holds: (facts: Facts) =>
   { words: 'standby', isFine: true, isNeutral: true, holds: ({ chain }) => chain.held === 'standby' },
   { words: 'two keys', isFine: true, isNeutral: true, holds: ({ chain }) => chain.rotation !== undefined },
   { words: 'no nodes', isFine: true, isNeutral: true, holds: ({ chain }) => chain.nodes.length === 0 },
+  { words: 'not watched', isFine: true, isNeutral: true, holds: ({ chain }) => chain.strip === undefined },
 ];
 const FINE = { words: 'ok', isFine: true };
 

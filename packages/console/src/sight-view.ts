@@ -18,6 +18,14 @@ export const MISSED_IN_A_ROW_MIN = 3;
 const MISSED_PART_FINE = 0.1;
 /** So many of the newest runs of heights are named. */
 const RUNS_MAX = 5;
+/** The operator has chosen this, so it is no finding, and nobody is paged. */
+const NOT_WATCHED: Line = {
+  name: 'blocks',
+  isFine: true,
+  isNeutral: true,
+  words:
+    'NOT WATCHED: no cosigner that answers has an RPC endpoint. A second signer or a restored disk can go unnoticed',
+};
 
 /** What one cosigner says of a chain. */
 export type SeenChain = Pick<StatusJson['chains'][number], 'chainId' | 'address' | 'pause' | 'onChain'> & {
@@ -31,7 +39,7 @@ export interface SightView {
   readonly held?: 'paused' | 'standby' | undefined;
   /** Oldest first. Absent without `rpc`. */
   readonly strip?: readonly StripBlock[] | undefined;
-  /** The strip in words. */
+  /** The strip in words, or that there is none. */
   readonly blocks?: Line | undefined;
   readonly endpoints?: readonly Line[] | undefined;
   /** What is wrong on the chain at this moment, for the verdict. */
@@ -41,7 +49,7 @@ export interface SightView {
 /** @param seen - this cosigner first */
 export function viewSight(seen: readonly SeenChain[]): SightView {
   const best = bestSight(seen);
-  if (best === undefined) return pauseView(seen, undefined);
+  if (best === undefined) return { ...pauseView(seen, undefined), blocks: NOT_WATCHED };
   const { onChain, chainId, cosigner } = best;
   const strip = decodeStrip(onChain);
   const isLive = hasLiveEndpoint(onChain);

@@ -231,6 +231,8 @@ const chain = z.object({
   refusals: refusals.optional().catch(undefined),
   /** Absent while the chain is signed. */
   pause: z.object({ cause: text, text }).nullable().optional(),
+  /** This cosigner has an RPC endpoint of the chain. Absent in releases up to 0.4.0. */
+  watched: z.boolean().optional(),
   /** Absent without RPC endpoints. What an endpoint says must not make a cosigner look absent. */
   onChain: onChain.optional().catch(undefined),
   /** Absent on a chain without these modules, and while what they say is not known. */

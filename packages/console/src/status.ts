@@ -150,6 +150,7 @@ export function renderStatus(status: ConsoleStatus): StatusJson {
       ...(more.proposals === undefined ? {} : { proposals: more.proposals }),
       ...(more.refusals === undefined ? {} : { refusals: more.refusals }),
       ...(more.pause === undefined ? {} : { pause: { cause: more.pause.cause, text: more.pause.text } }),
+      watched: more.onChain !== undefined,
       ...(more.onChain === undefined ? {} : { onChain: more.onChain }),
       ...(more.validator === undefined ? {} : { validator: more.validator }),
     })),

@@ -41,6 +41,7 @@ describe('status', () => {
             },
           ],
           nonces: 64,
+          watched: false,
           silence: null,
         },
       ],
