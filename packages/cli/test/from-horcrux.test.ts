@@ -90,6 +90,12 @@ describe('a cluster of Horcrux', () => {
     }
   });
 
+  it('is offered a new consensus key, because a refresh keeps the old one', async () => {
+    expect(await importInto('alpha', old(1)), context.err).toBe(0);
+    for (const text of [context.out, await readFile(join(folder, 'cluster', 'README.txt'), 'utf8')])
+      expect(text).toMatch(/no refresh mends that.*quorumsign keys next/);
+  });
+
   it('shows no secret in the public parts, nor in homes that have no share yet', async () => {
     const secret = horcrux.shards[1]?.privateShard ?? '';
     expect(await readFile(shard(1), 'utf8')).not.toContain(secret);

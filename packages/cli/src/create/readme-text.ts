@@ -112,10 +112,14 @@ function importText({ cosigners, standBy }: ClusterPlan): string {
 ${cosigners.map(({ id, name }) => `   The machine of shard ${id} has the home ${name}/`).join('\n')}`;
 }
 
+export const NEW_KEY_AFTER_HORCRUX: string =
+  'Horcrux 3.3.2 can expose a key, and no refresh mends that. If the chain can rotate keys, take a new one after the move, with quorumsign keys next: docs/operation/a-new-consensus-key.md';
+
 function oldShardsText({ threshold }: ClusterPlan): string {
   return `When the cluster signs: quorumsign keys refresh, and do what it says. Back up every home. Then DESTROY the shards of Horcrux (CHAIN_shard.json), and
    the priv_validator_key.json that they were made of, with every copy and backup. New shares do not change that any ${threshold} of
-   the old shards are the key.`;
+   the old shards are the key.
+   ${NEW_KEY_AFTER_HORCRUX}`;
 }
 
 const HELM_INSTALL = `In each Kubernetes cluster, with the chart of the release:

@@ -11,6 +11,7 @@ import {
 import { shellWord } from '@quorumsign/runtime/internal';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { parseHeight } from '../../create/floor.js';
+import { NEW_KEY_AFTER_HORCRUX } from '../../create/readme-text.js';
 import { passphraseForShares } from '../../create/share-locks.js';
 import { loadCommandConfig } from '../usable-config.js';
 
@@ -64,7 +65,10 @@ function printImported(
     standsBy ? standbyLine(chainId, mayGoOn) : floorLine(height),
   ]);
   if (!mayGoOn) lines.push('Horcrux must never run again, on no machine: two signers of one key sign twice');
-  lines.push(`When every cosigner has its share: quorumsign start --home ${resolve(options.home)}`);
+  lines.push(
+    `When every cosigner has its share: quorumsign start --home ${resolve(options.home)}`,
+    NEW_KEY_AFTER_HORCRUX,
+  );
   printAnswer(context, options, {
     json: { cosigner, ...(chains.length === 1 ? chains[0] : { chains }) },
     text: lines.join('\n'),
