@@ -52,6 +52,8 @@ export interface CommandContext {
   keepHeapSmall?(): void;
   /** Requires TLS 1.3 in the whole process, even if the options of a library would accept less. */
   requireTls13(): void;
+  /** From now on the process ends with this code, also after an uncaught error or a second signal. */
+  keepExitCode?(code: number): void;
   /**
    * log2 of scrypt's cost for new shares. Undefined: the keystore's default. Only tests set this,
    * and there is no flag.

@@ -42,6 +42,10 @@ export function systemContext(): SystemContext {
       await Promise.all([stderr.drained(), log.drained()]);
       process.exit(failure === undefined ? code : code || EXIT_FAILED);
     },
+    keepExitCode: (code) =>
+      process.on('exit', () => {
+        process.exitCode = code;
+      }),
     environment: process.env,
     userDirectory: userDirectory(),
     stdout,

@@ -13,6 +13,8 @@ export interface DaemonContext extends HomeContext {
   /** Calls `callback` at every SIGHUP, until the returned function is called. */
   onHangup(callback: () => void): () => void;
   createCosigner(config: CosignerConfig, deps: CosignerDeps): Promise<Cosigner>;
+  /** From now on the process ends with this code, also after an uncaught error or a second signal. */
+  keepExitCode?(code: number): void;
   /** Requires TLS 1.3 in the whole process. */
   requireTls13(): void;
 }

@@ -94,25 +94,32 @@ async function serve(
   hangups: Hangups,
   stopRequested: Promise<string>,
 ): Promise<0 | FatalReason['exitCode']> {
-  const { logger } = prepared;
+  const { logger, context } = prepared;
   const lifecycle = new Lifecycle<ServiceName>(ORDER);
   let stopReason = 'the start failed';
-  const { fatal } = await lifecycle.start(async () => {
-    const parts = await openParts({ ...prepared, lifecycle, stopReason: () => stopReason });
-    return { services: listServices(parts, hangups), fatal: parts.cosigner.fatal };
-  });
-  const ended = await Promise.race([fatal, stopRequested.then((signal) => ({ signal }))]);
-  if ('exitCode' in ended) {
-    stopReason = ended.reason;
-    logger.fatal({ reason: ended.reason }, 'ended');
-    await lifecycle.stop(LEFT_AFTER_FATAL);
-    return ended.exitCode;
+  let safetyStop: FatalReason | undefined;
+  const note = (reason: FatalReason): FatalReason => {
+    safetyStop = reason;
+    context.keepExitCode?.(reason.exitCode);
+    return reason;
+  };
+  try {
+    const { fatal } = await lifecycle.start(async () => {
+      const parts = await openParts({ ...prepared, lifecycle, stopReason: () => stopReason });
+      return { services: listServices(parts, hangups), fatal: parts.cosigner.fatal.then(note) };
+    });
+    const ended = await Promise.race([fatal, stopRequested.then((signal) => ({ signal }))]);
+    stopReason = 'signal' in ended ? ended.signal : ended.reason;
+    if ('signal' in ended) logger.info({ signal: ended.signal }, 'stopping');
+    await lifecycle.stop('signal' in ended ? [] : LEFT_AFTER_FATAL);
+  } catch (error) {
+    // What has stopped the cosigner also breaks its shutdown. With that error's code, it would be started again.
+    if (safetyStop === undefined) throw error;
+    logger.warn({ reason: String(error) }, 'a further failure');
   }
-  stopReason = ended.signal;
-  logger.info({ signal: ended.signal }, 'stopping');
-  await lifecycle.stop();
-  logger.info('stopped');
-  return 0;
+  if (safetyStop === undefined) logger.info('stopped');
+  else logger.fatal({ reason: safetyStop.reason }, 'ended');
+  return safetyStop?.exitCode ?? 0;
 }
 
 /** Calls `callback` then, unless the returned function was called. */
