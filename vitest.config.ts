@@ -2,6 +2,7 @@ import { defineConfig, type ViteUserConfig } from 'vitest/config';
 import { COMPILED, compiled } from './test/support/compiled.js';
 import { smallSegments } from './test/support/small-segments.mjs';
 import { type Files, filesOf } from './test/support/test-groups.js';
+import './test/support/temporary-on-disk.mjs';
 
 const conditions = ['quorumsign-source', 'node', 'import', 'module', 'default'];
 const setupFiles = ['test/support/match-patterns.ts', 'test/support/open-files.ts'];

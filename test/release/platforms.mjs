@@ -81,11 +81,11 @@ async function checkNfs(cluster, work) {
   const home = ['--home', cluster.home('alpha')];
   const problems = [
     unlessSaid(await execute([...command, 'config', 'check', ...home]), 0, /warning: .* is on NFS/),
-    unlessSaid(await execute([...command, 'doctor', ...home]), 0, /WARNING +file system .* is on NFS/),
+    unlessSaid(await execute([...command, 'doctor', ...home]), 1, /ERROR +file system .* is on NFS/),
   ];
   cluster.programs.set('alpha', command);
   await cluster.startAll();
   if (!cluster.log('alpha').includes('is on NFS')) problems.push('start logs no warning');
   if (cluster.log('beta').includes('is on NFS')) problems.push('start warns of a local disk');
-  checkNone('a home on NFS starts, and start, config check and doctor warn of it', problems);
+  checkNone('a home on NFS starts, and start, config check and doctor name it', problems);
 }

@@ -3,6 +3,7 @@
 import { parseArgs } from 'node:util';
 import { runSteps } from './run-steps.mjs';
 import { SUITES } from './suites.mjs';
+import '../support/temporary-on-disk.mjs';
 
 const options = { all: { type: 'boolean' }, release: { type: 'boolean' }, only: { type: 'string', multiple: true } };
 const { all, release, only } = parseArgs({ options }).values;

@@ -6,6 +6,7 @@ import { chownSync, cpSync, readFileSync, renameSync, rmSync, writeFileSync } fr
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { LocalCluster } from '../../packages/cli/dist/demo/local-cluster.js';
+import './temporary-on-disk.mjs';
 
 export { freePorts } from '../../packages/cli/dist/demo/free-ports.js';
 export { sleep } from './patience.mjs';

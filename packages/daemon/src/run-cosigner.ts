@@ -9,7 +9,6 @@ import {
   assertNotRootIn,
   copyFirstShares,
   copyMountedFiles,
-  fileSystemWarnings,
   HomeError,
   loadUsableConfig,
   openFilesWarnings,
@@ -75,8 +74,7 @@ async function prepare(
   }
   await assertNotRetired(home);
   const switches = await readSwitchRecords(home);
-  for (const warning of [...(await fileSystemWarnings(home)), ...(await openFilesWarnings(listed))])
-    logger.warn(warning);
+  for (const warning of await openFilesWarnings(listed)) logger.warn(warning);
   // A signal that came a moment ago counts too.
   const opening = { ...context, onStop: (callback: () => void) => whenResolved(stopRequested, callback) };
   const opened = await openHome({ home, from, config: listed, bad, passphraseFile, logger }, opening).catch(

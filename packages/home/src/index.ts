@@ -27,7 +27,6 @@ export { assertNotRootIn } from './checks/assert-not-root.js';
 export { checkChain } from './checks/check-chain.js';
 export { checkChainFiles } from './checks/check-chain-files.js';
 export { checkChainName } from './checks/check-chain-name.js';
-export { fileSystemWarnings } from './checks/check-file-system.js';
 export { checkNodeTls } from './checks/check-node-tls.js';
 export { openFilesWarnings } from './checks/check-open-files.js';
 export { platformProblem } from './checks/check-platform.js';

@@ -1,5 +1,6 @@
 // What our own packages share. This entry promises nothing.
 
+export { assertPlaceForHomes, assertPlaceForStore, fileSystemFault } from './checks/check-file-system.js';
 export { receiverEntries, withReceiverFiles } from './config/notify-entry.js';
 export { type Names, openNames } from './names.js';
 export { readReceivers } from './receivers.js';

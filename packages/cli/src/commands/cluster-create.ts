@@ -15,6 +15,7 @@ import {
   readNodeTlsFiles,
   safetyMarginWarning,
 } from '@quorumsign/home';
+import { assertPlaceForHomes } from '@quorumsign/home/internal';
 import type { MarkRecord, Step } from '@quorumsign/sign-state';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
 import type { CreateFlags } from '../create/create-options.js';
@@ -47,6 +48,7 @@ export async function clusterCreate(
   const helm = flags.helm !== undefined;
   const names = plan.cosigners.map(({ name }) => name);
   if (helm) for (const name of names) checkObjectName(name);
+  else await assertPlaceForHomes(out, { hasNewKey: kind === 'new' });
   if (kind === 'shards' && flags.homeKey?.length)
     throw usageError('Leave out --home-key: with --shards, each machine chooses its passphrase at keys import');
   const warnings = [

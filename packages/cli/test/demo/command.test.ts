@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { isInMemory } from '../../../../test/support/temporary-on-disk.mjs';
 import { run } from '../../src/program.js';
 import { testContext } from '../context.js';
 import { PROGRAM, runProgram } from '../program.js';
@@ -50,6 +51,13 @@ async function startDemo(flags: readonly string[], environment: Readonly<Record<
 type Demo = Awaited<ReturnType<typeof startDemo>>;
 
 describe('demo', () => {
+  it.skipIf(!isInMemory('/dev/shm'))('runs where the temporary directory is in memory', async () => {
+    const { out, err } = await runProgram(['demo', '--block-time', '20ms'], {
+      environment: { ...process.env, TMPDIR: '/dev/shm' },
+    });
+    expect(out, err).toMatch(/^double signs +0$/m);
+  });
+
   it("signs on loopback with a key of its own, whatever the operator's environment names", async () => {
     const real = { QUORUMSIGN_KEY: '/nowhere/key.json', QUORUMSIGN_FROM: '/nowhere' };
     const demo = await startDemo(['--block-time', '20ms'], real);

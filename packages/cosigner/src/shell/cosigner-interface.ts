@@ -172,6 +172,8 @@ export interface CosignerDeps {
   readonly beforeNodes?: (() => Promise<void>) | undefined;
   /** Without it, only an operator gives the height of a next key. */
   readonly switchLookout?: SwitchLookout | undefined;
+  /** Why this cosigner takes part in making no key, if so. */
+  readonly noNewKey?: string | undefined;
   /** Why a scheduled refresh has to wait, if it has to. It is asked every second, and must not block. */
   readonly refreshWaitsFor?: (() => string | undefined) | undefined;
 }

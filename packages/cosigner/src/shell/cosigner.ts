@@ -143,6 +143,7 @@ class CosignerShell implements Cosigner {
       core: this.#core,
       files: deps.shareFiles,
       held: deps.heldKeys ?? [],
+      noNewKey: deps.noNewKey,
       config: () => this.#config,
       ask: (peer, question, msMax) => this.#peers.transport.ask(peer, question, msMax),
       add: (chain) => {

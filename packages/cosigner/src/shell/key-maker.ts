@@ -27,6 +27,8 @@ export interface KeyMakerDeps {
   readonly files: Pick<ShareFiles, 'hold' | 'use'>;
   /** The shares that an earlier run left on disk and that are not in use yet. */
   readonly held: readonly GeneratedKey[];
+  /** See `CosignerDeps.noNewKey`. */
+  readonly noNewKey?: string | undefined;
   config(): CosignerConfig;
   ask(peer: string, question: Uint8Array, msMax: number): Promise<Uint8Array>;
   /**
@@ -137,7 +139,7 @@ export class KeyMaker {
       [change?.withdrawn === true, 'a withdrawn change of epoch can still go on; end it with quorumsign keys refresh'],
       [change !== undefined, 'a change of epoch is under way; wait until it is over: quorumsign members show'],
     ];
-    const refusal = refusals.find(([applies]) => applies)?.[1];
+    const refusal = refusals.find(([applies]) => applies)?.[1] ?? this.#deps.noNewKey;
     return { cluster, epoch, members, threshold, refusal, inUse };
   }
 

@@ -15,7 +15,7 @@ import {
   type SwitchRecord,
   safetyMarginWarning,
 } from '@quorumsign/home';
-import { openNames } from '@quorumsign/home/internal';
+import { fileSystemFault, openNames } from '@quorumsign/home/internal';
 import { type Logger, systemClock } from '@quorumsign/runtime';
 import { BackupWatch } from '../backup/backup-watch.js';
 import { BlockTally } from '../chain/block-tally.js';
@@ -153,14 +153,15 @@ async function openBase(startup: Startup): Promise<BaseParts> {
   };
 }
 
-function openCosigner(base: BaseParts, hooks: CosignerHooks): Promise<Cosigner> {
+async function openCosigner(base: BaseParts, hooks: CosignerHooks): Promise<Cosigner> {
   const { logger, bad, problems, addressBook, recall } = base;
   const { store, shares, admittedBy } = base.opened;
   const file = base.options.raftTrace;
   const traceEnded = (reason: string): void => logger.warn({ file, reason }, "Raft's trace ends here");
   const trace = file === undefined ? undefined : openRaftTrace(file, traceEnded);
   base.lifecycle.adopt('raft-trace', () => trace?.close());
-  return base.context.createCosigner(base.opened.cosigner, {
+  const fault = await fileSystemFault(base.options.home);
+  return await base.context.createCosigner(base.opened.cosigner, {
     ...hooks.deps,
     logger,
     addressBook,
@@ -171,6 +172,7 @@ function openCosigner(base: BaseParts, hooks: CosignerHooks): Promise<Cosigner> 
     sharesAreChecked: true,
     shareFiles: shares.files,
     heldKeys: shares.heldKeys,
+    noNewKey: fault && `${fault}. Move that home to a local disk first`,
     signed: recall.signed,
     admittedBy,
     leftOut: (chainId, error) => {

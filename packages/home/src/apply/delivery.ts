@@ -26,6 +26,7 @@ import {
   writePrivateFile,
 } from '@quorumsign/keystore';
 import { hasStore } from '@quorumsign/store';
+import { assertPlaceForStore } from '../checks/check-file-system.js';
 import { loadConfig } from '../config/load-config.js';
 import type { HomeContext } from '../context.js';
 import { HomeError } from '../errors.js';
@@ -89,6 +90,8 @@ async function assertFits(home: string, delivery: Delivery): Promise<void> {
   if (delivery.home !== undefined) {
     if ((await hasStore(store)) || (await hasShareFiles(home)))
       throw refused(`${home} has a store or key shares already`);
+    // A delivery that was accepted cannot be taken back.
+    await assertPlaceForStore(home);
     return;
   }
   const current = await readCurrentEpoch(home, await loadConfig(home));

@@ -111,10 +111,11 @@ async function writeHome(
     else await writeGroup(place, dealt.group, { dealtBy: 'horcrux' });
   }
   const budget = neverSignedBudget(context.now().getTime());
-  await createHomeStore(join(root, own.name), { cluster: plan.cluster, cosigner: own.name }, [
+  const records = [
     ...firstStoreRecords(chains.map(({ plan: { chainId, standBy }, floor }) => ({ chainId, floor, standBy }))),
     ...chains.flatMap((chain) => (chain.neverSigned ? [heightBudgetRecord(chain.plan.chainId, budget)] : [])),
-  ]);
+  ];
+  await createHomeStore(paths.root, { cluster: plan.cluster, cosigner: own.name }, records, { isForCopying: true });
   await writePrivateFile(
     paths.config,
     renderConfig(

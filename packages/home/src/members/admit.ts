@@ -11,6 +11,7 @@ import { type PreparedHomeKey, writePrivateFile } from '@quorumsign/keystore';
 import { type CertificateWithKey, issueCosignerCertificate, readNodeCertificates } from '@quorumsign/pki';
 import { readClusterAuthority } from '../certs/cluster-authority.js';
 import { type ChangeFile, readChangeFile, renderChangeFile } from '../change-file.js';
+import { assertPlaceForHomes } from '../checks/check-file-system.js';
 import type { HomeContext } from '../context.js';
 import { assertNothingThere, writeFreshFolder } from '../create/fresh-folder.js';
 import { checkObjectName, turnIntoSecrets } from '../create/helm-secrets.js';
@@ -79,6 +80,7 @@ export async function admitNewcomers(
   const authority = await readClusterAuthority(ca, 'run this where ca/ of the cluster is kept, or give --ca DIR');
   assertTrusted(authority, ca, admitted, file);
   const toCheck = settingsToCheck(admitted, file);
+  if (!isHelm) await assertPlaceForHomes(out, { hasNewKey: false });
   const { passphrase, homeKeys } = await locks();
   await writeFreshFolder(out, context, async (building) => {
     for (const newcomer of newcomers) {
@@ -160,7 +162,7 @@ async function writeHome(
   await writePrivateFile(join(paths.tls, 'key.pem'), leaf.keyPem);
   await writeNodeIdentity(paths.nodeIdentity, context.randomBytes(NODE_IDENTITY_BYTES));
   await lockHome(paths.shares, lock, context);
-  await createHomeStore(home, { cluster, cosigner: name }, newcomerRecords());
+  await createHomeStore(home, { cluster, cosigner: name }, newcomerRecords(), { isForCopying: true });
   await writePrivateFile(paths.admission, renderChangeFile(admitted, summary));
   await writePrivateFile(paths.config, renderNewcomerConfig(admitted, newcomer, httpListen));
 }

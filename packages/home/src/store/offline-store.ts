@@ -7,21 +7,25 @@
 import { rm } from 'node:fs/promises';
 import { assertKnownRecords, type CoreRecord, foldRecords, type RestoredStore } from '@quorumsign/cosigner';
 import { createStore, openStore, replaceStore, type StoreIdentity } from '@quorumsign/store';
+import { assertPlaceForStore } from '../checks/check-file-system.js';
 import { homePaths } from '../home-paths.js';
 import { assertStopped } from './assert-stopped.js';
 
 /**
  * Makes the store of a home that has none.
  *
+ * @param isForCopying - the home is to run elsewhere, so any file system will do
  * @returns a function that removes it again, for a first start that fails before it has signed
- * @throws StoreError `STORE_EXISTS`, `STORE_LOCKED`, …
+ * @throws StoreError `STORE_EXISTS`, `STORE_LOCKED`, …; HomeError `REFUSED`
  */
 export async function createHomeStore(
   home: string,
   { cluster, cosigner }: StoreIdentity,
   records: readonly CoreRecord[],
+  { isForCopying = false }: { readonly isForCopying?: boolean } = {},
 ): Promise<() => Promise<void>> {
   const { store } = homePaths(home);
+  if (!isForCopying) await assertPlaceForStore(home);
   await assertStopped(home);
   await createStore(store, { cluster, cosigner }, records);
   return () => rm(store, { recursive: true });
@@ -39,6 +43,7 @@ export async function replaceHomeStore(
   { cluster, cosigner }: StoreIdentity,
   newRecords: () => Promise<readonly CoreRecord[]>,
 ): Promise<string | undefined> {
+  await assertPlaceForStore(home);
   await assertStopped(home);
   return await replaceStore(homePaths(home).store, { cluster, cosigner }, newRecords);
 }

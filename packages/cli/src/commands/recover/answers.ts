@@ -1,7 +1,7 @@
 /** What `recover` and `members recover` make of their flags on one machine. */
 
 import { assertNotRetired, assertNotRootIn, assertStopped, loadConfig, type RecoveringHome } from '@quorumsign/home';
-import type { AnswerFlags } from '@quorumsign/home/internal';
+import { type AnswerFlags, assertPlaceForStore } from '@quorumsign/home/internal';
 import { type CommandContext, withoutControls } from '../../context.js';
 
 /** The machine that was given the answers must make the plan. With `rpc` they need not include heights. */
@@ -20,6 +20,8 @@ export async function stoppedHome(
   await assertNotRootIn(home);
   await assertNotRetired(home);
   await assertStopped(home);
+  // Later, the other machines may have written their stores.
+  await assertPlaceForStore(home);
   const warnings: string[] = [];
   const note = (words: string): void => {
     warnings.push(words);

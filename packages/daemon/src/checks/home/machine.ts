@@ -6,7 +6,6 @@ import {
   backupDirectoryWarnings,
   checkSocketPath,
   fileProblem,
-  fileSystemWarnings,
   hasBackupOf,
   homePaths,
   lastBackupNeedsPassphrase,
@@ -14,6 +13,7 @@ import {
   openFilesWarnings,
   platformProblem,
 } from '@quorumsign/home';
+import { fileSystemFault } from '@quorumsign/home/internal';
 import { historyWarnings } from '../../history/history-limits.js';
 import type { HomeCheck } from '../check.js';
 import type { Found } from '../found.js';
@@ -74,10 +74,12 @@ export const MACHINE_CHECKS: readonly HomeCheck[] = [
     code: 'file-system',
     severity: 'warning',
     needs: 'home',
-    also: ['config check'],
+    also: ['config check', 'watch'],
+    kind: 'disk',
+    failsDoctor: true,
     what: 'file system',
-    next: 'Move the home to a local disk',
-    run: async ({ home }) => warnings(await fileSystemWarnings(home)),
+    next: 'Stop this cosigner, and move its home to a local disk. Keep no copy',
+    run: async ({ home }) => warnings([await fileSystemFault(home)]),
   },
   {
     code: 'open-files',

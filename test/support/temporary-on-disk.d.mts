@@ -1,0 +1,1 @@
+export function isInMemory(directory: string): boolean;
