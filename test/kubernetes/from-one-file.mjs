@@ -48,7 +48,7 @@ export function eventsFromOneFile({ program, cluster, names, upgrade }) {
     const { address } = JSON.parse(await keys('next', '--key', keyFile, '--never-signed', '-o', 'json'));
     match(key, new RegExp(address));
     await keys('switch', '--height', 'now');
-    await keys('remove', '--address', old, '--without-votes');
+    await keys('remove', '--address', old, '--without-votes', '--even-if-active', old);
     for (const name of names) equal(await addressAt(name), address);
     await apply(0);
     deepEqual(await uids(), before);

@@ -57,14 +57,14 @@ it('calls no key destroyed that another chain keeps', async () => {
     await cluster.stop();
     await cluster.configure('alpha', (text) => text.replace('keyOf: main-1,', ''));
   });
-  const { out } = await remove(old, '--stopped');
+  const { out } = await remove(old, '--stopped', '--even-if-active', old);
   expect(out).toContain(`${old} still exists: this home keeps a share of it for side-1`);
   expect(out).not.toContain('destroyed');
 });
 
 it('a backup made then has the new key', async () => {
   const { cluster, old, remove, copyIn, backUp, pass } = await twoKeys();
-  await remove(old, '--stopped');
+  await remove(old, '--stopped', '--even-if-active', old);
   await copyIn();
   const verified = await cluster.must('alpha', 'backup', 'verify', await backUp(...pass), ...pass, '-o', 'json');
   expect(JSON.parse(verified).shares).toMatchObject([{ chainId: 'main-1', address: KEY.address, verdict: 'good' }]);
@@ -72,7 +72,7 @@ it('a backup made then has the new key', async () => {
 
 it('a start, a reload and the checks warn of stale files, and go on with the new key', async () => {
   const { cluster, old, remove, copyIn, start } = await twoKeys();
-  await remove(old, '--stopped');
+  await remove(old, '--stopped', '--even-if-active', old);
   await copyIn();
   await start();
   const warning = `${old}, which keys remove has removed. The cosigner goes on with ${KEY.address}`;
@@ -92,7 +92,7 @@ it('a start, a reload and the checks warn of stale files, and go on with the new
 it('a removed key that is still mounted does not come back', async () => {
   const { cluster, path, remove, start } = await twoKeys();
   await start();
-  await remove(KEY.address);
+  await remove(KEY.address, '--even-if-active', KEY.address);
   const [from, home] = [path('old'), cluster.home('alpha')];
   await copyAddedShares({ from, home, config: await loadConfig(home) }, FIRST_EPOCH);
   expect([await cluster.onDisk('alpha'), await sharesOnlyMounted(from, home)]).toEqual([['1 main-1'], []]);

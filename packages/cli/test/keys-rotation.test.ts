@@ -121,7 +121,10 @@ it('a key from a file replaces that of a validator that does not vote, through a
   for (const name of ALL) await cluster.must(name, ...recover);
   await cluster.start();
   await cluster.must('alpha', 'keys', 'switch', ...SIDE, '--height', 'now');
-  for (const name of ALL) await eventually(() => cluster.must(name, ...removal(cluster.address), '--without-votes'));
+  for (const name of ALL)
+    await eventually(() =>
+      cluster.must(name, ...removal(cluster.address), '--without-votes', '--even-if-active', cluster.address),
+    );
   // The copies that the recovery has left are replaced too.
   expect(await cluster.onDisk('alpha')).toEqual(['1 main-1', '1 side-1', '2 main-1', '2 side-1']);
   expect((await cluster.command('alpha', 'keys', 'show')).err).toBe('');
@@ -158,9 +161,11 @@ it('bad input changes nothing', async () => {
   expect(await refusal('alpha', 'config', 'reload')).toContain('keyOf: main-1, which has two keys');
   await cluster.must('alpha', 'keys', 'switch', ...main, '--height', 'now');
   const [{ address }] = await json('beta', 'keys', 'show');
-  expect(await refusal('alpha', ...remove(address), '--without-votes')).toContain('Take keyOf out');
+  expect(await refusal('alpha', ...remove(address), '--without-votes', '--even-if-active', address)).toContain(
+    'Take keyOf out',
+  );
   await cluster.must('alpha', 'keys', 'switch', ...main, '--height', 'auto');
-  await cluster.must('alpha', ...remove(KEY.address.toLowerCase()));
+  await cluster.must('alpha', ...remove(KEY.address.toLowerCase()), '--even-if-active', KEY.address);
   expect(await refusal('alpha', ...remove(address))).toContain('has only one key');
   expect(await cluster.onDisk('alpha')).toEqual(['1 main-1']);
   await cluster.configure('alpha', (text) => text.replace('side-1', 'main-1@next-key'));
@@ -174,7 +179,9 @@ it('recover names a home that still has the old key, and goes on when it is remo
   await cluster.start();
   await eventually(() => cluster.must('alpha', 'keys', 'next', ...SIDE));
   await cluster.must('alpha', 'keys', 'switch', ...SIDE, '--height', 'now');
-  await cluster.must('alpha', ...removal(cluster.address), '--without-votes');
+  const checked = ['--even-if-active', cluster.address];
+  expect(await refusal('alpha', ...removal(cluster.address), '--without-votes')).toContain('has no rpc');
+  await cluster.must('alpha', ...removal(cluster.address), '--without-votes', ...checked);
   expect(await refusal('beta', ...removal(cluster.address), '--stopped')).toContain('STORE_LOCKED');
   await cluster.stop();
   const homes = async () => {
@@ -187,7 +194,7 @@ it('recover names a home that still has the old key, and goes on when it is remo
     expect.stringMatching(`^beta still has .* keys remove --stopped --chain-id side-1 --address ${cluster.address}$`),
   ]);
   expect(await refusal('beta', ...removal('00'.repeat(20)), '--stopped')).toContain('removes only the old key');
-  await cluster.must('beta', ...removal(cluster.address), '--stopped');
+  await cluster.must('beta', ...removal(cluster.address), '--stopped', ...checked);
   const answers = ['--floor', 'main-1=10', '--floor', 'side-1=10', '--lost', 'gamma'];
   const [{ leftOut }] = await Promise.all([
     json('alpha', 'recover', '--yes', ...answers),

@@ -410,7 +410,12 @@ describe('a cluster that runs', () => {
     expect(lab.calls.filter(({ what }) => what === 'deliver')).toHaveLength(3);
     expect(JSON.stringify(lab.calls)).not.toContain(next.seed.subarray(3, 30).toString('base64'));
     expect(await lab.plan()).toMatchObject({ ...DONE, steps: [] });
-    await lab.forward('keys remove', '--chain-id=main-1', `--address=${next.address}`);
+    await lab.forward(
+      'keys remove',
+      '--chain-id=main-1',
+      `--address=${next.address}`,
+      `--even-if-active=${next.address}`,
+    );
     await expect(give(next)).rejects.toThrow('do not send the transaction');
   });
 
@@ -420,7 +425,13 @@ describe('a cluster that runs', () => {
     expect(await lab.forward('keys next', chain)).toMatchObject([{ code: 0 }]);
     expect(stepsOf(await lab.plan())).toEqual([]);
     await lab.forward('keys switch', chain, '--height=now');
-    const removed = await lab.forward('keys remove', chain, `--address=${key.address}`, '--without-votes');
+    const removed = await lab.forward(
+      'keys remove',
+      chain,
+      `--address=${key.address}`,
+      '--without-votes',
+      `--even-if-active=${key.address}`,
+    );
     expect(removed).toMatchObject(ALL.map((name) => ({ name, code: 0 })));
     expect(configOf('beta')).not.toContain('nextKey');
     expect(await lab.forward('keys refresh')).toMatchObject([{ result: { epoch: 2 } }]);

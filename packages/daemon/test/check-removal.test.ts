@@ -46,7 +46,11 @@ it.each<[string, Partial<Removal>, SetAnswer[], RegExp]>([
   ['neither key in an old set', {}, [lagging('')], /^refused/],
   ['no answer', {}, [DOWN], /^refused.*no answer.*--even-if-active AA$/],
   ['no answer, but a signature', { rotation: { ...SWITCHED, signsWithNext: true } }, [DOWN], /^refused.*no answer/],
-  ['no endpoint', {}, [], /^allowed.*no rpc/],
+  ['no endpoint and no vote', {}, [], /^refused.*no rpc.*--even-if-active AA$/],
+  ['no endpoint, stopped', STOPPED, [], /^refused.*no rpc/],
+  ['no endpoint, and a next key whose transaction may have been sent', NEXT, [], /^refused.*no rpc/],
+  ['no endpoint, checked by hand', { ...NEXT, evenIfActive: 'AA' }, [], /^allowed/],
+  ['no endpoint, but a vote of the next key', { rotation: { ...SWITCHED, signsWithNext: true } }, [], /^allowed/],
 ])('the validator set decides: %s', (_name, given, answers, words) => {
   expect(verdictOf({ ...given, answers })).toMatch(words);
 });
@@ -61,5 +65,5 @@ it.each([
   ['next', { fromHeight: 50n }, true, /counts from height 50/],
   ['next', { signsWithNext: true }, true, /last vote/],
 ] as const)('a height alone removes no key: %s, %o, without votes: %s', (key, known, withoutVotes, words) => {
-  expect(verdictOf({ rotation: { ...BEFORE, ...known }, key, withoutVotes })).toMatch(words);
+  expect(verdictOf({ rotation: { ...BEFORE, ...known }, key, withoutVotes, answers: [set('')] })).toMatch(words);
 });

@@ -41,8 +41,14 @@ export function checkRemoval(removal: Removal): RemovalVerdict {
     return { problem: `--even-if-active takes the address of the key that goes, ${address}` };
   const problem = rotation && votesProblem(rotation, key, removal.withoutVotes);
   if (problem !== undefined) return { problem };
-  if (answers.length === 0)
-    return { warnings: ['The chain has no rpc in quorumsign.yaml, so its validator set was not checked'] };
+  const flag = `--even-if-active ${address}`;
+  if (answers.length === 0) {
+    // A node's vote with the next key is the only sign of the set that is left.
+    if (evenIfActive !== undefined || (key === 'old' && rotation?.signsWithNext)) return { warnings: [] };
+    return {
+      problem: `the chain has no rpc, so nothing shows that its validator set can do without this key. Give it an endpoint. If you have checked the set yourself, add ${flag}`,
+    };
+  }
   const readings = answers.filter((each) => 'has' in each);
   const current = readings.filter((each) => isCurrent(each, rotation?.signedHeight));
   const gaps = answers.filter((answer) => !current.some((each) => each === answer)).map(gapText);
@@ -57,7 +63,6 @@ export function checkRemoval(removal: Removal): RemovalVerdict {
     ),
   ];
   if (evenIfActive !== undefined) return { warnings };
-  const flag = `--even-if-active ${address}`;
   const alone = active.find(({ has }) => has.old !== has.next);
   if (alone !== undefined) {
     const back = `To sign with it, run quorumsign keys switch --height ${key === 'old' ? 'auto' : 'now'} on a running cosigner`;
