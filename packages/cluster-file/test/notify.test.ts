@@ -5,7 +5,7 @@ import { parseWritten } from '@quorumsign/home/apply';
 import { expect, it, onTestFinished } from 'vitest';
 import { ALL } from '../../cli/test/running-cluster.js';
 import { Lab } from './lab.js';
-import { entryOf, kinds, planned, status } from './planned.js';
+import { entryOf, kinds, listing, planned, refusal, status } from './planned.js';
 
 const { MockReceivers, SECRET } = await import(
   new URL('../../../test/support/mock-receivers.mjs', import.meta.url).href
@@ -39,7 +39,7 @@ it('apply carries the tokens, a new one needs no restart, and none is in a log, 
   await expect.poll(findings, { timeout: 60_000, interval: 300 }).toContain('beta cannot use notify.slack');
   shown.push(tested, await ofAlpha());
 
-  lab.file.notify = undefined;
+  lab.file.notify = {};
   expect(kinds(await lab.apply())).not.toContain('restart');
   expect(existsSync(copy)).toBe(false);
   expect((await lab.cluster.command('beta', 'notify', 'test')).err).toContain('beta has no receiver');
@@ -81,11 +81,23 @@ it('a clone without the files leaves the tokens on the machines', () => {
   expect(planned({}, file).later).toEqual(['notify.slack on this computer: no such file']);
 });
 
-it('the last working receiver does not give way to an unusable one, and an old file says what it turns off', () => {
+it('the last working receiver does not give way to an unusable one', () => {
   const machines = { alpha: { tokens: { discord: 'good' } } };
   const file = { ...SLACK, tokens: [{ service: 'slack', problem: 'it is empty' }] } as const;
   expect(planned(machines, file).refusals.join()).toContain('alpha would lose its last working receiver');
   expect(planned(machines, SLACK).refusals).toEqual([]);
   expect(planned(machines, SLACK).notes.filter((note) => note.includes('notify test'))).toHaveLength(1);
-  expect(planned(machines, {}).notes.join()).toContain('TURNS OFF');
+});
+
+it('an old file does not turn notify off, and only notify: {} does', () => {
+  const { settings } = listing('alpha', { chainId: 'main-1' });
+  const own = { settings: { ...settings, notify: { slack: 'its-own-file' } } };
+  for (const alpha of [{ tokens: { discord: 'good' } }, own]) {
+    expect(refusal(planned({ alpha }))).toMatch(/Is the file old\?.*notify: \{\}/);
+    expect(planned({ alpha }, { notify: {} })).toMatchObject({
+      refusals: [],
+      notes: [expect.stringContaining('TURNS OFF')],
+    });
+  }
+  expect(planned({ alpha: own }, { settings: { notify: own.settings.notify } }).refusals).toEqual([]);
 });

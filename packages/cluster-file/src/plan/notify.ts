@@ -37,11 +37,15 @@ export function planNotify(draft: Draft, machine: Seen): void {
   const left = SERVICES.filter(
     (service) => write.includes(service) || (service in tokens && !remove.includes(service)),
   );
-  if (remove.some(isReceiver) && !left.some(isReceiver) && entry.settings?.notify === undefined) {
-    if (wanted.tokens?.some(({ service }) => isReceiver(service)))
-      refusals.push(`${name} would lose its last working receiver. Fix the files that notify names`);
-    else notes.push('This TURNS OFF the messages of notify. Is the file old?');
-  }
+  const hasReceiver = (of: typeof notify): boolean => receiverEntries(of).some(({ service }) => isReceiver(service));
+  if (!hasReceiver(notify) && (remove.some(isReceiver) || (!isHelm && hasReceiver(settings?.notify)))) {
+    if (notify !== undefined) notes.push('This TURNS OFF the messages of notify');
+    else
+      refusals.push(
+        'The cluster sends messages with notify, and the file has none. Is the file old? Add it, or write notify: {} to turn them off',
+      );
+  } else if (remove.some(isReceiver) && !left.some(isReceiver) && wanted.notify && !entry.settings?.notify)
+    refusals.push(`${name} would lose its last working receiver. Fix the files that notify names`);
   if (write.length > 0) notes.push('After cluster apply, try the receivers with quorumsign notify test');
   const replace = write.filter((service) => service in tokens);
   const text = Object.entries({ copy: write.filter((service) => !(service in tokens)), replace, delete: remove })
