@@ -57,8 +57,8 @@ export async function writeFreshFolder(
     await rm(building, { recursive: true, force: true });
     throw error;
   }
-  for (const left of await unfinishedFolders(out))
-    context.stderr.write(`warning: an unfinished run has left ${left}, which may hold keys or shares; delete it\n`);
+  // No run has finished with these, so nothing uses the keys or shares in them.
+  for (const left of await unfinishedFolders(out)) await rm(left, { recursive: true, force: true });
 }
 
 /** Tries the first step of `writeFreshFolder`, and undoes it. @throws HomeError `FILE` */
