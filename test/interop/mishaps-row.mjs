@@ -4,6 +4,7 @@
 
 import { deepEqual, equal, match } from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { FIRST, listenForSigner, onChain } from '../support/chain/served-row.mjs';
@@ -81,7 +82,18 @@ async function refuseForeignCertificate(cluster, other) {
     '--out',
     file,
   );
-  const admit = ['admit', file, '--out', homes, '--plaintext-shares', '--http', `delta=127.0.0.1:${http}`];
+  const sha256 = createHash('sha256').update(readFileSync(file)).digest('hex');
+  const admit = [
+    'admit',
+    file,
+    '--sha256',
+    sha256,
+    '--out',
+    homes,
+    '--plaintext-shares',
+    '--http',
+    `delta=127.0.0.1:${http}`,
+  ];
   await refused(cluster, 'a foreign authority', /do not trust the CA/, ...admit, '--ca', join(other.out, 'ca'));
   await cluster.must('alpha', 'members', ...admit, '--ca', join(cluster.out, 'ca'));
   cluster.adopt('delta', join(homes, 'delta'));

@@ -2,7 +2,7 @@
 // event, the chain's blocks show which votes of our validator are missing. `kubernetes.mjs` starts
 // this inside the machine.
 
-import { randomBytes } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { generateHomeKey } from '../../packages/keystore/dist/home-key.js';
@@ -298,7 +298,19 @@ async function replace(name) {
   const change = await inPod(first, ['members', 'change', '--renew', name, '--out', '-']);
   const file = changedCopy(join(cluster, 'README.txt'), 'change.json', () => change);
   const made = join(STATE, 'tmp', 'new');
-  await must(program, ['members', 'admit', file, '--ca', join(cluster, 'ca'), '--helm', made, await newHomeKey(name)]);
+  const sha256 = createHash('sha256').update(readFileSync(file)).digest('hex');
+  await must(program, [
+    'members',
+    'admit',
+    file,
+    '--sha256',
+    sha256,
+    '--ca',
+    join(cluster, 'ca'),
+    '--helm',
+    made,
+    await newHomeKey(name),
+  ]);
   await kubectl('scale', 'statefulset', name, '--replicas=0');
   await kubectl('delete', 'pvc', `home-${name}-0`);
   await kubectl('apply', '--server-side', '--force-conflicts', '-f', join(made, `${name}.yaml`));

@@ -7,6 +7,7 @@ import { listShares, readHomeKey } from '@quorumsign/keystore';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { unlockShare } from '../../keystore/src/home-key.js';
+import { checked } from './checksum.js';
 import { freePort } from './ports.js';
 import { ALL, RunningCluster } from './running-cluster.js';
 
@@ -147,7 +148,7 @@ it('a cluster runs on its own secrets, takes a chain, and admits a newcomer', as
   await cluster.must('alpha', 'members', 'change', ...add);
   expect(await readFile(path('change.json'), 'utf8')).not.toContain('passphraseCommand');
   const where = ['--ca', path('c', 'ca'), '--out', path('new')];
-  await cluster.must('alpha', 'members', 'admit', path('change.json'), ...where, ...files(['delta']));
+  await cluster.must('alpha', 'members', 'admit', ...checked(path('change.json')), ...where, ...files(['delta']));
   const homeKey = await readHomeKey({ directory: path('new', 'delta', 'shares'), passphrase: secretOf('delta') });
   expect(homeKey?.recipient).toBe(publicKeys.delta);
 }, 120_000);

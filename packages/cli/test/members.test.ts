@@ -11,6 +11,7 @@ import { parse, parseAllDocuments } from 'yaml';
 import { describeChange } from '../src/commands/members/describe-change.js';
 import { partiesText } from '../src/commands/members/members-text.js';
 import { run } from '../src/index.js';
+import { checked } from './checksum.js';
 import { testContext } from './context.js';
 
 const folder = await mkdtemp(join(tmpdir(), 'quorumsign-members-'));
@@ -66,10 +67,18 @@ describe('the home of a newcomer', () => {
     await writeChange(file, ID, (text) => `${withSecrets(text)}backup: { directory: /mnt/alpha }\n`);
     const context = testContext(folder);
     const made = join(folder, 'new');
-    const args = ['members', 'admit', file, '--ca', join(out, 'ca'), '--out', made, '--passphrase-file', pass];
+    const args = [
+      'members',
+      'admit',
+      ...checked(file),
+      '--ca',
+      join(out, 'ca'),
+      '--out',
+      made,
+      '--passphrase-file',
+      pass,
+    ];
     expect(await run(args, context), context.err).toBe(0);
-    const checksum = createHash('sha256').update(await readFile(file));
-    expect(context.err).toMatch(new RegExp(`^!! The file was not checked.* ${checksum.digest('hex')}$`, 'm'));
     const home = join(made, 'delta');
     const config = parseConfig(await readFile(join(home, 'quorumsign.yaml'), 'utf8'), 'q');
     expect(config).toMatchObject({ cosigner: 'delta', threshold: 2, peer: { listen: '0.0.0.0:7070' } });
@@ -89,12 +98,22 @@ describe('the home of a newcomer', () => {
     expect(await run(['config', 'check', '--home', home], check), check.out).toBe(0);
   });
 
+  it('is not made from a file that nobody has checked', async () => {
+    const file = join(folder, 'unchecked.json');
+    await writeChange(file, ID);
+    const context = testContext(folder);
+    const where = ['--ca', join(out, 'ca'), '--out', join(folder, 'unchecked'), '--plaintext-shares'];
+    expect(await run(['members', 'admit', file, ...where], context)).toBe(2);
+    expect(context.err).toContain('--sha256');
+    expect(await readdir(folder)).not.toContain('unchecked');
+  });
+
   async function admitWith(alter: (text: string) => string, output = '--out') {
     const at = await mkdtemp(join(folder, 'altered-'));
     await writeChange(join(at, 'change.json'), ID, alter);
     const context = testContext(folder);
     const where = ['--ca', join(out, 'ca'), output, join(at, 'new'), '--plaintext-shares'];
-    const exit = await run(['members', 'admit', join(at, 'change.json'), ...where], context);
+    const exit = await run(['members', 'admit', ...checked(join(at, 'change.json')), ...where], context);
     return { exit, err: context.err, files: await readdir(at), made: join(at, 'new') };
   }
 
@@ -163,7 +182,7 @@ describe('the home of a newcomer', () => {
     const file = join(folder, 'helm-change.json');
     await writeChange(file, ID);
     const made = join(folder, 'helm');
-    const args = ['members', 'admit', file, '--ca', join(out, 'ca'), '--helm', made, '--plaintext-shares'];
+    const args = ['members', 'admit', ...checked(file), '--ca', join(out, 'ca'), '--helm', made, '--plaintext-shares'];
     const context = testContext(folder);
     expect(await run(args, context), context.err).toBe(0);
     expect(await readdir(made)).toEqual(['.gitignore', 'delta-values.yaml', 'delta.yaml']);
@@ -179,7 +198,7 @@ describe('the home of a newcomer', () => {
     await createCluster(join(folder, 'namesake'));
     const context = testContext(folder);
     const where = ['--ca', join(folder, 'namesake', 'ca'), '--out', join(folder, 'foreign')];
-    expect(await run(['members', 'admit', file, ...where, '--plaintext-shares'], context)).toBe(2);
+    expect(await run(['members', 'admit', ...checked(file), ...where, '--plaintext-shares'], context)).toBe(2);
     expect(context.err).toContain('the members of one do not trust the CA');
     expect(await readdir(folder)).not.toContain('foreign');
   });

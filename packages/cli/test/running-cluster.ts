@@ -9,6 +9,7 @@ import { TestNode } from '@quorumsign/privval';
 import { systemClock } from '@quorumsign/runtime';
 import { expect, vi } from 'vitest';
 import { run } from '../src/program.js';
+import { checked } from './checksum.js';
 import { type TestContext, testContext } from './context.js';
 import { makeOnce } from './make-once.js';
 import { freePort } from './ports.js';
@@ -255,7 +256,7 @@ export class RunningCluster {
   async admit(name: string): Promise<void> {
     const flags = ['--ca', join(this.folder, 'c', 'ca'), '--out', join(this.folder, 'new'), ...this.lock];
     const http = ['--http', `127.0.0.1:${await freePort()}`];
-    await this.must('alpha', 'members', 'admit', join(this.folder, 'change.json'), ...flags, ...http);
+    await this.must('alpha', 'members', 'admit', ...checked(join(this.folder, 'change.json')), ...flags, ...http);
     await rename(join(this.folder, 'new', name), this.home(name));
     this.launch(name);
   }

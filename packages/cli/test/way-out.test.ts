@@ -6,6 +6,7 @@ import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promise
 import { join } from 'node:path';
 import { findSealedSeed, openSeed, renderCometbftKey, renderSealedSeed, seedFileName } from '@quorumsign/keystore';
 import { afterEach, expect, it, vi } from 'vitest';
+import { checked } from './checksum.js';
 import { freePort } from './ports.js';
 import { ALL, PATIENCE, RunningCluster } from './running-cluster.js';
 import { KEY } from './validator-key.js';
@@ -99,7 +100,7 @@ it('the seed survives a refresh, a change of all members, and a recovery from ba
     homes.push('--http', `${name}=127.0.0.1:${await freePort()}`);
   }
   const id = await cluster.propose('members', 'change', ...flags);
-  await cluster.must('alpha', 'members', 'admit', path('change.json'), ...homes);
+  await cluster.must('alpha', 'members', 'admit', ...checked(path('change.json')), ...homes);
   for (const name of next) await rename(path('new', name), cluster.home(name));
   for (const name of next) cluster.launch(name);
   await cluster.apply(id, ALL);

@@ -60,7 +60,11 @@ const CASES: readonly Case[] = [
     file: 'tls/node-identity.key',
     make: (home) => rewrite(home.path('tls/node-identity.key'), (text) => `# version: 2\n${text}`),
   },
-  { format: 'change', file: 'change.json', commands: ['members admit FILE --plaintext-shares', 'members apply FILE'] },
+  {
+    format: 'change',
+    file: 'change.json',
+    commands: ['members admit FILE --sha256 00 --plaintext-shares', 'members apply FILE'],
+  },
   {
     format: 'preparedHomeKey',
     file: 'a.json',

@@ -29,8 +29,8 @@ const NODE_IDENTITY_BYTES = 32;
 export interface AdmissionRequest {
   /** The file of the change. */
   readonly file: string;
-  /** Of the file, hexadecimal. Undefined: the operator compares it. */
-  readonly sha256: string | undefined;
+  /** Of the file, hexadecimal. */
+  readonly sha256: string;
   readonly out: string;
   /** Values and Secrets for the Helm chart are written instead of homes. */
   readonly isHelm: boolean;
@@ -108,8 +108,8 @@ export async function admitNewcomers(
 }
 
 /** The file has the settings of the newcomers. Altered ones can name the nodes of an attacker. */
-function assertUnaltered(path: string, found: string, expected: string | undefined): void {
-  if (expected === undefined || expected.toLowerCase() === found) return;
+function assertUnaltered(path: string, found: string, expected: string): void {
+  if (expected.toLowerCase() === found) return;
   const problem = `its SHA-256 is ${found}, not ${expected}; the file was altered, or is of another change. Copy it again. Nothing was written`;
   throw new HomeError({ code: 'FILE', path, problem });
 }

@@ -7,12 +7,9 @@ import { parseHttp } from '../../create/plan-cluster.js';
 import { locksForNewHomes } from '../../create/share-locks.js';
 import { describeChange, ID_SHOWN } from './describe-change.js';
 
-const UNCHECKED =
-  '!! The file was not checked, and an altered one can lead a new cosigner to the nodes of a stranger. Delete the new homes unless members change printed this --sha256:';
-
 export interface AdmitFlags {
-  /** Of the file, hexadecimal; undefined: the operator compares it. */
-  readonly sha256: string | undefined;
+  /** Of the file, hexadecimal. An altered one could lead a new cosigner to the nodes of a stranger. */
+  readonly sha256: string;
   readonly ca: string;
   readonly out: string;
   /** Instead of `out`: where values and Secrets for the Helm chart are written. */
@@ -35,7 +32,7 @@ export async function membersAdmit(
   const { helm } = flags;
   const plan = await planAdmission({ file, sha256: flags.sha256, out: helm ?? flags.out, isHelm: helm !== undefined });
   const { admitted, newcomers, out } = plan;
-  const { id, change, checksum } = admitted;
+  const { id, change } = admitted;
   const names = newcomers.map(({ name }) => name);
   const http = flags.http.map((text) => parseHttp(text, names));
   const summary = describeChange(id, change);
@@ -47,8 +44,7 @@ export async function membersAdmit(
     locks: () => locksForNewHomes(flags, names, context),
     onWritten: (name) => context.stderr.write(`${name}: ${helm === undefined ? 'home' : 'Secrets'} written\n`),
   });
-  const notes = [...(flags.sha256 === undefined ? [`${UNCHECKED} ${checksum}`] : []), ...toCheck];
-  context.stderr.write(`${withoutControls(notes.join('\n'))}\n`);
+  context.stderr.write(`${withoutControls(toCheck.join('\n'))}\n`);
   const next = newcomers.map((newcomer) => {
     const { name, address } = newcomer;
     if (helm === undefined)

@@ -35,10 +35,7 @@ export function addMembers(members: Command, { verb, globals }: CommandMaker, co
     );
   verb(members, 'admit', 'make the homes of new cosigners, where the CA is')
     .argument('<file>', 'written by quorumsign members change --out')
-    .option(
-      '--sha256 <hex>',
-      'of the file, as members change printed it; without it, the checksum is printed for you to compare',
-    )
+    .requiredOption('--sha256 <hex>', 'of the file, as members change printed it')
     .option('--ca <dir>', "directory of the cluster's CA", 'ca')
     .option('--out <dir>', 'where the homes are written', 'new')
     .option('--helm <dir>', 'writes values and Secrets for the Helm chart there, instead of homes')
@@ -55,7 +52,7 @@ export function addMembers(members: Command, { verb, globals }: CommandMaker, co
       async (
         file: string,
         flags: {
-          sha256?: string;
+          sha256: string;
           ca: string;
           out: string;
           helm?: string;
