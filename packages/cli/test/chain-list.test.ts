@@ -43,6 +43,17 @@ it('no repeated flag loses a value silently, and no floor is lost at all', async
   });
 });
 
+it.each([
+  ['keys split', '--key'],
+  ['keys remove', '--address'],
+  ['keys switch', '--height'],
+])('%s refuses %s twice, so that no key is passed over', async (command, flag) => {
+  expect(await quorumsign(...command.split(' '), flag, '1', flag, '2')).toMatchObject({
+    code: 2,
+    err: expect.stringContaining(`${flag} is given twice`),
+  });
+});
+
 it('an export has one tmkms.toml for each key', () => {
   const chains = ['A', 'B', 'A'].map((address, index) => ({ chainId: `c${index}`, address, key: 'k', state: 's' }));
   const files = tmkmsFiles(chains)
@@ -78,14 +89,18 @@ describe('--chains', () => {
     ]);
   });
 
-  it('takes several files, knows each by its content, and names a limit that it drops', async () => {
-    const toml = (await readFile(at('tmkms.toml'), 'utf8')).replace('addr =', 'max_height = "90"\naddr =');
-    await writeFile(at('kms.conf'), toml);
+  it('takes several files, knows each by its content, and refuses a limit that it would drop', async () => {
+    const toml = await readFile(at('tmkms.toml'), 'utf8');
+    await writeFile(at('kms.conf'), toml.replace('addr =', 'max_height = "90"\naddr ='));
     const yaml = await list('chainId: third, key: key.json, floor: "5"');
     const flags = ['--chains', at('kms.conf'), ...yaml, '--rpc', 'zone-1=http://127.0.0.1:3', '--plaintext-shares'];
-    const { out, err } = await quorumsign(...CREATE, ...flags, '--out', at('both'), '-o', 'json');
+    expect(await quorumsign(...CREATE, ...flags, '--out', at('both'))).toMatchObject({
+      code: 2,
+      err: expect.stringContaining('max_height 90'),
+    });
+    await writeFile(at('kms.conf'), toml);
+    const { out } = await quorumsign(...CREATE, ...flags, '--out', at('both'), '-o', 'json');
     expect(JSON.parse(out).chains.map(({ chainId }) => chainId)).toEqual(['hub-4', 'zone-1', 'third']);
-    expect(err).toContain('max_height 90');
   });
 
   it('takes an old state beside a tmkms.toml only if tmkms ran there', async () => {

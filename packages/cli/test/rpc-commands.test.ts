@@ -41,9 +41,12 @@ afterAll(async () => {
 it('cluster create --rpc writes the setting into the homes and the values, and refuses a wrong URL', async () => {
   expect((await loadConfig(cluster.home('beta'))).chains[0]?.rpc).toEqual([{ url: secretUrl }, { url: downUrl }]);
   const helm = await cluster.command('alpha', ...flags, '--helm', join(cluster.folder, 'helm'));
-  expect(helm.err).toContain('a URL of --rpc goes into values.yaml');
+  expect(helm).toMatchObject({ code: 2, err: expect.stringContaining('would go into values.yaml') });
+  await expect(readFile(join(cluster.folder, 'helm', 'values.yaml'))).rejects.toThrow('ENOENT');
+  const plain = flags.map((each) => (each === secretUrl ? mock.url : each));
+  await cluster.must('alpha', ...plain, '--helm', join(cluster.folder, 'helm'));
   const values = parse(await readFile(join(cluster.folder, 'helm', 'values.yaml'), 'utf8'));
-  expect(values.config.chains[0].rpc).toEqual([secretUrl, downUrl]);
+  expect(values.config.chains[0].rpc).toEqual([mock.url, downUrl]);
   const wrong = await cluster.command('alpha', ...flags, '--rpc', 'ws://127.0.0.1/SECRET');
   expect(wrong.err).toContain('--rpc number 4: the URL must begin with http://');
   expect(helm.err + helm.out + wrong.err).not.toContain('SECRET');

@@ -54,6 +54,11 @@ describe('the floor of an imported key', () => {
     expect((await chooseFloor(context, { ...request, given: { kind: 'height', height: 9n } })).mark?.height).toBe(9n);
   });
 
+  it('is not taken from a state of height 0, which a reset leaves behind', async () => {
+    await writeFile(file, JSON.stringify({ height: '0', round: 0, step: 0 }));
+    await expect(chooseFloor(context, withState)).rejects.toThrow(/height 0.*--floor HEIGHT.*--never-signed/);
+  });
+
   it('warns that a state is from tmkms, and says where the floor is', async () => {
     await writeFile(file, JSON.stringify({ height: '500', round: '2', step: 2, block_id: null }));
     expect((await chooseFloor(context, withState)).warning).toBe(

@@ -22,7 +22,7 @@ import type { CreateFlags } from '../create/create-options.js';
 import { floorText } from '../create/floor.js';
 import { type PlannedChain, planChain, planListedChains } from '../create/plan-chains.js';
 import { planCluster } from '../create/plan-cluster.js';
-import { helmRpcWarning } from '../create/plan-rpc.js';
+import { assertFitsHelm } from '../create/plan-rpc.js';
 import { readmeText } from '../create/readme-text.js';
 import { locksForNewHomes } from '../create/share-locks.js';
 import { usageError } from '../errors.js';
@@ -49,12 +49,12 @@ export async function clusterCreate(
   const names = plan.cosigners.map(({ name }) => name);
   if (helm) for (const name of names) checkObjectName(name);
   else await assertPlaceForHomes(out, { hasNewKey: kind === 'new' });
+  if (helm) assertFitsHelm(chains.flatMap((chain) => chain.plan.rpc ?? []));
   if (kind === 'shards' && flags.homeKey?.length)
     throw usageError('Leave out --home-key: with --shards, each machine chooses its passphrase at keys import');
   const warnings = [
     ...(nodeTls?.warnings ?? []),
     ...chains.map(({ floor }) => floor.warning),
-    helm ? helmRpcWarning(chains.flatMap((chain) => chain.plan.rpc ?? [])) : undefined,
     safetyMarginWarning(plan.threshold, plan.cosigners.length),
     ...chainCountNotes(chains.length),
   ];
@@ -100,9 +100,8 @@ interface NewChain extends Omit<PlannedChain, 'floor'> {
 
 function describe({ floor, ...chain }: PlannedChain): NewChain {
   const key = chain.dealt?.group.groupKey;
-  // A state file that says "height 0" may have been reset, and Horcrux's state is read later.
-  const neverSigned =
-    floor.mark === undefined && floor.warning === undefined && chain.kind !== 'shards' && !floor.standBy;
+  // Horcrux's state is read later.
+  const neverSigned = floor.mark === undefined && chain.kind !== 'shards' && !floor.standBy;
   const forms = key && publicKeyForms(key);
   return { ...chain, floor: floor.mark, neverSigned, address: forms?.address, publicKey: forms?.publicKey };
 }

@@ -3,8 +3,19 @@
 import type { Command } from 'commander';
 import { usageError } from '../errors.js';
 
-/** Scripts override other flags on purpose. But a lost floor could make the validator sign twice. */
-const NEVER_TWICE: readonly string[] = ['floor', 'state'];
+const HIGHEST = 'Give only the one with the highest height';
+const ONE = 'This command takes one';
+/**
+ * Scripts override other flags on purpose. But a lost floor could make the validator sign twice, and a key that is
+ * passed over could be destroyed in the belief that it was split.
+ */
+const NEVER_TWICE: Readonly<Record<string, string>> = {
+  floor: HIGHEST,
+  state: HIGHEST,
+  key: ONE,
+  address: ONE,
+  height: ONE,
+};
 
 /** Call it on the finished tree. No message repeats a value, which may be a secret. */
 export function watchRepeatedFlags(command: Command, warn: (text: string) => void): void {
@@ -14,8 +25,8 @@ export function watchRepeatedFlags(command: Command, warn: (text: string) => voi
     const values = new Set<unknown>();
     command.on(`option:${option.name()}`, (value: unknown) => {
       if (values.has(value) || values.add(value).size !== 2) return;
-      if (NEVER_TWICE.includes(option.name()))
-        throw usageError(`${option.long} is given twice. Give only the one with the highest height`);
+      const advice = NEVER_TWICE[option.name()];
+      if (advice !== undefined) throw usageError(`${option.long} is given twice. ${advice}`);
       warn(`${option.long} is given more than once, and only its last value counts`);
     });
   }

@@ -17,7 +17,10 @@ export function planRpc(given: readonly string[]): string[] {
   return once;
 }
 
-export function helmRpcWarning(urls: readonly string[] = []): string | undefined {
-  if (urls.every((url) => isPlainEndpoint({ url }))) return undefined;
-  return 'a URL of --rpc goes into values.yaml and a ConfigMap, with any password or token in it. Prefer headersFile or passwordFile: docs/reference/configuration.md';
+/** values.yaml is kept in Git, and many can read a ConfigMap. @throws CliError `USAGE` */
+export function assertFitsHelm(urls: readonly string[]): void {
+  if (urls.every((url) => isPlainEndpoint({ url }))) return;
+  throw usageError(
+    'A URL of --rpc has more than a host and a port, and a token in it would go into values.yaml. Give a plain URL here. Then add the other one to values.yaml, with any secret in headersFile or passwordFile: docs/reference/configuration.md',
+  );
 }

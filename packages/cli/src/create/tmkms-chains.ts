@@ -41,9 +41,10 @@ export async function readTmkmsChains(text: string, source: TmkmsSource, context
     throw usageError(`${file} is no configuration of tmkms: ${path.join('.')}: ${message}`);
   }
   const { chain: chains, validator, providers } = found.data;
-  for (const { chain_id, max_height } of validator.filter((each) => each.max_height !== undefined))
-    warnOn(context)(
-      `${file} stops ${chain_id} at max_height ${max_height}. Quorumsign has no such limit, and signs on. Set halt-height in the node's app.toml instead`,
+  const limited = validator.find(({ max_height }) => max_height !== undefined);
+  if (limited !== undefined)
+    throw usageError(
+      `${file} stops ${limited.chain_id} at max_height ${limited.max_height}, and Quorumsign would sign on. Set halt-height in the node's app.toml instead, and take max_height out of a copy of the file`,
     );
   const listed = chains.map(async ({ id: chainId, state_file }) => {
     const keys = providers.softsign.filter((each) => each.chain_ids.includes(chainId) && each.key_type !== 'account');

@@ -8,7 +8,7 @@
 import type { ValidatorState } from '@quorumsign/keystore';
 import { floorMark } from '@quorumsign/sign-state';
 import type { HomeContext } from '../context.js';
-import { HomeError } from '../errors.js';
+import { HomeError, usageError } from '../errors.js';
 import { type Floor, floorOfState, readStateFloor } from './state-file.js';
 
 export const STANDBY: Floor = { mark: undefined, warning: undefined, standBy: true };
@@ -35,7 +35,13 @@ export async function chooseFloor(
   context: Pick<HomeContext, 'now'>,
   { chainId, keyFile, given, rpc, inKeyFile }: FloorRequest,
 ): Promise<Floor> {
-  if (given?.kind === 'state') return await readStateFloor(context, { file: given.file, chainId });
+  if (given?.kind === 'state') {
+    const floor = await readStateFloor(context, { file: given.file, chainId });
+    if (floor.mark !== undefined) return floor;
+    throw usageError(
+      `${given.file} has height 0, as after a reset, or beside a node that uses a remote signer. In its place, give the state of the signer itself, --floor HEIGHT or --rpc URL. Give --never-signed only if this key has never signed on ${chainId}`,
+    );
+  }
   const now = context.now();
   if (given?.kind === 'height') return { mark: floorMark(given.height, chainId, now.getTime()), warning: undefined };
   if (keyFile === undefined || given?.kind === 'never-signed') return { mark: undefined, warning: undefined };

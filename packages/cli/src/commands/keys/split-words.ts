@@ -9,14 +9,14 @@ import { IF_CHAIN_HALTS } from '../../create/halted-text.js';
  */
 export function renderEntry(
   chainId: string,
-  { mark, warning, standBy }: Floor,
+  { mark, standBy }: Floor,
   rpc: readonly string[],
   nodes: readonly string[],
 ): string {
-  // A state file that says "height 0" may have been reset, and then there is a warning.
-  const neverSigned = warning === undefined ? '    floor: "0"   # this key has never signed\n' : '';
   const floor =
-    mark === undefined ? neverSigned : `    floor: "${mark.height}"   # nothing at or below is ever signed\n`;
+    mark === undefined
+      ? '    floor: "0"   # this key has never signed\n'
+      : `    floor: "${mark.height}"   # nothing at or below is ever signed\n`;
   const endpoints = rpc.length === 0 ? '' : `    rpc: ${JSON.stringify(rpc)}\n`;
   const known = nodes.map((address) => `      - { address: ${JSON.stringify(address)} }\n`).join('');
   return `  - chainId: ${JSON.stringify(chainId)}\n${standBy ? '    standBy: true   # signs nothing until quorumsign resume\n' : floor}${endpoints}    nodes:\n${known || `      - { address: "tcp://HOST:PORT" }   # the node's priv_validator_laddr\n`}`;
