@@ -103,14 +103,24 @@ async function lockedCredential({ operator, on, pid, fails }) {
  * In a container, systemd uses no TPM by itself. So a wrapper gives it a simulated one. It also frees the
  * sessions of the last caller, as the kernel does for a real TPM.
  */
-async function secureBoot({ operator, on, pid }) {
+async function secureBoot({ operator, on, pid, fails }) {
+  match(await operator.looks('cluster', 'plan'), /sealed has no TPM/);
+  // In the machine's own /dev. No TPM answers there yet.
+  on('sealed', 'touch /dev/tpmrm0');
+  await fails(['doctor', ...FILE, '--only', 'sealed'], /does not use the TPM/);
+  await fails(APPLY, /has a TPM, which systemd-creds cannot use/);
   on(
     'sealed',
     `mkdir /var/tpm; swtpm socket -d --tpm2 --tpmstate dir=/var/tpm --flags not-need-init,startup-clear \\
       --server type=tcp,port=2321 --ctrl type=tcp,port=2322 </dev/null >/dev/null 2>&1
     cd /usr/bin; mv systemd-creds real-creds
-    printf '#!/bin/sh\\nfor kind in -t -l -s; do tpm2_flushcontext -T ${TPM} $kind </dev/null; done\\nexec real-creds --with-key=host+tpm2 --tpm2-device=${TPM} "$@"' >systemd-creds; chmod 755 systemd-creds
-    systemd-creds encrypt --name=passphrase /run/credentials/quorumsign.service/passphrase /root/default 2>&1
+    printf '#!/bin/sh\\nfor kind in -t -l -s; do tpm2_flushcontext -T ${TPM} $kind </dev/null; done\\nexec real-creds --tpm2-device=${TPM} "$@"' >systemd-creds; chmod 755 systemd-creds`,
+  );
+  match(await operator.apply(), /seal its credential with its TPM/);
+  match((await operator.run(['doctor', ...FILE, '--only', 'sealed'])).all, /sealed with the TPM/);
+  on(
+    'sealed',
+    `systemd-creds encrypt --name=passphrase --with-key=host+tpm2 /run/credentials/quorumsign.service/passphrase /root/default 2>&1
     cp /root/default ${CREDENTIAL}`,
   );
   const opened = (file) => on('sealed', `systemd-creds decrypt --name=passphrase ${file} - 2>/dev/null`);

@@ -24,7 +24,7 @@ export const probeSchema = z.object({
       megabytes: z.int(),
       lacks: z.array(word).max(16),
       fetches: z.boolean(),
-      credential: z.enum(['opens', 'pcr7', 'only-in-use', 'lost', 'other']),
+      credential: z.enum(['opens', 'no-tpm', 'tpm-unused', 'pcr7', 'only-in-use', 'lost', 'other']),
     })
     .optional(),
 });

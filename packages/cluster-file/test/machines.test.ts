@@ -1,6 +1,7 @@
 // What is checked of a machine, and what a login may be like. `npm run test:apply` has the real ones.
 
 import { expect, it } from 'vitest';
+import { withCredential } from '../src/commands/doctor.js';
 import { Host, MachineError } from '../src/machines/host.js';
 import { commandLine, connect } from '../src/machines/machine.js';
 import { inShell, withoutGreeting } from '../src/machines/shell.js';
@@ -36,11 +37,31 @@ it('a machine that needs nothing is refused for nothing', () => {
 it.each<[Fitness['credential'], string[]]>([
   ['opens', ['restart']],
   ['other', ['restart']],
+  ['no-tpm', ['restart']],
+  ['tpm-unused', ['reseal', 'restart']],
   ['pcr7', ['reseal', 'restart']],
   ['only-in-use', ['reseal', 'restart']],
   ['lost', []],
 ])('a credential in the state %s gives a restart the steps %j', (credential, steps) => {
   expect(kinds(planned({ alpha: { ...probed({ credential }), needs: 'restart' } }))).toEqual(steps);
+});
+
+it.each<[Fitness['credential'], number, string]>([
+  ['opens', 0, 'sealed with the TPM'],
+  ['no-tpm', 0, 'a copy of its whole disk opens'],
+  ['tpm-unused', 1, 'does not use the TPM'],
+])('doctor says which key a credential has: %s', (credential, code, words) => {
+  const answer = { name: 'alpha', code: 0, result: { ok: true, findings: [] } };
+  expect(withCredential(answer, { ...machine('alpha'), ...probed({ credential }) })).toMatchObject({
+    code,
+    result: { ok: code === 0, findings: [{ text: expect.stringContaining(words) }] },
+  });
+});
+
+it('the plan names a machine without a TPM', () => {
+  expect(planned({ alpha: probed({ credential: 'no-tpm' }) }).notes).toEqual([
+    expect.stringMatching(/^alpha has no TPM/),
+  ]);
 });
 
 it('a cosigner whose credential is lost is not started, and the plan names the way out', () => {

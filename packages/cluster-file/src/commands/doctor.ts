@@ -2,19 +2,35 @@
 
 import { z } from 'zod';
 import { lockedOut } from '../plan/fitness.js';
-import type { Seen } from '../plan/types.js';
+import type { Fitness, Seen } from '../plan/types.js';
 import type { Answer } from './request.js';
 
 const answerSchema = z.looseObject({ findings: z.array(z.unknown()) });
-const AT_RISK = 'An update of Secure Boot would lock it (PCR 7). Run quorumsign cluster apply';
+const APPLY = 'Run quorumsign cluster apply';
+const OPENING: Readonly<Partial<Record<Fitness['credential'], Row>>> = {
+  opens: { grade: 'fine', text: 'It is sealed with the TPM' },
+  'no-tpm': { grade: 'fine', text: 'This machine has no TPM, so a copy of its whole disk opens the key shares' },
+  'tpm-unused': { grade: 'bad', text: `It does not use the TPM, so a copy of the whole disk opens it. ${APPLY}` },
+  pcr7: { grade: 'slow', text: `An update of Secure Boot would lock it (PCR 7). ${APPLY}` },
+};
+
+interface Row {
+  readonly grade: 'fine' | 'slow' | 'bad';
+  readonly text: string;
+}
 
 export function withCredential(answer: Answer, machine: Seen | undefined): Answer {
   const locked = machine && lockedOut(machine);
-  if (locked === undefined && machine?.probe?.fitness?.credential !== 'pcr7') return answer;
-  const finding = { grade: locked ? 'bad' : 'slow', what: 'credential', code: 'credential', text: locked ?? AT_RISK };
+  const row: Row | undefined = locked
+    ? { grade: 'bad', text: locked }
+    : OPENING[machine?.probe?.fitness?.credential ?? 'other'];
+  if (row === undefined) return answer;
+  const [isFine, isBad] = [row.grade === 'fine', row.grade === 'bad'];
+  const finding = { ...row, what: 'credential', ...(!isFine && { code: 'credential' }) };
   const said = answerSchema.safeParse(answer.result).data;
+  if (said === undefined && isFine) return answer;
   if (said === undefined)
     return { ...answer, refusal: { code: 'FAILED', message: `${answer.refusal?.message ?? ''}\n${finding.text}` } };
-  const result = { ...said, ...(locked && { ok: false }), findings: [...said.findings, finding] };
-  return { ...answer, result, code: answer.code || (locked ? 1 : 0) };
+  const result = { ...said, ...(isBad && { ok: false }), findings: [...said.findings, finding] };
+  return { ...answer, result, code: answer.code || (isBad ? 1 : 0) };
 }

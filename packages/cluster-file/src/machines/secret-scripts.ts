@@ -10,6 +10,9 @@ const CREDENTIAL = '/etc/credstore.encrypted/quorumsign.passphrase';
 const PLAIN = '/etc/credstore/quorumsign.passphrase';
 /** systemd keeps the passphrase there for as long as the service runs. */
 const IN_USE = `/run/credentials/${SERVICE}.service/passphrase`;
+/** The kernel makes it for a TPM 2.0. */
+const TPM = '/dev/tpmrm0';
+const TPM_REFUSED = `This machine has a TPM, which systemd-creds cannot use. Install tpm2-tools there, and run this again. See docs/operation/machines.md#the-tpm`;
 const DROP_IN = `${UNIT}.d/10-cluster-apply.conf`;
 /** The settings of a unit that give a secret, or decide what its command can reach. None runs a program. */
 const SURROUNDINGS =
@@ -17,16 +20,35 @@ const SURROUNDINGS =
   '[A-Za-z]*(Environment|Credential|Paths)[A-Za-z]*|(Protect|Private|Restrict|Device)[A-Za-z]*';
 
 /**
- * `seal` takes the passphrase in base64. By default systemd binds it to PCR 7, which an update of Secure
+ * The first 16 bytes of a credential name its kind of key (systemd's src/shared/creds-util.h). These are the
+ * kinds without a TPM: the disk's key, that key for one user, and none.
+ */
+const LACKS_TPM = `
+    lacks_tpm() {
+      case $(base64 -d "$1" | od -An -tx1 -N16 | tr -d ' ') in
+        5a1c6a86df9d4096b1d5a65e0862f19a | 55b9ed1d38594d43a8319d2ebb332ac6 | 058469daf6f54324800549da0f8ea2fb) true ;;
+        *) false ;;
+      esac
+    }`;
+
+/**
+ * `seal` takes the passphrase in base64 without line breaks. Left to itself, systemd silently does without a TPM
+ * if the firmware or a library does not support it. It also binds a credential to PCR 7, which an update of Secure
  * Boot changes. With no PCR at all, systemd 252 writes a credential that it cannot open. So this takes
  * PCR 16, which is for debugging and stays zero through a boot.
  * A credential that does not open is kept, because the old firmware might open it.
  */
-const FUNCTIONS = `
-    unseal() { systemd-creds decrypt --name=passphrase --transcode=base64 "$1" -; }
+const FUNCTIONS = `${LACKS_TPM}
+    unseal() { opened=$(systemd-creds decrypt --name=passphrase --transcode=base64 "$1" -) && printf %s "$opened" | tr -d '\\n'; }
+    encrypt() { printf %s "$1" | base64 -d | systemd-creds encrypt --name=passphrase --with-key="$2" --tpm2-pcrs=16 - ${CREDENTIAL}.new; }
     seal() {
       mkdir -p "$(dirname ${CREDENTIAL})"
-      printf %s "$1" | base64 -d | systemd-creds encrypt --name=passphrase --tpm2-pcrs=16 - ${CREDENTIAL}.new
+      if [ ! -e ${TPM} ]; then encrypt "$1" auto
+      elif ! encrypt "$1" host+tpm2 || lacks_tpm ${CREDENTIAL}.new; then
+        rm -f ${CREDENTIAL}.new
+        echo '${TPM_REFUSED}' >&2
+        exit 1
+      fi
       [ -n "$1" ] && [ "$(unseal ${CREDENTIAL}.new)" = "$1" ] || { echo 'A new credential does not open' >&2; exit 1; }
       [ ! -e ${CREDENTIAL} ] || unseal ${CREDENTIAL} >/dev/null 2>&1 || VERSION_CONTROL=numbered cp -b ${CREDENTIAL} ${CREDENTIAL}.old
       sync ${CREDENTIAL}.new
@@ -42,9 +64,9 @@ const FUNCTIONS = `
 
 /**
  * Defines `credential`, which prints a state of `Fitness`. No command of systemd shows the PCRs. With a TPM,
- * their mask is the 8 bytes after the first 48 of the file (src/shared/creds-util.c). Without, those are ciphertext.
+ * their mask is the 8 bytes after the first 48 of the file (src/shared/creds-util.c).
  */
-export const CREDENTIAL_STATE = `
+export const CREDENTIAL_STATE = `${LACKS_TPM}
     credential() {
       case $(systemctl cat ${SERVICE} 2>/dev/null | grep -E '^LoadCredential(Encrypted)?=(passphrase:.*)?$' | tail -n 1) in
         *:${CREDENTIAL}) command -v systemd-creds >/dev/null || { echo other; return; } ;;
@@ -52,6 +74,8 @@ export const CREDENTIAL_STATE = `
       esac
       if ! timeout 30 systemd-creds decrypt --name=passphrase ${CREDENTIAL} - >/dev/null 2>&1; then
         if [ -s ${IN_USE} ]; then echo only-in-use; else echo lost; fi
+      elif lacks_tpm ${CREDENTIAL}; then
+        if [ -e ${TPM} ]; then echo tpm-unused; else echo no-tpm; fi
       elif [ "$(base64 -d ${CREDENTIAL} | od -An -tx1 -j48 -N8 | tr -d ' ')" = 8000000000000000 ]; then echo pcr7
       else echo opens
       fi

@@ -51,9 +51,16 @@ export function isLost({ probe, hasShares }: Seen): boolean {
   return hasShares && probe?.fitness?.credential === 'lost';
 }
 
-export function planCredential({ steps, later }: Draft, machine: Seen): void {
+export function planCredential({ steps, later, notes }: Draft, machine: Seen): void {
   const { name, probe } = machine;
   const state = probe?.fitness?.credential;
+  if (state === 'no-tpm') notes.push(`${name} has no TPM, so a copy of its whole disk opens its key shares`);
+  if (state === 'tpm-unused')
+    steps.push({
+      kind: 'reseal',
+      name,
+      text: 'seal its credential with its TPM, so that no copy of its disk opens it',
+    });
   if (state === 'pcr7')
     steps.push({ kind: 'reseal', name, text: 'seal its credential anew, so that no update of Secure Boot locks it' });
   if (state === 'only-in-use')

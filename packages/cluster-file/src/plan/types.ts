@@ -21,10 +21,11 @@ export interface Fitness {
   /** False if the file has a `keys.passphraseCommand` whose program is not there. */
   readonly fetches: boolean;
   /**
+   * `opens`: with the TPM. `no-tpm`, `tpm-unused`: with the disk alone, on a machine without or with a TPM.
    * `pcr7`: it opens until Secure Boot changes. `only-in-use`: it does not open, but the running service has
    * the passphrase. `other`: the unit does not use the encrypted credential at its usual path.
    */
-  readonly credential: 'opens' | 'pcr7' | 'only-in-use' | 'lost' | 'other';
+  readonly credential: 'opens' | 'no-tpm' | 'tpm-unused' | 'pcr7' | 'only-in-use' | 'lost' | 'other';
 }
 
 /** A machine that has answered. */
