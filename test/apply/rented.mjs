@@ -31,7 +31,7 @@ export async function rented({ hosts, state, archive, extras, 'old-systemd': old
   cosigners[1].settings = { keys: { passphraseCommand: ['/usr/bin/fetch-secret'] } };
   const chains = [{ chainId: 'rented-1', key: 'generate', rpc: 'none' }];
   const file = { cluster: 'rented', threshold: 2, release: archive, sshConfig: hosts.sshConfig, cosigners, chains };
-  writeFileSync(join(operator.desk, 'cluster.yaml'), JSON.stringify({ ...file, backups: 'backups' }));
+  writeFileSync(join(operator.desk, 'cluster.yaml'), JSON.stringify(file));
   const lab = {
     hosts,
     operator,

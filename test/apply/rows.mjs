@@ -58,7 +58,7 @@ async function move({ net, hosts, operator, archive }) {
   renameSync(net.keyFile, `${net.keyFile}.moved`);
   for (const [index, at] of SENTRIES.entries()) net.setSigner(at, nodes[index].address);
   await net.start(SENTRIES);
-  for (const name of NAMES) match(await resumed, new RegExp(`${name}-epoch-1.*every key share fits`));
+  for (const name of NAMES) match(await resumed, new RegExp(`${name}-epoch-1.*whole`));
   equal((await resumed).match(/The cluster will sign/g).length, 1, 'the risk is named once');
   const { address } = JSON.parse(readFileSync(`${net.keyFile}.moved`, 'utf8'));
   await until('votes in the blocks, and both sentries at the tip', () => isVoting(net, address));

@@ -16,8 +16,11 @@ export function edit(path, change) {
 export function eventsFromOneFile({ program, cluster, names, upgrade }) {
   const file = join(cluster, 'cluster.yaml');
   const sameImage = async () => ['--set', `image.tag=${(await pods())[0].image.split(':').at(-1)}`];
+  const passphrase = `${cluster}.offline-pass`;
   const apply = async (expected) => {
-    const { code, stdout, stderr } = await run(program, ['cluster', 'apply', '-f', file, '--yes']);
+    writeFileSync(passphrase, 'the offline passphrase\n');
+    const flags = ['-f', file, '--yes', '--offline-passphrase-file', passphrase];
+    const { code, stdout, stderr } = await run(program, ['cluster', 'apply', ...flags]);
     console.log(`$ quorumsign cluster apply\n${stderr}${stdout}`.replace(/^(?=.)/gm, '    '));
     equal(code, expected, 'the exit code of cluster apply');
     return stdout;
@@ -28,8 +31,12 @@ export function eventsFromOneFile({ program, cluster, names, upgrade }) {
     await must(program, ['cluster', 'init', '-f', file, ...names.flatMap((name) => ['--pod', `${NAMESPACE}/${name}`])]);
     writeFileSync(join(cluster, 'side.json'), await must(net.program, ['gen-validator']), { mode: 0o600 });
     edit(file, ({ chains }) => chains.push({ chainId: 'side-1', keyFile: 'side.json', rpc: 'none' }));
-    const [, entry] = /helm upgrade: (.*)/.exec(await apply(1));
-    edit(join(cluster, 'values.yaml'), ({ config }) => config.chains.push(JSON.parse(entry)));
+    const later = await apply(1);
+    edit(join(cluster, 'values.yaml'), ({ config, cosigners }) => {
+      config.chains.push(JSON.parse(/chains in Helm's values, and run helm upgrade: (.*)/.exec(later)[1]));
+      for (const [, name, added] of later.matchAll(/cosigners\.members\.(\w+)\.config .*helm upgrade: (.*)/g))
+        cosigners.members[name].config = { ...cosigners.members[name].config, ...JSON.parse(added) };
+    });
     await upgrade(...(await sameImage()));
     for (const name of names)
       await until(`${name} to stand by for side-1`, async () =>

@@ -140,6 +140,19 @@ const CLUSTER_FILE = [
     ['a step waits for what it needs', 'waitsFor !== undefined', "first.kind === 'wait'"],
   ],
   [
+    'cluster-file/src/apply/old-backups',
+    'offline',
+    ['the last copy of a key stays', '!later.addresses.has(address)', 'false'],
+    ['old backups wait for every member', 'unsettled !== undefined', 'false'],
+  ],
+  [
+    'cluster-file/src/recover/plan/testimony',
+    'recover-testimony',
+    ['a backup testifies to a pause', 'hold !== undefined || ', ''],
+    ['an unopened backup holds the chain', ' || unread.length > 0', ''],
+    ['a backup testifies to a reset', 'each.life > life)', 'false)'],
+  ],
+  [
     'cluster-file/src/apply/deliveries',
     'approvals',
     ['only the approved key is split', 'key.address !== address', 'false'],

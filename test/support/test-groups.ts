@@ -12,6 +12,7 @@ const SLOW: Record<string, string[]> = {
   clusters: files('cli', 'demo/command', 'released-homes', 'released-states', 'recover'),
   'cluster-file': [
     ...files('cluster-file', 'apply', 'approvals', 'commands', 'converges', 'halfway', 'interrupt', 'kills'),
+    ...files('cluster-file', 'offline', 'recover-testimony'),
     ...files('cluster-file', 'mishaps', 'old-shares', 'other-key', 'recover', 'recover-mishaps', 'relays', 'way-out'),
   ],
   scenarios: [
@@ -31,6 +32,7 @@ const SLOW: Record<string, string[]> = {
 /** They replace a module with `vi.mock`, which only reaches code that Vitest loads. */
 const MOCKING = [
   ...files('cli', 'no-home-directory'),
+  ...files('cluster-file', 'sealing'),
   ...files('frost', 'native-curve'),
   ...files('home', 'file-system'),
   ...files('keystore', 'interrupted', 'old-files', 'power-loss', 'read-only-disk'),

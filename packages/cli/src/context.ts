@@ -79,6 +79,7 @@ export interface GlobalOptions {
   readonly output: 'text' | 'json';
   readonly place?: Place;
   readonly yes: boolean;
+  readonly offlinePassphraseFile?: string | undefined;
   /** Undefined: use the value from quorumsign.yaml. */
   readonly logLevel: string | undefined;
   readonly logFormat: string | undefined;

@@ -86,6 +86,9 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
     .addOption(
       withVariable('--log-format <format>', 'form of log lines; default as in quorumsign.yaml').choices(LOG_FORMATS),
     )
+    .addOption(
+      withVariable('--offline-passphrase-file <file>', 'passphrase of the backup keys and the CA; - asks for it'),
+    )
     .option('-y, --yes', 'ask no questions; a passphrase is still needed');
   const configure = (command: Command): Command =>
     command
@@ -102,7 +105,7 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
   const verb = (parent: Command, name: string, description: string, options?: CommandOptions): Command =>
     configure(parent.command(name, options).description(description));
   const globals = (command: Command): GlobalOptions => {
-    const { home, output, yes, logLevel, logFormat } =
+    const { home, output, yes, logLevel, logFormat, offlinePassphraseFile } =
       command.optsWithGlobals<Record<string, string | boolean | undefined>>();
     if (home === '') throw usageError('--home is empty; give a directory');
     return {
@@ -115,6 +118,7 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
       output: output === 'json' ? 'json' : 'text',
       place: command.getOptionValueSourceWithGlobals('home') === 'cli' ? { home: String(home) } : undefined,
       yes: yes === true,
+      offlinePassphraseFile: typeof offlinePassphraseFile === 'string' ? offlinePassphraseFile : undefined,
       logLevel: typeof logLevel === 'string' ? logLevel : undefined,
       logFormat: typeof logFormat === 'string' ? logFormat : undefined,
     };

@@ -7,6 +7,8 @@ import type { Machine } from './machines/machine.js';
 export interface ClusterContext extends HomeContext {
   /** When the operator gave the command, ms since 1970. */
   readonly givenMs?: number | undefined;
+  /** Undefined: a command that needs the offline passphrase asks for it. */
+  readonly offlinePassphraseFile?: string | undefined;
   connect(entry: CosignerEntry, wanted: Pick<Wanted, 'sshConfig'>): Machine;
   /** As `onStop`, for a terminal that is closed. */
   onHangup?(callback: () => void): () => void;

@@ -74,7 +74,7 @@ describe('a new cluster', () => {
     expect([lab.questions, lab.calls.filter(changes)]).toEqual([0, []]);
   });
 
-  it('a whole key reaches no cosigner, and no secret is in an argument or a log', () => {
+  it('a whole key reaches no cosigner, and no secret is in an argument or a log', async () => {
     const deliveries = first.filter(({ what }) => what === 'deliver').map(({ stdin }) => JSON.parse(stdin).delivery);
     const shares = deliveries.flatMap(({ keys }) => keys).map(({ share }) => atob(share));
     expect(shares).toEqual(ALL.map(() => expect.stringMatching(/^age-encryption/)));
@@ -82,7 +82,7 @@ describe('a new cluster', () => {
     const half = createHash('sha512').update(key.seed).digest();
     for (const secret of [key.seed, half])
       for (const form of ['hex', 'base64'] as const) expect(sent).not.toContain(secret.subarray(3, 30).toString(form));
-    expect(sent).not.toContain(readFileSync(join(lab.desk, 'offline/ca/ca-key.pem'), 'utf8').split('\n')[1]);
+    expect(sent).not.toContain((await lab.caKey()).split('\n')[1]);
     expect(sent).not.toContain('AGE-SECRET-KEY');
     expect(first.map(({ argv }) => argv).join() + lab.told + lab.heard).not.toMatch(/PRIVATE KEY/);
   });
@@ -103,8 +103,8 @@ describe('a new cluster', () => {
     const verify = async (...flags: string[]) =>
       (await lab.cluster.command('alpha', 'backup', 'verify', join(lab.desk, 'backups', backups()[0] ?? ''), ...flags))
         .code;
-    expect(await verify('--identity', join(offline, own))).toBe(0);
-    expect(await verify('--identity', join(offline, other))).toBe(2);
+    expect(await verify('--identity', join(offline, own), ...lab.offlineFlag)).toBe(0);
+    expect(await verify('--identity', join(offline, other), ...lab.offlineFlag)).toBe(2);
     expect(await verify('--passphrase-file', lab.passphraseFile('alpha'))).toBe(2);
     const ofBeta = backups().find((name) => name.startsWith('beta')) ?? '';
     const text = readFileSync(join(lab.desk, 'backups', ofBeta), 'utf8');

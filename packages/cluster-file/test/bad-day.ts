@@ -58,7 +58,6 @@ export class BadDay {
   /** With the chain `main-1` in the file, and empty machines. */
   static async create(): Promise<BadDay> {
     const [lab, port] = [await Lab.create(), await freePort()];
-    lab.file.backups = undefined;
     lab.addChain('main-1');
     const day = new BadDay(lab, port);
     await once(day.#server.listen(port, '127.0.0.1'), 'listening');

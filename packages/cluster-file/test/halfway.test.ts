@@ -117,7 +117,7 @@ describe('in a cluster that runs', () => {
       'beta   change priority of main-1',
     ]);
     expect(await day.converge()).toEqual([]);
-    await lab.cluster.must('beta', 'certs', 'renew', '--ca', `${lab.desk}/offline/ca`);
+    await lab.cluster.must('beta', 'certs', 'renew', '--ca', `${lab.desk}/offline/ca`, ...lab.offlineFlag);
     expect(await day.converge()).toEqual([]);
   });
 

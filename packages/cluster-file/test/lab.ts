@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { requestSchema } from '@quorumsign/home/channel';
 import { addressOf } from '@quorumsign/keystore';
+import { readOfflineKey } from '@quorumsign/keystore/internal';
 import { stringify } from 'yaml';
 import { operationOf } from '../../cli/src/commands/cluster/operation-of.js';
 import { perform } from '../../cli/src/commands/cluster/perform.js';
@@ -30,6 +31,7 @@ import { commandOf, replyOf } from '../src/machines/as-command.js';
 import type { Outcome } from '../src/machines/machine.js';
 
 export const VERSION: string = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8')).version;
+export const OFFLINE_PASSPHRASE = 'the offline passphrase of the lab';
 const RELEASE = `quorumsign-${VERSION}-linux-x64.tar.gz`;
 export const GONE: Outcome = { code: 255, stdout: '', stderr: 'no route' };
 /** Above the highest id that Linux or macOS gives a process. */
@@ -74,7 +76,6 @@ export class Lab {
     cluster: 'lab',
     threshold: 2,
     release: RELEASE,
-    backups: 'backups',
     cosigners: [],
     chains: [],
   };
@@ -93,7 +94,7 @@ export class Lab {
   noChannel = undefined;
   /** Stands between the operator and the machines. */
   between = (_call: Call, pass: () => Promise<Outcome>): Promise<Outcome> => pass();
-  readonly context: ClusterContext = {
+  readonly context: { -readonly [Key in keyof ClusterContext]: ClusterContext[Key] } = {
     ...testContext(undefined),
     sleep: (ms) => sleep(ms / 10),
     tell: (text) => {
@@ -128,6 +129,8 @@ export class Lab {
     this.cluster = cluster;
     this.desk = join(cluster.folder, 'desk');
     mkdirSync(this.desk);
+    this.context.offlinePassphraseFile = this.passphraseFile('offline');
+    writeFileSync(this.passphraseFile('offline'), `${OFFLINE_PASSPHRASE}\n`);
     writeFileSync(join(this.desk, RELEASE), 'an archive');
   }
 
@@ -221,6 +224,14 @@ export class Lab {
 
   passphraseFile(machine: string): string {
     return join(this.cluster.folder, `${machine}.pass`);
+  }
+
+  get offlineFlag(): string[] {
+    return ['--offline-passphrase-file', this.passphraseFile('offline')];
+  }
+
+  async caKey(): Promise<string> {
+    return String(await readOfflineKey(join(this.desk, 'offline/ca/ca-key.pem'), async () => OFFLINE_PASSPHRASE));
   }
 
   async empty(machine: string): Promise<void> {

@@ -11,7 +11,6 @@ let lab: Lab;
 
 beforeEach(async () => {
   lab = await Lab.create();
-  lab.file.backups = undefined;
   lab.addChain('main-1');
   await lab.apply();
 });

@@ -18,7 +18,6 @@ it('apply carries the tokens, a new one needs no restart, and none is in a log, 
   const { heartbeat: _heartbeat, ...notify } = mocks.save(lab.desk);
   Object.assign(lab.file, {
     notify,
-    backups: undefined,
     chains: [{ chainId: 'main-1', key: 'generate', rpc: 'none' }],
   });
   const shown: unknown[] = [await lab.plan(), await lab.apply()];

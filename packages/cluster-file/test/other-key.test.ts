@@ -13,7 +13,6 @@ let key: ReturnType<Lab['addChain']>;
 
 beforeEach(async () => {
   lab = await Lab.create();
-  lab.file.backups = undefined;
   key = lab.addChain('main-1');
   await lab.apply();
 });

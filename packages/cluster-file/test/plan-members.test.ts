@@ -69,7 +69,7 @@ it('nothing restarts during a change of epoch', () => {
 
 it('only a change that needs a lost machine is withdrawn from, and it is not used again', () => {
   const beta = { underWay: change() };
-  expect(kinds(planned({ beta, delta: EMPTY }, { cosigners }))).toEqual(['withdraw']);
+  expect(kinds(planned({ beta, delta: EMPTY }, { cosigners }))).toEqual(['backup-key', 'withdraw']);
   expect(planned({ beta })).toMatchObject({
     steps: [],
     later: expect.arrayContaining([expect.stringContaining('withdraw')]),

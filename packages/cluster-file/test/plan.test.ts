@@ -1,10 +1,11 @@
 // Each guard of the planner by itself, on machines that are only data.
 
-import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { describe, expect, it } from 'vitest';
 import { stopBySeconds } from '../src/plan/turns.js';
 import type { Seen } from '../src/plan/types.js';
 import {
+  allKinds,
+  BACKUP_KEY,
   CA,
   EMPTY,
   EPOCH,
@@ -24,8 +25,6 @@ import {
   WANTED,
   written,
 } from './planned.js';
-
-const BACKUP_KEY = await identityToRecipient(await generateX25519Identity());
 
 it('a cluster that is as the file says gets no step', () => {
   expect(planned({})).toMatchObject({ steps: [], refusals: [], later: [] });
@@ -195,7 +194,7 @@ it.each([
 ])('a backup of %s with %s content leaves alpha the steps %j', (cosigner, content, steps) => {
   const settings = { ...listing('alpha', { chainId: 'main-1' }).settings, keys: { backup: [BACKUP_KEY] } };
   const file = { backups: 'backups', fetched: [{ cosigner, content }] };
-  expect(kinds(planned({ alpha: { settings, backup: 'new' } }, file, ['alpha']))).toEqual(steps);
+  expect(allKinds(planned({ alpha: { settings, backup: 'new' } }, file, ['alpha']))).toEqual(steps);
 });
 
 it.each([
@@ -235,16 +234,20 @@ it('advice to delete, obeyed wherever it is printed, leaves t shares', () => {
   expect(advised).toBeGreaterThan(0);
 });
 
-describe('backups of key shares in the clear', () => {
-  const clear = { beta: { isEncrypted: false } };
-
-  it('are refused before any step, with the setting that they need', () => {
-    expect(refusal(planned(clear, { backups: 'backups' }))).toMatch(/^The key shares of beta .*required: true/);
+it('a home with key shares in the clear gets the setting that its backup key needs', () => {
+  const backupKeys = [{ name: 'beta', recipient: BACKUP_KEY, file: 'beta.key', isSealed: true }];
+  const beta = { isEncrypted: false, settings: { ...listing('beta', { chainId: 'main-1' }).settings, keys: {} } };
+  expect(kinds(planned({ beta }))).toEqual(['backup-key', 'settings']);
+  expect(planned({ beta }, { backupKeys }).steps[0]).toMatchObject({
+    settings: { keys: { backup: [BACKUP_KEY] }, backup: { required: false } },
   });
+});
 
-  it('are planned with that setting, and nothing is asked without backups', () => {
-    const settings = { backup: { required: true } };
-    expect(kinds(planned(clear, { backups: 'backups', settings }))).toContain('backup-key');
-    expect(planned(clear).refusals).toEqual([]);
-  });
+it("a pod's backup key is named for Helm's values", () => {
+  const entry = { name: 'beta', address: 'beta.example:7070', kubectl: { namespace: 'signer' } };
+  const settings = { ...listing('beta', { chainId: 'main-1' }).settings, keys: {} };
+  const beta = { entry, settings, probe: undefined, backup: 'new' };
+  expect(kinds(planned({ beta }))).toEqual(['backup-key']);
+  const backupKeys = [{ name: 'beta', recipient: BACKUP_KEY, file: 'beta.key', isSealed: true }];
+  expect(planned({ beta }, { backupKeys }).later).toEqual([expect.stringContaining(`{"backup":["${BACKUP_KEY}"]}`)]);
 });

@@ -6,6 +6,7 @@ import { firstEpoch } from '../src/plan/refusals.js';
 import { emptySettings } from '../src/plan/settings.js';
 import type { Plan, Seen } from '../src/plan/types.js';
 
+export const BACKUP_KEY = 'age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p';
 export const NAMES = ['alpha', 'beta', 'gamma'];
 export const CA = '-----BEGIN CERTIFICATE-----a-----END CERTIFICATE-----';
 export const KEY = { keyId: 'main-1', address: 'A'.repeat(40), dealing: 'first' };
@@ -18,7 +19,9 @@ export const WANTED: Wanted = {
   chains: [MAIN],
   offline: 'offline',
   pin: { file: 'lab.ca.pem', ca: CA },
-  hasCaKey: true,
+  backups: 'backups',
+  caKey: { file: 'offline/ca/ca-key.pem', isSealed: true },
+  unusable: [],
   addresses: new Map([
     ['main-1', KEY.address],
     ['side-1', 'B'.repeat(40)],
@@ -42,7 +45,7 @@ export function status(cosigner: string, more: Partial<Status> = {}): { status: 
 }
 
 export function listing(name: string, ...chains: Settings['chains']): { settings: Settings } {
-  return { settings: { ...emptySettings(WANTED, entryOf(name), EPOCH), chains } };
+  return { settings: { ...emptySettings(WANTED, entryOf(name), EPOCH), keys: { backup: [BACKUP_KEY] }, chains } };
 }
 
 export function machine(name: string, seconds = 0): Seen {
@@ -65,7 +68,9 @@ export function planned(
   return plan(wanted, { seen, away: [], unreadable: [] }, { nowMs: 0, only });
 }
 
-export const kinds = ({ steps }: Plan) => steps.flatMap(({ kind }) => (kind === 'wait' ? [] : kind));
+export const allKinds = ({ steps }: Plan) => steps.map(({ kind }) => kind);
+/** Without the backups, which follow every change. */
+export const kinds = (found: Plan) => allKinds(found).filter((kind) => kind !== 'wait' && kind !== 'backup');
 export const written = ({ steps }: Plan) =>
   steps.flatMap((step) => ('settings' in step ? [step.settings.chains] : []))[0];
 export const refusal = ({ refusals, steps }: Plan) => (steps.length === 0 ? refusals.join() : 'it has steps');

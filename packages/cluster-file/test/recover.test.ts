@@ -1,12 +1,12 @@
 // One cluster goes through these tests in their order.
 
-import { copyFileSync, readFileSync, rmSync } from 'node:fs';
+import { copyFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { readBackupKey, unsealFile } from '@quorumsign/keystore';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { ALL } from '../../cli/test/running-cluster.js';
 import { unpackArchive } from '../../home/src/backup/archive.js';
-import { GONE, type Lab } from './lab.js';
+import { GONE, type Lab, OFFLINE_PASSPHRASE } from './lab.js';
 import { type WorstDay, worstDay } from './worst-day.js';
 
 const BOTH = ['--destroyed=beta', '--destroyed=gamma'];
@@ -44,7 +44,10 @@ describe('recover --file', () => {
   });
 
   it('a rehearsal sends only reads, and fails on a stale backup', async () => {
-    await lab.forward('keys refresh');
+    // Without the passphrase, the backups of the first epoch stay.
+    const { offlinePassphraseFile } = lab.context;
+    lab.context.offlinePassphraseFile = undefined;
+    await lab.forward('keys refresh').finally(() => Object.assign(lab.context, { offlinePassphraseFile }));
     for (const [flags, names] of [
       [[], ALL],
       [BOTH, ['beta', 'gamma']],
@@ -64,7 +67,7 @@ describe('recover --file', () => {
     await day.without(day.files('', 'quorumsign-'), () => expectRefused(['--rehearse'], 'a new machine needs it'));
     await lab.cluster.configure('beta', (text) => `${text}# edited\n`);
     await expectRefused(['--rehearse'], 'The home of beta has changed since its last backup');
-    await lab.apply();
+    await day.without([join(lab.desk, 'offline')], () => lab.apply());
   });
 
   it('a backup of an older epoch, a wrong backup key or a missing CA is said before the question, and nothing changes', async () => {
@@ -148,6 +151,7 @@ describe('recover --file', () => {
     ]);
     await day.expectWhole();
     for (const name of ALL) expect(await lab.cluster.onDisk(name)).toEqual(['4 main-1']);
+    expect(day.files('backups', '').filter((file) => /epoch-[123]-/.test(file))).toEqual([]);
     await day.expectFloor({ old: voted, next: day.chain.height + 1 });
   });
 
@@ -158,12 +162,12 @@ describe('recover --file', () => {
     for (const { machine, stdin } of restores) {
       const archive = Buffer.from(JSON.parse(stdin).archive, 'base64');
       expect(String(archive)).not.toContain('AGE-SECRET-KEY');
-      expect(String(archive)).not.toContain(readFileSync(join(lab.desk, 'offline/ca/ca-key.pem'), 'utf8'));
+      expect(String(archive)).not.toContain(await lab.caKey());
       const shares = [...(await unpackArchive('', archive)).files].filter(([path]) => /\.(age|share)$/.test(path));
       expect(shares).toHaveLength(1);
       for (const name of ALL) {
         const keys = {
-          ...(await readBackupKey(day.files('offline', name)[0] ?? '')),
+          ...(await readBackupKey(day.files('offline', name)[0] ?? '', async () => OFFLINE_PASSPHRASE)),
           passphrase: async () => undefined,
         };
         for (const [path, content] of shares)
@@ -184,9 +188,11 @@ describe('recover --file', () => {
     const answers = await day.without(day.files('offline', 'gamma'), () => day.recover('--destroyed=alpha', ...BOTH));
     expect(answers).toMatchObject([{ code: 0 }, { code: 0 }]);
     expect(day.asked).toEqual([
-      expect.stringMatching(/gamma +make a new home.*main-1 is at height.*no later pause.*backup key of gamma/s),
+      expect.stringMatching(/gamma +make a new home.*main-1 is at height.*--held.*backup key of gamma.*STAYS HELD/s),
     ]);
     await day.expectWhole();
+    expect(await day.votes(day.chain.height + 1)).toEqual([expect.stringMatching(/paused/i)]);
+    expect(await lab.forward('resume', 'main-1')).toMatchObject([{ code: 0 }]);
     await day.expectFloor({ old: voted, next: day.chain.height + 1 });
   });
 });

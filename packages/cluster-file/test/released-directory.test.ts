@@ -30,9 +30,12 @@ describe.each(['bd15f6e1'])('the cluster directory of %s', (commit) => {
     const file = join(lab.desk, 'cluster.yaml');
     await writeFile(file, (await readFile(file, 'utf8')).replace(/quorumsign-[\d.]+/, `quorumsign-${VERSION}`));
     const plan = await planFile(lab.context, { file });
-    expect(plan).toMatchObject({ steps: [], refusals: [], away: [] });
-    const { pin, hasCaKey, backupKeys, fetched } = await withLocalFiles(await loadFile(file));
-    expect([pin.ca, hasCaKey]).toEqual([directory['offline/ca/ca.pem'], true]);
+    expect(plan).toMatchObject({ steps: [{ kind: 'seal' }], refusals: [], away: [] });
+    const { pin, caKey, backupKeys, fetched } = await withLocalFiles(await loadFile(file), {
+      offline: true,
+      backups: true,
+    });
+    expect([pin.ca, caKey?.isSealed]).toEqual([directory['offline/ca/ca.pem'], false]);
     expect(backupKeys.map(({ name }) => name)).toEqual(ALL);
     expect(new Set(fetched.map(({ cosigner }) => cosigner))).toEqual(new Set(ALL));
   });

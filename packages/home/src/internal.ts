@@ -1,8 +1,11 @@
 // What our own packages share. This entry promises nothing.
 
+export { isInside } from './backup/contents.js';
+export { readPemText } from './certs/pem-files.js';
 export { assertPlaceForHomes, assertPlaceForStore, fileSystemFault } from './checks/check-file-system.js';
 export { receiverEntries, withReceiverFiles } from './config/notify-entry.js';
 export { type Names, openNames } from './names.js';
+export { ASK_AT_TERMINAL, findOfflinePassphrase, offlinePassphraseOf } from './offline-passphrase.js';
 export { readReceivers } from './receivers.js';
 export { type AnswerFlags, answersOf, heightsOf, plannerDeps } from './recovery/answers.js';
 export { halfRemovedTexts } from './recovery/half-removed.js';

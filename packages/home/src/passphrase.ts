@@ -17,7 +17,7 @@ import { readFileAsIs } from './text-file.js';
 
 /** Shorter ones can be guessed, even though scrypt is slow. */
 export const PASSPHRASE_CHARACTERS_MIN = 8;
-const PASSPHRASE_BYTES_MAX = 4096;
+export const PASSPHRASE_BYTES_MAX = 4096;
 
 export interface PassphraseOptions {
   readonly passphraseFile: string | undefined;
@@ -85,7 +85,7 @@ async function credentialFile(context: HomeContext): Promise<string | undefined>
   return found?.isFile() === true ? file : undefined;
 }
 
-function accept(passphrase: string, source: string, isNew: boolean): string {
+export function accept(passphrase: string, source: string, isNew: boolean): string {
   const lengthMin = isNew ? PASSPHRASE_CHARACTERS_MIN : 1;
   if (passphrase.length >= lengthMin && !/[\r\n]/.test(passphrase)) return passphrase;
   const found = /[\r\n]/.test(passphrase) ? 'several lines' : `${passphrase.length} characters`;

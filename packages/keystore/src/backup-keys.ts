@@ -8,9 +8,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import { Encrypter, identityToRecipient, Stanza } from 'age-encryption';
-import { KeystoreError } from './errors.js';
-import { CHECK_THE_PATH, readSavedFile } from './private-file.js';
+import { Encrypter, Stanza } from 'age-encryption';
 
 const MARK = 'quorumsign/backup';
 /** The mark is the first stanza, so it ends within these bytes. */
@@ -59,30 +57,4 @@ function hashOf(keys: readonly string[]): string {
   return createHash('sha256')
     .update([...new Set(keys)].sort().join('\n'))
     .digest('base64url');
-}
-
-/**
- * Reads the private part of a backup key, as age-keygen writes it. The file may be a pipe.
- *
- * @returns `identity` is secret
- * @throws KeystoreError `KEY_FILE_MISSING`, `KEY_FILE_PERMISSIONS`, `KEY_FILE_MALFORMED`
- */
-export async function readBackupKey(file: string): Promise<{ readonly identity: string; readonly recipient: string }> {
-  const content = await readSavedFile(file, true, CHECK_THE_PATH);
-  const lines = content
-    .toString('latin1')
-    .split('\n')
-    .map((line) => line.trim());
-  content.fill(0);
-  const [identity, ...more] = lines.filter((line) => line !== '' && !line.startsWith('#'));
-  try {
-    if (identity === undefined || more.length > 0) throw new Error('not one line');
-    return { identity, recipient: await identityToRecipient(identity) };
-  } catch {
-    // The cause is left out: it could show a part of the key.
-    const problem = lines[0]?.startsWith('age-encryption.org/')
-      ? 'this file is encrypted; decrypt it into a pipe: <(age -d FILE)'
-      : 'this file does not hold exactly one private key of age (AGE-SECRET-KEY-1…), as age-keygen writes it';
-    throw new KeystoreError({ code: 'KEY_FILE_MALFORMED', file, problem });
-  }
 }

@@ -18,6 +18,8 @@ export type KeystoreErrorDetail =
    * always tell which.
    */
   | { readonly code: 'KEY_FILE_LOCKED'; readonly file: string; readonly problem: string }
+  /** An offline key whose passphrase is missing or wrong. */
+  | { readonly code: 'KEY_FILE_SEALED'; readonly file: string; readonly problem: string }
   /** The content has the wrong format. */
   | { readonly code: 'KEY_FILE_MALFORMED'; readonly file: string; readonly problem: string }
   /**
@@ -49,6 +51,7 @@ function describe(detail: KeystoreErrorDetail): string {
       return `it cannot be used (${detail.problem}); check path, owner and disk`;
     case 'KEY_FILE_LOCKED':
       return `not decrypted (${detail.problem}); check the passphrase or key, then the file. A share from keys split must be made for this cosigner's --home-key`;
+    case 'KEY_FILE_SEALED':
     case 'KEY_FILE_MALFORMED':
     case 'KEY_FILE_MISMATCH':
       return detail.problem;

@@ -1,5 +1,5 @@
 export { readInput } from '@quorumsign/runtime';
-export { backupKeyProblem, readBackupKey } from './backup-keys.js';
+export { backupKeyProblem } from './backup-keys.js';
 export { checkShare } from './check-share.js';
 export { addressIn, copyDiskShare, type DiskShare, listDiskShares } from './disk-shares.js';
 export { encryptShares, listAllShares, sharesWithoutBackup, sharesWithPassphrase } from './encrypt-shares.js';
@@ -17,6 +17,7 @@ export {
 export { type HorcruxShard, readHorcruxHeight, readHorcruxShard } from './horcrux-files.js';
 export { isKeyRemoved } from './key-records.js';
 export { findMissingHomeKey, type MissingHomeKey } from './missing-home-key.js';
+export { readBackupKey } from './offline-key.js';
 export { type PreparedHomeKey, placeHomeKey, prepareHomeKey, readPreparedHomeKey } from './prepared-home-key.js';
 export {
   assertWritable,

@@ -39,6 +39,19 @@ export async function replacePrivateFile(file: string, content: Uint8Array | str
   await writeAndPlace(file, content, rename);
 }
 
+/** The same, but the old content stays unless `isGood` accepts what is read back. */
+export async function replaceCheckedFile(
+  file: string,
+  content: string,
+  isGood: (written: Buffer) => Promise<boolean>,
+): Promise<void> {
+  await writeAndPlace(file, content, async (temporary) => {
+    if (!(await isGood(await readInput(temporary, KEY_FILE_BYTES_MAX))))
+      throw new KeystoreError({ code: 'KEY_FILE_UNUSABLE', file, problem: 'what was written does not read back' });
+    await rename(temporary, file);
+  });
+}
+
 /** The same for a file that exists. If somebody removes it meanwhile, it stays removed. */
 export async function updatePrivateFile(file: string, content: Uint8Array | string): Promise<void> {
   if (!(await isThere(file))) return;

@@ -143,7 +143,8 @@ describe('a backup key', () => {
     ['cut off', `${safe.slice(0, -1)}\n`, 'exactly one private key'],
     ['a public one', `${toSafe}\n`, 'exactly one private key'],
     ['two keys', `${safe}\n${other}\n`, 'exactly one private key'],
-    ['encrypted itself', 'age-encryption.org/v1\n-> scrypt a 18\n', 'decrypt it into a pipe'],
+    ['sealed', 'age-encryption.org/v1\n-> scrypt a 18\n', '--offline-passphrase-file'],
+    ['encrypted to another key', 'age-encryption.org/v1\n-> X25519 a\n', 'decrypt it into a pipe'],
   ])('that is %s is refused, and not shown', async (_name, text, problem) => {
     const key = join(directory, 'key');
     await writeFile(key, text, { mode: 0o600 });

@@ -23,6 +23,7 @@ export const FORMATS = {
   encrypted: { title: 'encrypted file', version: 1 },
   homeKey: { title: 'home key', version: 1 },
   preparedHomeKey: { title: 'prepared home key', version: 1 },
+  offlineKey: { title: 'sealed offline key', version: 1 },
   nodeIdentity: { title: 'node identity', version: 1 },
   change: { title: 'change file', version: 1 },
   publicShard: { title: 'public shard', version: 1 },

@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import { newcomerRecords } from '@quorumsign/cosigner';
 import { readRetirement, writeRetirement } from '@quorumsign/home';
 import { readHomeKey } from '@quorumsign/keystore';
+import { sealOfflineKey } from '@quorumsign/keystore/internal';
 import { FORMATS, type Format, versionKey, versionLine } from '@quorumsign/runtime';
 import { replaceStore } from '@quorumsign/store';
 import { describe, expect, it } from 'vitest';
@@ -66,6 +67,16 @@ const CASES: readonly Case[] = [
     commands: ['members admit FILE --sha256 00 --plaintext-shares', 'members apply FILE'],
   },
   {
+    format: 'offlineKey',
+    file: 'alpha-backup.key',
+    commands: ['backup verify OUT --identity FILE --offline-passphrase-file PASS'],
+    make: async (home) => {
+      const sealed = await sealOfflineKey('# version: 2\nanother key\n', lockOf(home));
+      await writeFile(home.path('alpha-backup.key'), sealed, { mode: 0o600 });
+      await writeFile(home.path('offline.pass'), PASSPHRASE);
+    },
+  },
+  {
     format: 'preparedHomeKey',
     file: 'a.json',
     commands: [
@@ -91,6 +102,7 @@ for (const { format, file, isEncrypted, commands = ['start', 'config check'], ma
     for (const line of commands) {
       const [first = '', ...more] = line
         .split(' ')
+        .map((word) => (word === 'PASS' ? home.path('offline.pass') : word))
         .map((word) => (word === 'OUT' ? home.path('out') : word.replace(/FILE$/, () => home.path(file))));
       const { code, said } = await home.command(first, ...more);
       expect(code, `${line}: ${said}`).toBe(2);

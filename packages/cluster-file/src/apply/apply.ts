@@ -7,11 +7,14 @@ import { receiverEntries } from '@quorumsign/home/internal';
 import { type ClusterContext, refused } from '../context.js';
 import { ignoreSecrets } from '../file/git-ignore.js';
 import { loadFile, withAddresses, withTokens } from '../file/load.js';
+import type { Keyring } from '../offline/keyring.js';
+import { opens, seals } from '../plan/offline.js';
 import { stepText } from '../plan/text.js';
 import { isRelayStep, type Plan, type Step } from '../plan/types.js';
 import { planWithRelays } from '../relays/plan/plan.js';
 import { Relays } from '../relays/relays.js';
 import { BACKUPS_MAX } from './backups.js';
+import { deleteOldBackups } from './old-backups.js';
 import { perform } from './perform.js';
 import { Session } from './session.js';
 import { assertStartsAgain, LOOK_MS, WAIT_MS_MAX } from './starts.js';
@@ -32,11 +35,13 @@ export interface PlanRequest {
 export interface ApplyRequest extends PlanRequest {
   /** Called before the first step, and again before any step that it has not shown. It throws to say no. */
   approve(plan: Plan): Promise<void>;
+  /** That of a recovery, which has asked for the passphrase already, and seals no old key. */
+  readonly keyring?: Keyring | undefined;
 }
 
 /** Changes nothing. @throws HomeError, KeystoreError */
 export async function planFile(context: ClusterContext, request: PlanRequest): Promise<Plan> {
-  return (await begin(context, request)).planNow();
+  return (await begin(context, request)).planNow(false);
 }
 
 /** @returns the steps that were taken, and what is left. @throws HomeError, KeystoreError, PkiError, MachineError */
@@ -52,9 +57,12 @@ export async function applyFile(context: ClusterContext, request: ApplyRequest):
   let waiting: { readonly sinceMs: number; readonly text: string } | undefined;
   try {
     for (let round = 0; round < ROUNDS_MAX; round++, await look()) {
-      const next = planNow();
+      const next = planNow(session.keyring.isLocked);
       const [first] = next.steps;
-      if (first === undefined) return { ...next, steps: done, notes: [...next.notes, ...closingNotes(session)] };
+      if (first === undefined) {
+        if (next.refusals.length === 0) await deleteOldBackups(session);
+        return { ...next, steps: done, notes: [...next.notes, ...closingNotes(session, done)] };
+      }
       const steps = firstSteps(next.steps);
       if (!isRelayStep(first)) assertProgress(steps, done);
       const isNew = steps.some((step) => !approved.has(stepText(step)));
@@ -62,6 +70,9 @@ export async function applyFile(context: ClusterContext, request: ApplyRequest):
       if (mustAsk) {
         await request.approve(next);
         for (const step of next.steps) approved.add(stepText(step));
+        // Before the first step, so that a wrong passphrase changes nothing.
+        if (next.steps.some((step) => seals(session.wanted, step))) await session.keyring.seal(session.wanted);
+        if (next.steps.some((step) => opens(session.wanted, step))) await session.keyring.open(session.wanted);
       }
       // The operator may have thought for an hour, and another run may have worked until the lock.
       if ((approved.size > 0 && (await session.lock())) || mustAsk) {
@@ -88,6 +99,7 @@ export async function applyFile(context: ClusterContext, request: ApplyRequest):
       }
       waiting = undefined;
       tried.clear();
+      if (first.kind === 'backup') await session.keyring.openIfAtHand(session.wanted);
       if (await take(session, relays, steps)) done.push(...steps);
     }
     throw refused('The machines keep changing. See quorumsign status, and run this again');
@@ -98,14 +110,16 @@ export async function applyFile(context: ClusterContext, request: ApplyRequest):
 
 async function begin(
   context: ClusterContext,
-  { file, only, renewCertificates }: PlanRequest,
-): Promise<{ session: Session; relays: Relays; look(): Promise<void>; planNow(): Plan }> {
+  { file, only, renewCertificates, keyring }: PlanRequest & Pick<ApplyRequest, 'keyring'>,
+): Promise<{ session: Session; relays: Relays; look(): Promise<void>; planNow(isLocked: boolean): Plan }> {
   const wanted = await withAddresses(context, await withTokens(await loadFile(file)));
   const relayNames = wanted.relays?.map(({ name }) => name);
   const session = new Session(context, wanted, only, relayNames);
   const relays = new Relays(session, only);
   const look = (): Promise<void> => session.look().then(() => relays.look());
   session.readsFitness = true;
+  session.reads = { offline: true, backups: true };
+  session.keyring = keyring ?? session.keyring;
   const stray = resolve(dirname(file), '~');
   if (existsSync(stray))
     context.tell(
@@ -113,10 +127,10 @@ async function begin(
     );
   await look();
   const renew = renewCertificates ? session.observed.seen.flatMap(({ certificate }) => certificate ?? []) : [];
-  const planNow = (): Plan =>
+  const planNow = (isLocked: boolean): Plan =>
     planWithRelays(
       { wanted: session.wanted, observed: session.observed, relays: relays.observed },
-      { only, renew, nowMs: context.now().getTime() },
+      { only, renew, isLocked, leavesKeys: keyring !== undefined, nowMs: context.now().getTime() },
     );
   return { session, relays, look, planNow };
 }
@@ -158,7 +172,7 @@ function assertProgress(steps: readonly Step[], done: readonly Step[]): void {
   }
 }
 
-function closingNotes({ wanted, observed }: Session): string[] {
+function closingNotes({ wanted, observed }: Session, done: readonly Step[]): string[] {
   const chains = observed.seen.flatMap(({ status }) => status?.chains ?? []);
   const held = [...new Set(chains.flatMap(({ chainId, pause }) => (pause ? chainId : [])))];
   const notes: string[] = [];
@@ -166,9 +180,11 @@ function closingNotes({ wanted, observed }: Session): string[] {
     notes.push(
       `Not signed: ${held.join(', ')}. Stop any other signer, then run quorumsign resume CHAIN -f cluster.yaml`,
     );
-  if (wanted.hasCaKey || wanted.backupKeys.length > 0)
+  if (done.some(({ kind }) => kind === 'backup-key' || kind === 'seal'))
     notes.push(
-      `When you are done, move each key in ${wanted.offline} off this computer, to a place of its own. They admit new cosigners, and open the backups`,
+      `Copy ${wanted.offline} and ${wanted.backups} to a second place, and keep the offline passphrase in a third. Without it, no backup opens`,
     );
+  if (done.some(({ kind }) => kind === 'seal'))
+    notes.push('An earlier copy of those keys still opens the backups: docs/operation/backing-up.md#new-backup-keys');
   return notes;
 }

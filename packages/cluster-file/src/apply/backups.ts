@@ -5,20 +5,21 @@ import { basename, join } from 'node:path';
 import { loadFrost } from '@quorumsign/frost';
 import { isOfEpoch, openBackup } from '@quorumsign/home';
 import { checksumOfBackup, parseBackupName } from '@quorumsign/home/apply';
-import { readBackupKey, replacePrivateFile, syncFolder, unsealFile } from '@quorumsign/keystore';
+import { type HomeKey, replacePrivateFile, syncFolder, unsealFile } from '@quorumsign/keystore';
 import { z } from 'zod';
 import { refused } from '../context.js';
+import { NO_PASSPHRASE } from '../offline/find.js';
 import { makeIgnoredDirectory } from './offline.js';
 import type { Session } from './session.js';
 
 const answerSchema = z.object({ name: z.string().max(255), text: z.string() });
-const NO_PASSPHRASE = { passphrase: async (): Promise<undefined> => undefined };
 
 /** A home can change while its backup is fetched. */
 export const BACKUPS_MAX = 3;
 
 /** Looks again afterwards, because a cosigner may hear of a command later than the others. @throws as `fetchBackup` */
 export async function fetchNewBackups(session: Session): Promise<void> {
+  session.reads = { ...session.reads, backups: true };
   for (let round = 0; round <= BACKUPS_MAX; round++) {
     await session.look();
     const { seen, away, unreadable } = session.observed;
@@ -30,6 +31,7 @@ export async function fetchNewBackups(session: Session): Promise<void> {
     if (missing.length === 0) return;
     if (outdated.length === 0 || round === BACKUPS_MAX)
       throw refused(`There may be no current backup of ${missing.join(', ')}`);
+    await session.keyring.openIfAtHand(session.wanted);
     const begun = outdated.map(({ name }) => fetchBackup(session, name));
     // One machine's failure must not cut off the backups of the others.
     await Promise.allSettled(begun);
@@ -39,8 +41,7 @@ export async function fetchNewBackups(session: Session): Promise<void> {
 
 /** @throws HomeError `REFUSED`; BackupError, KeystoreError, MachineError */
 export async function fetchBackup(session: Session, cosigner: string): Promise<void> {
-  const { backups, backupKeys, offline } = session.wanted;
-  if (backups === undefined) return;
+  const { backups } = session.wanted;
   const { name, text } = await session.host(cosigner).part(answerSchema, { do: 'backup' });
   const bytes = Buffer.from(text);
   const said = parseBackupName(name);
@@ -50,27 +51,23 @@ export async function fetchBackup(session: Session, cosigner: string): Promise<v
   if (sealed.kind !== 'missing' || sealed.needs !== 'key')
     throw refused(`The backup of ${cosigner} is not encrypted to a backup key, and was not kept`);
   const recipients = session.seen(cosigner)?.settings?.keys?.backup ?? [];
-  const key = backupKeys.find(({ recipient }) => recipients.includes(recipient));
+  const keys = await session.keyring.backupKeys(session.wanted);
+  const key = keys.find(({ recipient }) => recipients.includes(recipient));
   const unchecked = join(backups, `${cosigner}.unchecked`);
   await makeIgnoredDirectory(backups);
   await replacePrivateFile(unchecked, bytes);
   try {
-    if (key !== undefined) await assertComplete(session, cosigner, { file: unchecked, keyFile: key.file });
+    if (key !== undefined) await assertComplete(session, cosigner, unchecked, key);
     await rename(unchecked, join(backups, name));
     await syncFolder(backups);
   } finally {
     await rm(unchecked, { force: true });
   }
-  const unopened = `whole, but NOT OPENED: its key is not in ${offline}. Try it with quorumsign backup verify`;
+  const unopened = 'whole, but NOT OPENED without its backup key. quorumsign recover --rehearse tries it';
   session.context.tell(`  ${name}: ${key === undefined ? unopened : 'every key share fits its public key'}`);
 }
 
-async function assertComplete(
-  session: Session,
-  cosigner: string,
-  { file, keyFile }: { readonly file: string; readonly keyFile: string },
-): Promise<void> {
-  const { identity } = await readBackupKey(keyFile);
+async function assertComplete(session: Session, cosigner: string, file: string, { identity }: HomeKey): Promise<void> {
   const { config, epoch, shares, missing } = await openBackup(file, { identity, ...NO_PASSPHRASE }, await loadFrost());
   const good = shares.filter((share) => share.verdict === 'good' && isOfEpoch(share, epoch));
   const seen = session.seen(cosigner);

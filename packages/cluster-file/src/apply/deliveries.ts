@@ -72,7 +72,7 @@ export async function deliver(session: Session, { epoch, keys: files, homes }: D
       dealt.set(keyId, key);
       if (key.address !== address) throw refused(`${keyFile} has changed. Run this again`);
     }
-    if (homes !== undefined && !wanted.hasCaKey) await makeCa(session);
+    if (homes !== undefined && wanted.caKey === undefined) await makeCa(session);
     for (const { name, identifier } of epoch.members) {
       const settings = homes?.find(({ cosigner }) => cosigner === name);
       const home = settings && {

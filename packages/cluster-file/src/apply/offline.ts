@@ -1,14 +1,16 @@
-/** The secrets that belong on no cosigner: the cluster's CA and the backup keys. */
+/** The secrets that belong on no cosigner: the cluster's CA and the backup keys. None is written in the clear. */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeFreshFolder } from '@quorumsign/home';
-import { readClusterAuthority } from '@quorumsign/home/apply';
-import { replacePrivateFile, writePrivateFile } from '@quorumsign/keystore';
+import { readPemText } from '@quorumsign/home/internal';
+import { removePrivate, replacePrivateFile, syncFolder, writePrivateFile } from '@quorumsign/keystore';
+import { replaceOfflineKey, sealOfflineKey } from '@quorumsign/keystore/internal';
 import { type CertificateWithKey, createClusterAuthority, issueCosignerCertificate } from '@quorumsign/pki';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { refused } from '../context.js';
-import type { Wanted } from '../file/schema.js';
+import { offlineKeys } from '../file/schema.js';
+import { backupKeyFile, caKeyFile } from '../offline/find.js';
 import { sharesCa } from '../plan/refusals.js';
 import type { Session } from './session.js';
 
@@ -17,37 +19,58 @@ export async function makeIgnoredDirectory(directory: string): Promise<void> {
   if (!existsSync(directory)) await replacePrivateFile(join(directory, '.gitignore'), '*\n');
 }
 
-/** The name has a part of the public key, so that a second key of one cosigner overwrites no first. */
-export async function makeBackupKey({ offline }: Wanted, name: string): Promise<void> {
+export async function makeBackupKey({ wanted, keyring }: Session, name: string): Promise<void> {
+  const seal = await keyring.seal(wanted);
   const identity = await generateX25519Identity();
   const recipient = await identityToRecipient(identity);
-  await makeIgnoredDirectory(offline);
-  const file = join(offline, `${name}-backup-${recipient.slice(-8)}.key`);
-  await writePrivateFile(file, `# public key: ${recipient}\n${identity}\n`);
+  const [file, text] = [backupKeyFile(wanted.offline, name, recipient), `# public key: ${recipient}\n${identity}\n`];
+  await makeIgnoredDirectory(wanted.offline);
+  await writePrivateFile(file, await sealOfflineKey(text, seal));
+  keyring.remember(file, text);
 }
 
-export async function makeCa({ context, wanted }: Session): Promise<void> {
+export async function makeCa(session: Session): Promise<void> {
+  const { context, wanted, keyring } = session;
+  const seal = await keyring.seal(wanted);
   const { certificatePem, keyPem } = await createClusterAuthority({ cluster: wanted.cluster, now: context.now() });
   await makeIgnoredDirectory(wanted.offline);
   await writeFreshFolder(join(wanted.offline, 'ca'), context, async (building) => {
     await writePrivateFile(join(building, 'ca.pem'), certificatePem);
-    await writePrivateFile(join(building, 'ca-key.pem'), keyPem);
+    await writePrivateFile(join(building, 'ca-key.pem'), await sealOfflineKey(keyPem, seal));
   });
+  await syncFolder(wanted.offline);
+  const file = caKeyFile(wanted.offline);
+  keyring.remember(file, keyPem);
+  session.wanted = { ...wanted, caKey: { file, isSealed: true } };
+}
+
+/** A killed run leaves each key in the clear, sealed, or both. The next one seals it again. */
+export async function sealKeys({ wanted, keyring }: Session): Promise<void> {
+  const seal = await keyring.seal(wanted);
+  for (const key of offlineKeys(wanted).filter(({ isSealed }) => !isSealed)) {
+    const text = await keyring.text(key);
+    const { name = '', recipient } = wanted.backupKeys.find(({ file }) => file === key.file) ?? {};
+    const file = recipient === undefined ? key.file : backupKeyFile(wanted.offline, name, recipient);
+    await replaceOfflineKey(file, text, seal);
+    keyring.remember(file, text);
+    if (file !== key.file) await removePrivate([key.file]);
+  }
 }
 
 /** The names come from the file, never from a machine. @throws HomeError; KeystoreError, PkiError */
 export async function issueCertificate(
-  { context, wanted: { offline, cluster, pin } }: Session,
+  { context, keyring, wanted: { offline, cluster, pin, caKey } }: Session,
   cosigner: string,
 ): Promise<CertificateWithKey & { readonly ca: string }> {
-  const authority = await readClusterAuthority(join(offline, 'ca'), 'bring it back, or correct offline in the file');
-  if (pin.ca !== undefined && !sharesCa(pin.ca, authority.certificatePem))
+  if (caKey === undefined) throw refused(`Bring the cluster's CA back to ${offline}/ca`);
+  const ca = await readPemText(join(offline, 'ca', 'ca.pem'));
+  if (pin.ca !== undefined && !sharesCa(pin.ca, ca))
     throw refused(`The CA in ${offline} is not that of this cluster, whose certificate is ${pin.file}`);
   const { certificatePem, keyPem } = await issueCosignerCertificate({
-    authority,
+    authority: { certificatePem: ca, keyPem: await keyring.text(caKey) },
     cluster,
     cosigner,
     now: context.now(),
   });
-  return { certificatePem, keyPem, ca: authority.certificatePem };
+  return { certificatePem, keyPem, ca };
 }

@@ -14,7 +14,7 @@ import { isSame } from '../plan/settings.js';
 import type { Step } from '../plan/types.js';
 import { fetchBackup } from './backups.js';
 import { admit, approve, deal, settingsText } from './deliveries.js';
-import { issueCertificate, makeBackupKey } from './offline.js';
+import { issueCertificate, makeBackupKey, sealKeys } from './offline.js';
 import { makeSecret, trySecret } from './secret.js';
 import type { Session } from './session.js';
 import { activate } from './starts.js';
@@ -37,7 +37,9 @@ export async function perform(session: Session, step: Step): Promise<void> {
     case 'reseal':
       return void (await host().script('reseal', []));
     case 'backup-key':
-      return await makeBackupKey(wanted, step.name);
+      return await makeBackupKey(session, step.name);
+    case 'seal':
+      return await sealKeys(session);
     case 'deal':
       return await deal(session, step);
     case 'accept':

@@ -3,10 +3,11 @@
 import { hostname } from 'node:os';
 import { LEASE_MS } from '@quorumsign/home/apply';
 import { type ClusterContext, refused } from '../context.js';
-import { withLocalFiles } from '../file/load.js';
+import { type LocalReads, withLocalFiles } from '../file/load.js';
 import { serviceOf, type Wanted } from '../file/schema.js';
 import type { Host } from '../machines/host.js';
 import { hostsOf, LATE, observe } from '../observe.js';
+import { Keyring } from '../offline/keyring.js';
 import type { Observed, Seen } from '../plan/types.js';
 
 export class Session {
@@ -15,6 +16,8 @@ export class Session {
   /** The computer, the process and a random part. */
   readonly run: string;
   wanted: Wanted;
+  keyring: Keyring;
+  reads: LocalReads = { offline: false, backups: false };
   observed: Observed = { seen: [], away: [], unreadable: [] };
   /** The last look lost a machine. That may have taken until a timeout, and the other answers are as old. */
   mayBeStale = false;
@@ -34,6 +37,7 @@ export class Session {
   ) {
     this.context = context;
     this.wanted = wanted;
+    this.keyring = new Keyring(context);
     this.hosts = hostsOf(context, wanted, only, relays);
     this.run = `${computer()}.${process.pid}.${Buffer.from(context.randomBytes(6)).toString('hex')}`;
   }
@@ -52,7 +56,7 @@ export class Session {
   async look(): Promise<void> {
     const { away } = this.observed;
     const hosts = this.hosts.filter(({ name }) => away.every((each) => each.name !== name));
-    this.wanted = await withLocalFiles(this.wanted);
+    this.wanted = await withLocalFiles(this.wanted, this.reads);
     this.observed = await observe(hosts, this.wanted, this);
     this.mayBeStale = this.observed.away.length > 0;
     this.observed.away.push(...away);

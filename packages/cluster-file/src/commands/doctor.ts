@@ -1,6 +1,7 @@
-/** `doctor` with `--file`. Only root can try a credential, so that finding is added here. */
+/** `doctor` with `--file`. Only root can try a credential, and only this computer has `offline`, so those findings are added here. */
 
 import { z } from 'zod';
+import { offlineKeys, type Wanted } from '../file/schema.js';
 import { lockedOut } from '../plan/fitness.js';
 import type { Fitness, Seen } from '../plan/types.js';
 import type { Answer } from './request.js';
@@ -33,4 +34,17 @@ export function withCredential(answer: Answer, machine: Seen | undefined): Answe
     return { ...answer, refusal: { code: 'FAILED', message: `${answer.refusal?.message ?? ''}\n${finding.text}` } };
   const result = { ...said, ...(isBad && { ok: false }), findings: [...said.findings, finding] };
   return { ...answer, result, code: answer.code || (isBad ? 1 : 0) };
+}
+
+export function offlineFindings(wanted: Wanted): Answer[] {
+  const texts = offlineKeys(wanted)
+    .filter(({ isSealed }) => !isSealed)
+    .map(({ file }) => `${file} is a private key in the clear. quorumsign cluster apply seals it`);
+  const findings = [...texts, ...wanted.unusable].map((text) => ({
+    grade: 'slow',
+    what: 'offline keys',
+    code: 'offline-keys',
+    text,
+  }));
+  return findings.length === 0 ? [] : [{ name: 'here', code: 0, result: { ok: true, findings }, text: '' }];
 }

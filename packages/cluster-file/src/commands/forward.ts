@@ -1,6 +1,7 @@
 /** Runs an operation for the whole cluster: a look at the machines, the question, the answer, and new backups. */
 
 import { fetchNewBackups } from '../apply/backups.js';
+import { deleteOldBackups } from '../apply/old-backups.js';
 import { Session } from '../apply/session.js';
 import { type ClusterContext, messageOf, refused } from '../context.js';
 import { loadFile } from '../file/load.js';
@@ -18,6 +19,10 @@ export async function forward(context: ClusterContext, request: ForwardRequest<F
   const row = TABLE[operation.do] as Row;
   const session = new Session(context, await loadFile(request.file), request.only);
   session.readsFitness = row.readsFitness === true;
+  session.reads = {
+    offline: !row.isUrgent && (row.outdatesBackups ?? row.readsKeys ?? false),
+    backups: operation.do === 'recover',
+  };
   session.patienceMs = row.isUrgent && PATIENCE_MS;
   await session.look();
   const { seen, away, unreadable } = session.observed;
@@ -32,12 +37,13 @@ export async function forward(context: ClusterContext, request: ForwardRequest<F
     if (given === undefined) return;
     const answers = [given].flat();
     request.show(answers, Array.isArray(given));
-    if (!row.outdatesBackups || session.wanted.backups === undefined) return;
+    if (!row.outdatesBackups) return;
     if (answers.every(({ code }) => code !== 0) || answers.some(({ isInterrupted }) => isInterrupted)) return;
     if (row.isUrgent) context.tell('Take your next step now. Meanwhile, this fetches new backups');
     // The command has worked, and a script must not repeat it because of a backup.
-    await fetchNewBackups(session).catch((error: unknown) =>
-      context.tell(`!! A backup is missing, so run quorumsign cluster apply. ${messageOf(error)}`),
+    await fetchNewBackups(session).then(
+      () => (row.isUrgent ? undefined : deleteOldBackups(session)),
+      (error: unknown) => context.tell(`!! A backup is missing, so run quorumsign cluster apply. ${messageOf(error)}`),
     );
   } finally {
     await session.unlock();

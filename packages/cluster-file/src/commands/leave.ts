@@ -42,6 +42,7 @@ export async function leave(context: ClusterContext, request: LeaveRequest): Pro
   const { chainId, file } = request;
   const out = resolve(request.out);
   const session = new Session(context, await loadFile(file), request.only);
+  session.reads = { offline: true, backups: true };
   await session.look();
   settledKey(session, chainId);
   const wasHeld = session.observed.seen.every(({ held }) => held.includes(chainId));
@@ -49,6 +50,7 @@ export async function leave(context: ClusterContext, request: LeaveRequest): Pro
     throw refused(
       `${out} has an earlier export, and ${chainId} IS NOT PAUSED. Start no signer for it with those files. Give a new directory`,
     );
+  await session.keyring.open(session.wanted);
   try {
     await session.lock();
     const backups = await openableBackups(session);
@@ -65,9 +67,6 @@ export async function leave(context: ClusterContext, request: LeaveRequest): Pro
     context.tell('Take your next step now. Meanwhile, this fetches backups that have the pause');
     await fetchNewBackups(session).catch((error: unknown) =>
       context.tell(`!! A backup is missing, so run quorumsign cluster apply. ${messageOf(error)}`),
-    );
-    context.tell(
-      `Move the backup keys in ${session.wanted.offline} off this computer again: they open every chain's key`,
     );
   } finally {
     await session.unlock();
@@ -104,15 +103,14 @@ function settledKey({ wanted, observed }: Session, chainId: string): string {
 }
 
 async function openableBackups(session: Session): Promise<WholeKeyRequest['backups']> {
-  if (session.wanted.backups === undefined)
-    throw refused('The key is made from backups. Add "backups: backups" to the file, and run quorumsign cluster apply');
   await fetchNewBackups(session);
-  const { backupKeys, fetched, offline } = session.wanted;
+  const { fetched, offline } = session.wanted;
+  const backupKeys = await session.keyring.backupKeys(session.wanted);
   const { seen } = session.observed;
   const found = seen.flatMap(({ name, backup, settings }) => {
     const file = fetched.findLast(({ cosigner, content }) => cosigner === name && content === backup)?.file;
-    const keyFile = backupKeys.find(({ recipient }) => settings?.keys?.backup?.includes(recipient))?.file;
-    return file && keyFile ? { name, file, keyFile } : [];
+    const key = backupKeys.find(({ recipient }) => settings?.keys?.backup?.includes(recipient));
+    return file && key ? { name, file, key } : [];
   });
   const { threshold } = seen[0]?.epoch ?? session.wanted;
   if (found.length >= threshold) return found;

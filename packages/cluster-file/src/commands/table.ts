@@ -2,10 +2,11 @@
 
 import type { Operation } from '@quorumsign/home/channel';
 import { fetchNewBackups } from '../apply/backups.js';
+import { deleteOldBackups } from '../apply/old-backups.js';
 import type { Session } from '../apply/session.js';
 import { refused } from '../context.js';
 import { recover } from '../recover/recover.js';
-import { withCredential } from './doctor.js';
+import { offlineFindings, withCredential } from './doctor.js';
 import { pause, resume } from './holds.js';
 import { generateKey, makeNextKey, refresh, removeKey } from './keys.js';
 import { type Answer, best, type ForwardRequest, readOn, runOn } from './request.js';
@@ -22,6 +23,8 @@ export interface Row<Name extends Forwarded = Forwarded> {
   /** Votes are missed until the operator's next step, so no machine is waited for that it does not need. */
   readonly isUrgent?: true;
   readonly readsFitness?: true;
+  /** It looks into `offline`. So does each that outdates the backups, unless it is urgent. */
+  readonly readsKeys?: true;
   /** It asks when it has the facts to show. */
   readonly asksItself?: true;
 }
@@ -47,8 +50,8 @@ export const TABLE: { readonly [Name in Forwarded]: Row<Name> } = {
   'config check': { run: each(readOn) },
   'keys show': { run: each(readOn) },
   'state show': { run: each(readOn) },
-  doctor: { run: doctor, readsFitness: true },
-  'backup create': { run: backUp },
+  doctor: { run: doctor, readsFitness: true, readsKeys: true },
+  'backup create': { run: backUp, readsKeys: true },
   'leader transfer': { run: onLeader },
   'config reload': { run: each(runOn) },
   'notify test': { run: each(runOn) },
@@ -63,23 +66,26 @@ export const TABLE: { readonly [Name in Forwarded]: Row<Name> } = {
   'keys switch': { run: one(runOn), outdatesBackups: true, isUrgent: true },
   'keys remove': { run: removeKey, outdatesBackups: true },
   'keys add-seed': { run: each(runOn), outdatesBackups: true },
-  recover: { run: recover, asksItself: true, readsFitness: true },
+  recover: { run: recover, asksItself: true, readsFitness: true, readsKeys: true },
 };
 
 async function doctor(session: Session, request: ForwardRequest): Promise<Answer[]> {
   const answers = await each(readOn)(session, { ...request, output: 'json' });
-  return answers.map((answer) => withCredential(answer, session.seen(answer.name)));
+  return [
+    ...answers.map((answer) => withCredential(answer, session.seen(answer.name))),
+    ...offlineFindings(session.wanted),
+  ];
 }
 
-async function backUp(session: Session, request: ForwardRequest): Promise<Answer | Answer[]> {
+async function backUp(session: Session): Promise<Answer> {
   const directory = session.wanted.backups;
-  if (directory === undefined) return await each(runOn)(session, request);
   const keyless = session.observed.seen.find(({ settings }) => settings && !settings.keys?.backup?.length);
   if (keyless !== undefined)
     throw refused(`${keyless.name} has no backup key yet. quorumsign cluster apply makes one, and fetches the backups`);
   const lacking = session.observed.seen.find(({ backup }) => backup === undefined);
   await fetchNewBackups(session);
   if (lacking !== undefined) throw refused(`${lacking.name} has no home to back up. See quorumsign cluster plan`);
+  await deleteOldBackups(session);
   const cosigners = session.hosts.map(({ name }) => name);
   const text = `${directory} has a current backup of ${cosigners.join(', ')}`;
   return { name: 'here', code: 0, result: { directory, cosigners }, text };

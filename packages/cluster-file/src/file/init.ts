@@ -33,7 +33,7 @@ const COMMENTS: Readonly<Record<string, string>> = {
   threshold:
     'The cosigners that a signature needs: more than half.\nAnyone who can log in to that many machines has the key.',
   release: 'The archive that each machine runs. Name a newer one to upgrade.',
-  offline: "The cluster's CA (ca/) and the backup keys. Keep this directory off this computer between runs.",
+  offline: "The cluster's CA (ca/) and the backup keys, sealed with the offline passphrase. Keep a copy elsewhere.",
   backups: 'A backup of each cosigner is fetched to here. Only its backup key opens it.',
   cosigners:
     'address: where the other cosigners dial it. ssh: a login as root, or add "sudo: true".\nFor a new machine, change the entry to a new name, and add "replaces: OLD_NAME".',
@@ -69,9 +69,7 @@ export async function initFile(context: ClusterContext, request: InitRequest): P
   const { cluster, threshold, ...rest } = first === undefined ? example() : describe(first, more);
   const isInstalled = rest.cosigners.some(({ ssh, home }) => ssh && !home);
   const release = isInstalled ? `release/quorumsign-${version}-linux-x64.tar.gz` : undefined;
-  // A pod gets its backup key from Helm, and may have none yet.
-  const backups = from.some(({ kubectl }) => kubectl) ? undefined : 'backups';
-  const text = render({ cluster, threshold, release, sshConfig, offline: 'offline', backups, ...rest });
+  const text = render({ cluster, threshold, release, sshConfig, offline: 'offline', backups: 'backups', ...rest });
   parseWritten(clusterSchema, text, file);
   await writeFile(join(dirname(file), SCHEMA_FILE), `${JSON.stringify(clusterJsonSchema(), undefined, 2)}\n`);
   // A key file may get any name, and be committed before the first apply.

@@ -1,19 +1,17 @@
 /** Reads cluster.yaml, and what lies beside it. Paths start at the file's directory. */
 
 import { existsSync } from 'node:fs';
-import { readdir } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
 import { loadFrost } from '@quorumsign/frost';
 import { dealKey, type HomeContext, listBackups, readIfWhole, readTextFile } from '@quorumsign/home';
 import { CONFIG_BYTES_MAX, parseWritten, tokenDigest } from '@quorumsign/home/apply';
 import { readReceivers, withReceiverFiles } from '@quorumsign/home/internal';
-import { readBackupKey } from '@quorumsign/keystore';
 import { refused } from '../context.js';
+import { findOfflineKeys } from '../offline/find.js';
 import { clusterSchema, type Wanted } from './schema.js';
 
 const HOME = /^~(?=\/|$)/;
-const BACKUP_KEY = /^(.+)-backup(?:-\w+)?\.key$/;
 
 /** No key is read. @throws HomeError `FILE`, `CONFIG`, `REFUSED` */
 export async function loadFile(path: string): Promise<Wanted> {
@@ -29,7 +27,7 @@ export async function loadFile(path: string): Promise<Wanted> {
     ...file,
     release: beside(file.release),
     sshConfig: beside(file.sshConfig),
-    backups: beside(file.backups),
+    backups: at(file.backups ?? 'backups'),
     offline: at(file.offline ?? 'offline'),
     cosigners: file.cosigners.map((entry) => ({
       ...entry,
@@ -42,7 +40,8 @@ export async function loadFile(path: string): Promise<Wanted> {
     relays: file.relays?.map((entry) => ({ ...entry, release: beside(entry.release) })),
     // Named after the cluster, so that an older copy of the file in this directory finds it too.
     pin: await readPin(at(`${encodeURIComponent(file.cluster)}.ca.pem`)),
-    hasCaKey: false,
+    caKey: undefined,
+    unusable: [],
     addresses: new Map(),
     backupKeys: [],
     fetched: [],
@@ -74,19 +73,19 @@ export async function addressIn(context: HomeContext, keyFile: string): Promise<
   return trial.address;
 }
 
-/** Looks again at the files that `apply` writes on this computer. @throws HomeError `FILE`; KeystoreError */
-export async function withLocalFiles(wanted: Wanted): Promise<Wanted> {
-  const { offline, backups } = wanted;
-  const backupKeys: Wanted['backupKeys'][number][] = [];
-  for (const found of existsSync(offline) ? (await readdir(offline)).sort() : []) {
-    const [name, file] = [BACKUP_KEY.exec(found)?.[1], join(offline, found)];
-    if (name !== undefined) backupKeys.push({ name, file, recipient: (await readBackupKey(file)).recipient });
-  }
+/** A command reads only what it needs, so that no other file, and no disk that hangs, can stop it. */
+export interface LocalReads {
+  readonly offline: boolean;
+  readonly backups: boolean;
+}
+
+/** Looks again at the files that `apply` writes on this computer. @throws HomeError `FILE` */
+export async function withLocalFiles(wanted: Wanted, reads: LocalReads): Promise<Wanted> {
   const fetched: Wanted['fetched'][number][] = [];
-  for (const backup of backups !== undefined && existsSync(backups) ? await listBackups(backups) : [])
+  for (const backup of reads.backups && existsSync(wanted.backups) ? await listBackups(wanted.backups) : [])
     if ((await readIfWhole(backup)) !== undefined) fetched.push(backup);
-  const hasCaKey = existsSync(join(offline, 'ca', 'ca-key.pem'));
-  return { ...wanted, pin: await readPin(wanted.pin.file), hasCaKey, backupKeys, fetched };
+  const keys = reads.offline ? await findOfflineKeys(wanted.offline) : {};
+  return { ...wanted, ...keys, pin: await readPin(wanted.pin.file), fetched };
 }
 
 async function readPin(file: string): Promise<Wanted['pin']> {

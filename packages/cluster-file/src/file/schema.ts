@@ -11,6 +11,7 @@ import {
   thresholdProblem,
   typedNameProblem,
 } from '@quorumsign/home';
+import type { StoredBackup } from '@quorumsign/home/apply';
 import type { Service } from '@quorumsign/notify/receivers';
 import { z } from 'zod';
 import { entryProblems } from '../relays/plan/entry.js';
@@ -74,7 +75,7 @@ const fields = z.strictObject({
   release: release.optional().describe('The archive that is installed on each machine'),
   sshConfig: argument.optional(),
   offline: argument.optional().describe('The directory with the CA and the backup keys'),
-  backups: argument.optional().describe('The directory for the fetched backups'),
+  backups: argument.optional().describe('The directory for the fetched backups; default backups'),
   cosigners: z.array(cosigner).min(2, 'give at least 2 cosigners'),
   chains: z
     .array(chain.extend({ keyFile: argument.optional().describe('An existing key, which is split on this computer') }))
@@ -137,22 +138,33 @@ export type RelayEntry = z.input<typeof relay>;
 export type Settings = z.input<typeof configSchema>;
 export type Endpoint = string | RpcConfig;
 
+/** A private key in `offline`. */
+export interface OfflineFile {
+  readonly file: string;
+  readonly isSealed: boolean;
+}
+
 /** The file with absolute paths, and what lies beside it on this computer. */
 export interface Wanted extends ClusterFile {
   readonly offline: string;
+  readonly backups: string;
   /** The CA's certificate, beside the file. It says that this cluster was made, and which one it is. */
   readonly pin: { readonly file: string; readonly ca: string | undefined };
-  readonly hasCaKey: boolean;
+  readonly caKey: OfflineFile | undefined;
   /** By chain: the validator's address, if its key file is there. */
   readonly addresses: ReadonlyMap<string, string>;
-  /** The backup keys in `offline`. */
-  readonly backupKeys: readonly { readonly name: string; readonly recipient: string; readonly file: string }[];
+  /** The backup keys in `offline`. A sealed one that was renamed does not show its public key. */
+  readonly backupKeys: readonly (OfflineFile & { readonly name: string; readonly recipient: string | undefined })[];
+  /** What is wrong with the files in `offline` that are named like a key, and are none. */
+  readonly unusable: readonly string[];
   /** The whole backups in `backups`. */
-  readonly fetched: readonly { readonly cosigner: string; readonly content: string; readonly file: string }[];
+  readonly fetched: readonly Pick<StoredBackup, 'cosigner' | 'content' | 'file' | 'epoch' | 'otherEpochs'>[];
   /** What the files of `notify` hold. */
   readonly tokens?: readonly ({ readonly service: Service } & ({ digest: string } | { problem: string }))[];
   /** The cosigners whose release would not start with `notify`. */
   readonly takesNoNotify?: readonly string[];
+  /** The cosigners whose key shares are in the clear. */
+  readonly hasClearShares?: readonly string[];
   /** By relay: the id that its machine has named in this run. */
   readonly relayIds?: ReadonlyMap<string, string>;
   /** The cosigners whose settings cannot have a relay's name. */
@@ -161,6 +173,10 @@ export interface Wanted extends ClusterFile {
 
 export function clusterJsonSchema(): object {
   return z.toJSONSchema(fields, { io: 'input', unrepresentable: 'any', target: 'draft-7' });
+}
+
+export function offlineKeys({ caKey, backupKeys }: Wanted): OfflineFile[] {
+  return [...(caKey ? [caKey] : []), ...backupKeys];
 }
 
 export function leavers(

@@ -3,6 +3,7 @@
 import { passphraseCommandFor, serviceOf } from '../file/schema.js';
 import { newChainProblems } from './endpoints.js';
 import { dealText, keyProblem } from './keys.js';
+import { GIVE_PASSPHRASE } from './offline.js';
 import { firstEpoch, sharesCa } from './refusals.js';
 import { emptySettings, settingsFor } from './settings.js';
 import type { Draft, Seen, Step } from './types.js';
@@ -30,8 +31,7 @@ export function planSecrets({ wanted, steps, notes }: Draft, machines: readonly 
   }
 }
 
-export function needsBackupKey({ wanted }: Draft, { entry, settings }: Seen): boolean {
-  if (wanted.backups === undefined || serviceOf(entry) === 'helm') return false;
+export function lacksBackupKey({ wanted }: Draft, { entry, settings }: Seen): boolean {
   const present = settings ?? emptySettings(wanted, entry, firstEpoch(wanted));
   return settingsFor(wanted, entry, present, []).keys?.backup?.length === 0;
 }
@@ -47,6 +47,8 @@ export function planNewCluster(draft: Draft): void {
     );
     return;
   }
+  if (draft.options.isLocked)
+    refusals.push(`A new cluster seals its CA and its backup keys with an offline passphrase. ${GIVE_PASSPHRASE}`);
   if (absent.length > 0) refusals.push(`A new cluster needs every machine, and ${absent.join(', ')} did not take part`);
   if (seen.some(({ entry }) => serviceOf(entry) !== 'systemd'))
     refusals.push(

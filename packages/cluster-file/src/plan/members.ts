@@ -5,7 +5,8 @@
 
 import { leavers, serviceOf, type Wanted } from '../file/schema.js';
 import { plainEndpoints } from './endpoints.js';
-import { planSecrets, startStep } from './homes.js';
+import { lacksBackupKey, planSecrets, startStep } from './homes.js';
+import { GIVE_PASSPHRASE } from './offline.js';
 import { awaitedLinks, hasWholeQuorum } from './quorum.js';
 import { firstEpoch } from './refusals.js';
 import { emptySettings, isSame, settingsFor } from './settings.js';
@@ -70,6 +71,12 @@ export function planMembers(draft: Draft, from: Epoch, homeless: readonly Seen[]
   ];
   if (proposer === undefined || missing.length > 0) {
     later.push(`The members change when ${missing.join(', ') || 'a running member'} can take part`);
+    return false;
+  }
+  const needsKeys = (machine: Seen): boolean =>
+    serviceOf(machine.entry) !== 'helm' && (wanted.caKey?.isSealed || lacksBackupKey(draft, machine));
+  if (draft.options.isLocked && empty.some(needsKeys)) {
+    later.push(`The offline passphrase is needed for a new home. ${GIVE_PASSPHRASE}`);
     return false;
   }
   const change: MemberChange = { ...difference, known, proposer: proposer.name };
@@ -154,7 +161,7 @@ function planNewcomers(
     draft,
     empty.filter((each) => !(isPod(each) && isClear)),
   );
-  if (!wanted.hasCaKey && !empty.every(isPod))
+  if (wanted.caKey === undefined && !empty.every(isPod))
     refusals.push(`A new cosigner needs a certificate. Bring the cluster's CA back to ${wanted.offline}/ca`);
   // Nothing else is taken from the proposer, which may be compromised. Its endpoints count if the file has none.
   const chains = (proposer.settings?.chains ?? []).map(({ chainId, floor, standBy, rpc }) => ({

@@ -10,13 +10,14 @@ import { safetyMarginWarning } from '@quorumsign/home';
 import { serviceOf, type Wanted } from '../file/schema.js';
 import { newChainProblems } from './endpoints.js';
 import { fitnessProblems, isLost, planCredential } from './fitness.js';
-import { acceptHome, awaitsFirstHome, needsBackupKey, planNewCluster, planPin, startStep } from './homes.js';
+import { acceptHome, awaitsFirstHome, lacksBackupKey, planNewCluster, planPin, startStep } from './homes.js';
 import { acceptShares, planDelivered, planGenerated, planKeys } from './keys.js';
 import { planMembers } from './members.js';
 import { planNotify, takesNotify } from './notify.js';
+import { GIVE_PASSPHRASE, planSeal } from './offline.js';
 import { planOtherKeys } from './other-keys.js';
 import { awaitedOfAll, statusesOf, wouldResume } from './quorum.js';
-import { backupProblems, homeProblems, identityProblems, settingsProblems, standbyProblems } from './refusals.js';
+import { homeProblems, identityProblems, settingsProblems, standbyProblems } from './refusals.js';
 import type { Draft, Epoch, Observed, Plan, PlanOptions, Seen } from './types.js';
 import {
   notDestroyedText,
@@ -40,10 +41,13 @@ export function plan(wanted: Wanted, observed: Observed, options: PlanOptions): 
     ...settingsProblems(wanted),
     ...seen.flatMap((machine) => [...fitnessProblems(wanted, machine)]),
   ];
-  if (refusals.length === 0)
-    refusals.push(...homeProblems(wanted, seen), ...standbyProblems(wanted, seen), ...backupProblems(wanted, seen));
+  if (refusals.length === 0) refusals.push(...homeProblems(wanted, seen), ...standbyProblems(wanted, seen));
   const draft: Draft = {
-    wanted: { ...wanted, takesNoNotify: seen.flatMap((each) => (takesNotify(wanted, each) ? [] : each.name)) },
+    wanted: {
+      ...wanted,
+      takesNoNotify: seen.flatMap((each) => (takesNotify(wanted, each) ? [] : each.name)),
+      hasClearShares: seen.flatMap(({ name, hasStore, isEncrypted }) => (hasStore && !isEncrypted ? name : [])),
+    },
     seen,
     absent,
     options,
@@ -55,6 +59,7 @@ export function plan(wanted: Wanted, observed: Observed, options: PlanOptions): 
     otherKeys: [],
   };
   if (refusals.length === 0 && seen.length > 0) planSteps(draft);
+  planSeal(draft);
   if (refusals.length > 0) return { steps: [], refusals: [...new Set(refusals)], away, later: [], notes: [] };
   const { steps, later, notes, otherKeys } = draft;
   return { steps, refusals, away, later: [...new Set(later)], notes: [...new Set(notes)], otherKeys };
@@ -70,8 +75,10 @@ function planSteps(draft: Draft): void {
     notes.push('What else differs is not known yet. A second plan follows after these steps');
     return;
   }
-  for (const { name } of seen.filter((each) => needsBackupKey(draft, each)))
-    steps.push({ kind: 'backup-key', name, text: `make its backup key, in ${wanted.offline}/ on this computer` });
+  for (const { name } of seen.filter((each) => lacksBackupKey(draft, each)))
+    if (draft.options.isLocked)
+      draft.later.push(`The offline passphrase is needed for backup keys. ${GIVE_PASSPHRASE}`);
+    else steps.push({ kind: 'backup-key', name, text: `make its backup key, in ${wanted.offline}/ on this computer` });
   const [newest] = seen.toSorted((a, b) => (b.epoch?.number ?? 0) - (a.epoch?.number ?? 0));
   if (newest?.epoch !== undefined) planCluster(draft, newest, newest.epoch);
   else if (seen.some(({ hasStore }) => hasStore))

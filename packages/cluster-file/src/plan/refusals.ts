@@ -1,7 +1,7 @@
 /** Finds the machines and files with which nothing may be done. */
 
 import { parseConfig } from '@quorumsign/home';
-import { releaseOf, serviceOf, type Wanted } from '../file/schema.js';
+import { releaseOf, type Wanted } from '../file/schema.js';
 import { hasWholeQuorum } from './quorum.js';
 import { emptySettings, isSame, settingsFor } from './settings.js';
 import type { Epoch, Seen } from './types.js';
@@ -96,14 +96,4 @@ export function isSameEpoch(a: Epoch | undefined, b: Epoch): boolean {
     members.map((each) => `${each.name} ${each.identifier}`).sort(),
   ];
   return a !== undefined && isSame(facts(a), facts(b));
-}
-
-/** A home with key shares in the clear refuses a backup key, unless it has the setting `backup` too. */
-export function backupProblems(wanted: Wanted, seen: readonly Seen[]): string[] {
-  if (wanted.backups === undefined) return [];
-  return seen.flatMap(({ name, entry, settings, hasStore, isEncrypted }) => {
-    if (isEncrypted || !hasStore || settings === undefined || serviceOf(entry) === 'helm') return [];
-    if (settingsFor(wanted, entry, settings, []).backup !== undefined) return [];
-    return `The key shares of ${name} are not encrypted. To fetch backups of them, add "backup: { required: true }" under settings. Or take "backups" out of the file`;
-  });
 }

@@ -23,7 +23,10 @@ export function settingsFor(
   const { cluster, cosigner, threshold, cosigners } = present;
   const given = { ...wanted.settings, ...entry.settings };
   const keys = { ...wanted.settings?.keys, ...entry.settings?.keys };
-  const made = wanted.backupKeys.filter(({ name }) => name === entry.name).map(({ recipient }) => recipient);
+  const made = new Set(wanted.backupKeys.flatMap(({ name, recipient }) => (name === entry.name && recipient) || []));
+  const backupKeys = [keys.backup, present.keys?.backup].find((list) => list?.length) ?? [...made];
+  // A home with key shares in the clear takes a backup key only beside this setting.
+  const needsSetting = wanted.hasClearShares?.includes(entry.name) && backupKeys.length > 0;
   const chains = wanted.chains.flatMap(({ keyFile: _keyFile, ...shared }): Settings['chains'] => {
     const listed = present.chains.find(({ chainId }) => chainId === shared.chainId);
     const rpc = endpointsFor(givenEndpoints(shared, entry), listed?.rpc);
@@ -39,12 +42,13 @@ export function settingsFor(
   return {
     ...{ cluster, cosigner, threshold, cosigners },
     ...given,
+    ...(needsSetting && { backup: given.backup ?? { required: false } }),
     notify: notifyFor(wanted, entry),
     peer: given.peer ?? { listen: peerListenOf(entry.address) },
     keys: {
       passphraseCommand: present.keys?.passphraseCommand,
       ...keys,
-      backup: [keys.backup, present.keys?.backup].find((list) => list?.length) ?? made,
+      backup: backupKeys,
     },
     chains,
   };

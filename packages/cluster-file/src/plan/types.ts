@@ -72,7 +72,7 @@ export interface MemberChange {
 }
 
 export type Action =
-  | { readonly kind: 'install' | 'secret' | 'reseal' | 'backup-key' | 'accept' | 'pin' | 'start' }
+  | { readonly kind: 'install' | 'secret' | 'reseal' | 'backup-key' | 'seal' | 'accept' | 'pin' | 'start' }
   /** From `stopBySeconds` on, the machine refuses. It is missing for a run that needs no turn. */
   | { readonly kind: 'restart'; readonly stopBySeconds?: number | undefined }
   | { readonly kind: 'certificate' | 'withdraw' | 'backup' | 'wait' }
@@ -117,6 +117,10 @@ export interface Plan {
 export interface PlanOptions {
   readonly nowMs: number;
   readonly only?: readonly string[] | undefined;
+  /** The offline passphrase cannot be had. */
+  readonly isLocked?: boolean | undefined;
+  /** Keys in the clear stay so. */
+  readonly leavesKeys?: boolean | undefined;
   /** These certificates are renewed, however long they still last. */
   readonly renew?: readonly string[] | undefined;
 }

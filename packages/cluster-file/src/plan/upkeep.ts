@@ -5,8 +5,9 @@ import { withoutRestart } from '@quorumsign/home/apply';
 import { releaseOf, type Settings, serviceOf } from '../file/schema.js';
 import { keptNotes, unwatched } from './endpoints.js';
 import { isLost } from './fitness.js';
-import { needsBackupKey } from './homes.js';
+import { lacksBackupKey } from './homes.js';
 import { needsReload } from './loaded.js';
+import { GIVE_PASSPHRASE } from './offline.js';
 import { awaitedEpoch, statusesOf, statusOf } from './quorum.js';
 import { differences, droppedNodes, NEED_A_RESTART, settingsFor } from './settings.js';
 import { stopBySeconds, TURN_SECONDS } from './turns.js';
@@ -109,6 +110,10 @@ function needsRestart(running: Settings, settings: Settings): boolean {
   return differences(running, settings).changed.some((key) => NEED_A_RESTART.includes(key));
 }
 
+function getsBackupKey({ steps }: Draft, { name }: Seen): boolean {
+  return steps.some((step) => step.kind === 'backup-key' && step.name === name);
+}
+
 /** What changes on the disk, and what changes in the cosigner by the reload. */
 function changeText(draft: Draft, machine: Seen, settings: Settings): string {
   const { settings: present = settings, running = present } = machine;
@@ -117,7 +122,7 @@ function changeText(draft: Draft, machine: Seen, settings: Settings): string {
     add: both.flatMap(({ added }) => added),
     [STOP]: both.flatMap(({ removed }) => removed),
     [STOP_WATCHING]: [present, running].flatMap((each) => unwatched(each, settings)),
-    change: [...both.flatMap(({ changed }) => changed), ...(needsBackupKey(draft, machine) ? ['keys'] : [])].sort(),
+    change: [...both.flatMap(({ changed }) => changed), ...(getsBackupKey(draft, machine) ? ['keys'] : [])].sort(),
   })
     .flatMap(([verb, list]) => (list.length === 0 ? [] : `${verb} ${[...new Set(list)].join(', ')}`))
     .join('\n');
@@ -150,24 +155,34 @@ export function planCertificate({ wanted, options, steps, later }: Draft, machin
     later.push(`Renew the certificate of ${name} in its Secret: docs/operation/kubernetes.md`);
   else if (expiry.caMs <= options.nowMs + RENEW_MS)
     later.push("The cluster's CA expires soon. Replace it: docs/operation/renewing-certificates.md");
-  else if (!wanted.hasCaKey)
+  else if (wanted.caKey === undefined)
     later.push(`To renew the certificates, bring the cluster's CA back to ${wanted.offline}/ca`);
+  else if (options.isLocked && wanted.caKey.isSealed)
+    later.push(`The offline passphrase is needed to renew the certificates. ${GIVE_PASSPHRASE}`);
   else steps.push({ kind: 'certificate', name, text: 'renew its certificate' });
 }
 
 export function planBackup(draft: Draft, machine: Seen): void {
   const { wanted, steps } = draft;
   const { name, backup, settings } = machine;
-  if (wanted.backups === undefined) return;
   const writes = ['accept', 'admit', 'approve', 'settings', 'certificate'];
   const changes = steps.some(
     (step) => ['deal', 'generate'].includes(step.kind) || (step.name === name && writes.includes(step.kind)),
   );
   const isFetched = wanted.fetched.some(({ cosigner, content }) => cosigner === name && content === backup);
   if (!changes && (backup === undefined || isFetched)) return;
-  if (settings?.keys?.backup?.length || (changes && serviceOf(machine.entry) !== 'helm'))
+  const willHaveKey =
+    serviceOf(machine.entry) !== 'helm' && (getsBackupKey(draft, machine) || !lacksBackupKey(draft, machine));
+  if (settings?.keys?.backup?.length || (changes && willHaveKey))
     steps.push({ kind: 'backup', name, text: 'fetch and check a backup' });
-  else draft.later.push(`No backup of ${name} is fetched until it has a key in keys.backup`);
+  else draft.later.push(`No backup of ${name} is fetched until it has a key in keys.backup${forHelm(draft, machine)}`);
+}
+
+function forHelm({ wanted }: Draft, { name, entry }: Seen): string {
+  const recipient = wanted.backupKeys.find((each) => each.name === name && each.recipient)?.recipient;
+  if (serviceOf(entry) !== 'helm' || recipient === undefined) return '';
+  const config = JSON.stringify({ keys: { backup: [recipient] }, backup: { required: true } });
+  return `. Add this to cosigners.members.${name}.config in Helm's values, and run helm upgrade: ${config}`;
 }
 
 export function notDestroyedText({ name, changes }: Seen): string | undefined {

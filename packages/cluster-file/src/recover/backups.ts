@@ -1,16 +1,16 @@
 /** Finds and opens the backup of a lost home, in memory. */
 
-import { existsSync } from 'node:fs';
-import { loadFrost } from '@quorumsign/frost';
-import { BackupError, configSchema, listBackups, type OpenedBackup, openBackup, parseConfig } from '@quorumsign/home';
+import { existsSync, statSync } from 'node:fs';
+import { configSchema, listBackups, type OpenedBackup, parseConfig } from '@quorumsign/home';
 import { backedUpHome, parseWritten } from '@quorumsign/home/apply';
-import { type HomeKey, readBackupKey } from '@quorumsign/keystore';
+import type { HomeKey } from '@quorumsign/keystore';
 import { settingsText } from '../apply/deliveries.js';
+import type { Session } from '../apply/session.js';
 import { messageOf } from '../context.js';
-import type { CosignerEntry, Wanted } from '../file/schema.js';
+import { type CosignerEntry, leavers, type Wanted } from '../file/schema.js';
 import { sharesCa } from '../plan/refusals.js';
 import { settingsFor } from '../plan/settings.js';
-import type { Backup } from './plan/types.js';
+import type { Backup, Testimony } from './plan/types.js';
 
 /** Of one cosigner, from the newest on. */
 const TRIES_MAX = 8;
@@ -27,26 +27,25 @@ export interface Opened {
 
 /** The newest first. @throws HomeError `FILE` */
 export async function storedBackups({ backups }: Wanted): Promise<Stored[]> {
-  return backups !== undefined && existsSync(backups) ? (await listBackups(backups)).reverse() : [];
+  const named = existsSync(backups) ? await listBackups(backups) : [];
+  return named.filter(({ file }) => statSync(file, { throwIfNoEntry: false })?.isFile()).reverse();
 }
 
 /** @returns the newest one that opens, and what is wrong with those before it */
 export async function openNewest(
-  wanted: Wanted,
+  session: Session,
   entry: CosignerEntry,
   stored: readonly Stored[],
 ): Promise<{ readonly opened: Opened | undefined; readonly problems: string[] }> {
+  const { wanted } = session;
   const own = stored.filter(({ cosigner }) => cosigner === entry.name).slice(0, TRIES_MAX);
-  const problems =
-    own.length > 0
-      ? []
-      : [`${wanted.backups ?? 'The file names no backups, so this computer'} has no backup of ${entry.name}`];
+  const problems = own.length > 0 ? [] : [`${wanted.backups} has no backup of ${entry.name}`];
   let best: { readonly opened: Opened; readonly second: string } | undefined;
   for (const { file, madeAt } of own) {
     // A name has only whole seconds, and a pause may follow a backup within one.
     if (best !== undefined && best.second !== madeAt) break;
     try {
-      const opened = await open(wanted, entry, file);
+      const opened = await open(session, entry, file);
       if (best === undefined || opened.content.madeAt > best.opened.content.madeAt) best = { opened, second: madeAt };
     } catch (error) {
       problems.push(`${file} is not used: ${messageOf(error)}`);
@@ -65,9 +64,12 @@ export async function openNewest(
   return { opened: best.opened, problems };
 }
 
-async function open(wanted: Wanted, entry: CosignerEntry, file: string): Promise<Opened> {
+async function open({ wanted, keyring }: Session, entry: CosignerEntry, file: string): Promise<Opened> {
   const { name } = entry;
-  const { content, key } = await unlock(wanted, name, file);
+  const unlocked = await keyring.openBackup(wanted, file);
+  if (unlocked === undefined)
+    throw new Error(`no key in ${wanted.offline} opens it. Put the backup key of ${name} there, as ${name}-backup.key`);
+  const { content, key } = unlocked;
   const textOf = (path: string): string => String(Buffer.from(content.files.get(path) ?? []));
   // The name of a file proves nothing, and no machine may get the key share of another.
   if (content.config.cluster !== wanted.cluster || content.config.cosigner !== name)
@@ -88,18 +90,17 @@ async function open(wanted: Wanted, entry: CosignerEntry, file: string): Promise
   return { backup, content, key, settings };
 }
 
-async function unlock(
-  { backupKeys, offline }: Wanted,
-  name: string,
-  file: string,
-): Promise<Pick<Opened, 'content' | 'key'>> {
-  for (const each of backupKeys) {
-    const key = await readBackupKey(each.file);
-    try {
-      return { key, content: await openBackup(file, { ...key, passphrase: async () => undefined }, await loadFrost()) };
-    } catch (error) {
-      if (!(error instanceof BackupError && error.detail.code === 'BACKUP_WRONG_KEY')) throw error;
+/** What the newest backups of each member say, whether they are restored or not. */
+export async function readTestimonies({ wanted, keyring }: Session, stored: readonly Stored[]): Promise<Testimony[]> {
+  const testimonies: Testimony[] = [];
+  for (const cosigner of new Set([...wanted.cosigners.map(({ name }) => name), ...leavers(wanted)])) {
+    const own = stored.filter((each) => each.cosigner === cosigner);
+    // A name has only whole seconds, and a recovery from older shares goes on in a lower epoch.
+    for (const { file, content } of own.filter(({ madeAt }) => madeAt >= (own[0]?.madeAt ?? ''))) {
+      const opened = await keyring.openBackup(wanted, file).catch(() => undefined);
+      if (opened !== undefined && opened.content.config.cluster !== wanted.cluster) continue;
+      testimonies.push({ cosigner, file, content, standings: opened && (opened.content.standings ?? []) });
     }
   }
-  throw new Error(`no key in ${offline} opens it. Put the backup key of ${name} there, as ${name}-backup.key`);
+  return testimonies;
 }

@@ -3,6 +3,7 @@
 import { shellWord } from '@quorumsign/home';
 import { applyFile } from '../apply/apply.js';
 import { fetchNewBackups } from '../apply/backups.js';
+import { deleteOldBackups } from '../apply/old-backups.js';
 import type { Session } from '../apply/session.js';
 import { LOOK_MS, WAIT_MS_MAX } from '../apply/starts.js';
 import { messageOf, refused } from '../context.js';
@@ -48,7 +49,7 @@ export async function finish(session: Session, file: string, { epoch, takers, la
       `LATER: The relays still admit the homes that were kept or restored. A new home, or one from a backup that is older than a relay, gives it NO VOTES before quorumsign cluster apply -f ${shellWord(file)}`,
     );
   if (later.length > 0) {
-    await backUp(session).catch((error: unknown) => context.tell(`!! ${messageOf(error)}`));
+    await fetchNewBackups(session).catch((error: unknown) => context.tell(`!! ${messageOf(error)}`));
     for (const text of later) context.tell(`LATER: ${text}`);
     return;
   }
@@ -56,7 +57,8 @@ export async function finish(session: Session, file: string, { epoch, takers, la
   const isWhole = members.every(({ name }) => takers.includes(name));
   if (isWhole) {
     // The cosigners refresh their shares by themselves, but not before a backup that their settings ask for.
-    if (session.observed.seen.some(({ settings }) => settings?.backup?.required)) await backUp(session);
+    if (session.observed.seen.some(({ settings }) => settings?.backup?.required && settings.keys?.backup?.length))
+      await fetchNewBackups(session);
     const isRefreshed = (name: string): boolean =>
       (session.seen(name)?.epoch?.number ?? 0) > epoch && !session.seen(name)?.underWay;
     await until(
@@ -66,17 +68,14 @@ export async function finish(session: Session, file: string, { epoch, takers, la
       `The cosigners try again by themselves. To do it now, run quorumsign keys refresh -f ${shellWord(file)}`,
     );
   }
-  if (isWhole && members.length === wanted.cosigners.length && threshold === wanted.threshold) await backUp(session);
-  else await completeMembers(session, file);
-  context.tell(
-    `The cluster has all its members, with new key shares${wanted.backups === undefined ? '. Back each up' : ' and their backups'}`,
-  );
-  if (wanted.hasCaKey || wanted.backupKeys.length > 0)
-    context.tell(`Move each key in ${wanted.offline} off this computer, to a place of its own`);
-}
-
-async function backUp(session: Session): Promise<void> {
-  if (session.wanted.backups !== undefined) await fetchNewBackups(session);
+  if (!isWhole || members.length !== wanted.cosigners.length || threshold !== wanted.threshold)
+    await completeMembers(session, file);
+  else if (session.observed.seen.some(({ settings }) => !settings?.keys?.backup?.length))
+    return context.tell(
+      'The cluster has all its members, with new key shares.\nLATER: For their backups, run quorumsign cluster apply',
+    );
+  else await fetchNewBackups(session).then(() => deleteOldBackups(session));
+  context.tell('The cluster has all its members, with new key shares and their backups');
 }
 
 async function completeMembers(session: Session, file: string): Promise<void> {
@@ -90,7 +89,7 @@ async function completeMembers(session: Session, file: string): Promise<void> {
   await session.unlock();
   // The operator has approved nothing on a relay's machine.
   const only = session.wanted.cosigners.map(({ name }) => name);
-  const left = await applyFile(session.context, { file, approve, only });
+  const left = await applyFile(session.context, { file, approve, only, keyring: session.keyring });
   if (!isComplete(left)) throw unfinished({ ...left, steps: [] });
 }
 

@@ -8,7 +8,7 @@ import { finish } from './finish.js';
 import { leftToOperator } from './plan/afterwards.js';
 import { namedIn } from './plan/machines.js';
 import type { Flags } from './plan/types.js';
-import { askHomes, tryCa } from './survey.js';
+import { askHomes, openKeys, tryCa } from './survey.js';
 
 const SIGNS = 'The cluster can sign, so nothing was stopped';
 /** Snapshots that were started together look like a healthy cluster. */
@@ -30,8 +30,7 @@ export async function finishEarlierRun(session: Session, request: ForwardRequest
   if (recovered === undefined) {
     const isWhole = wanted.cosigners.every(({ name }) => session.seen(name)?.status);
     if (!isWhole || namedIn(flags).length === 0) throw notNeeded;
-    if (wanted.backups !== undefined)
-      await fetchNewBackups(session).catch((error: unknown) => context.tell(`!! ${messageOf(error)}`));
+    await fetchNewBackups(session).catch((error: unknown) => context.tell(`!! ${messageOf(error)}`));
     throw refused(`${SIGNS}. It has all its members, and seems to have nothing to recover.\n${IF_COPIES}`);
   }
   const { number } = recovered.epoch;
@@ -41,6 +40,7 @@ export async function finishEarlierRun(session: Session, request: ForwardRequest
   const leftOut = wanted.chains.flatMap(({ chainId }) =>
     recovered.chains.some((each) => each.chainId === chainId) ? [] : chainId,
   );
+  for (const problem of await openKeys(session)) context.tell(`!! ${problem}`);
   const later = leftToOperator({ wanted, observed, flags, caProblem: await tryCa(session, []) }, { takers, leftOut });
   const names = wanted.cosigners.map(({ name }) => name);
   context.tell(`${SIGNS}. It still has the key shares with which it was recovered.\n!! ${IF_COPIES}`);

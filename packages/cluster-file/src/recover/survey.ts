@@ -8,13 +8,14 @@ import { issueCertificate } from '../apply/offline.js';
 import type { Session } from '../apply/session.js';
 import { messageOf } from '../context.js';
 import { releaseOf } from '../file/schema.js';
-import { type Opened, openNewest, storedBackups } from './backups.js';
+import { type Opened, openNewest, readTestimonies, storedBackups } from './backups.js';
 import { emptyMachines, namedIn } from './plan/machines.js';
 import type { Flags, Survey } from './plan/types.js';
 
 /** @throws HomeError `FILE` */
 export async function takeSurvey(session: Session, flags: Flags): Promise<{ survey: Survey; opened: Opened[] }> {
   const { wanted, observed } = session;
+  const keyProblems = await openKeys(session);
   const { told, homeProblems } = await askHomes(session, flags);
   const stored = await storedBackups(wanted);
   const number = Number.parseInt(flags.epoch ?? '', 10);
@@ -22,17 +23,18 @@ export async function takeSurvey(session: Session, flags: Flags): Promise<{ surv
     ({ epoch, otherEpochs }) => flags.epoch === undefined || [epoch, ...otherEpochs].includes(number),
   );
   const opened: Opened[] = [];
-  const backupProblems: string[] = [];
+  const backupProblems = [...keyProblems];
   for (const { name, entry } of flags.dryRun ? [] : emptyMachines({ wanted, observed, flags })) {
     const isNewcomer = !namedIn(flags).includes(name) && stored.every(({ cosigner }) => cosigner !== name);
     if (flags.lost.includes(name) || isNewcomer) continue;
-    const found = await openNewest(wanted, entry, allowed);
+    const found = await openNewest(session, entry, allowed);
     if (found.opened !== undefined) opened.push(found.opened);
     backupProblems.push(...found.problems);
   }
   const survey: Survey = {
     ...{ wanted, observed, flags, told, homeProblems, backupProblems },
     backups: opened.map(({ backup }) => backup),
+    testimonies: await readTestimonies(session, stored),
     newestEpoch: stored[0]?.epoch ?? 0,
     shownHere: told.size === 0 && opened[0] ? await lookFromHere(session, opened[0]) : new Map(),
     caProblem: await tryCa(session, opened),
@@ -41,6 +43,14 @@ export async function takeSurvey(session: Session, flags: Flags): Promise<{ surv
       .filter((archive) => !existsSync(archive)),
   };
   return { survey, opened };
+}
+
+/** The homes that are left can be recovered without any key, so a lost passphrase refuses nothing by itself. */
+export async function openKeys({ keyring, wanted }: Session): Promise<string[]> {
+  return await keyring.open(wanted).then(
+    () => keyring.problems,
+    (error: unknown) => [messageOf(error)],
+  );
 }
 
 export async function askHomes(
@@ -69,7 +79,7 @@ export async function askHomes(
 /** Issues a certificate that nobody gets. @returns why the homes could not use one */
 export async function tryCa(session: Session, opened: readonly Opened[]): Promise<string | undefined> {
   const { wanted, context, observed } = session;
-  if (!wanted.hasCaKey) return `Bring the cluster's CA back to ${wanted.offline}/ca`;
+  if (wanted.caKey === undefined) return `Bring the cluster's CA back to ${wanted.offline}/ca`;
   const cosigner = wanted.cosigners[0]?.name ?? '';
   const trusted = [
     ...observed.seen.flatMap(({ name, ca }) => (ca === undefined ? [] : { what: `the CA of ${name}`, text: ca })),

@@ -67,7 +67,10 @@ export function draftOf(
     chains: signedChains(from).map(({ chainId, holders }) => ({
       chainId,
       signed: signedBy(inLastLife(witnesses.get(chainId) ?? [], from, input.answers))[0]?.mark.height,
-      isHeld: carriedHold(witnesses.get(chainId) ?? [], carrying).hold !== 'recovery' || undefined,
+      isHeld:
+        input.answers.held?.includes(chainId) ||
+        carriedHold(witnesses.get(chainId) ?? [], carrying).hold !== 'recovery' ||
+        undefined,
       lacking: from.shares.flatMap(({ cosigner }) => (holders.includes(cosigner) ? [] : cosigner)),
     })),
     leftOut: from.leftOut,

@@ -3,7 +3,7 @@
  * shares that it has. `docs/internals/recovery.md` has the argument.
  */
 
-import { equalBytes } from '@quorumsign/sign-state';
+import { chainOfKeyId, equalBytes } from '@quorumsign/sign-state';
 import type { Epoch } from '../core/epoch.js';
 import { problemOfAnswers } from './attendance.js';
 import { type Choice, chooseShares, draftOf } from './draft.js';
@@ -134,9 +134,13 @@ function problemOfHomes(homes: readonly HomeKnowledge[]): RecoveryRefusal | unde
 function unknownChain({ answers, homes, isPooled }: RecoveryInput, draft: RecoveryDraft): RecoveryRefusal | undefined {
   const chainIds = draft.chains.map(({ chainId }) => chainId);
   const others = isPooled ? homes.flatMap(({ chains }) => chains.map(({ chainId }) => chainId)) : [];
-  const chainId = [...answers.heights.keys(), ...(answers.resetNumbers?.keys() ?? [])].find(
-    (each) => !chainIds.includes(each) && !others.includes(each),
-  );
+  const isUnknown = (each: string): boolean => !chainIds.includes(each) && !others.includes(each);
+  // A backup also tells of chains that are left out, and have never signed.
+  const shared = homes
+    .flatMap(({ shareSets, furtherChains }) => [...shareSets.flatMap(({ chains }) => chains), ...furtherChains])
+    .map(({ chainId }) => chainOfKeyId(chainId));
+  const told = [...(answers.resetNumbers?.keys() ?? []), ...(answers.held ?? [])];
+  const chainId = [...answers.heights.keys(), ...told.filter((each) => !shared.includes(each))].find(isUnknown);
   return chainId === undefined ? undefined : { kind: 'no-such-chain', chainId, chainIds };
 }
 

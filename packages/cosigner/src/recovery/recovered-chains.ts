@@ -40,7 +40,7 @@ export function carriedChains(
   const otherMarks: MarkRecord[] = [];
   for (const chainId of [...recovered.keys(), ...others.slice(0, Math.max(0, CHAIN_RECORDS_MAX - recovered.size))]) {
     const [chain, known] = [recovered.get(chainId), witnesses.get(chainId) ?? []];
-    const carrying = { chainId, liars, wallMs };
+    const carrying = { chainId, liars, wallMs, isHeld: answers.held?.includes(chainId) };
     const ofChain = recoveredLives(known, carrying, answers.resetNumbers?.get(chainId));
     const grant = chain && judgeHeight(input, known, carrying, ofChain);
     if (grant?.kind === 'refused') return { kind: 'height-refuted', chainId, refusal: grant.refusal };

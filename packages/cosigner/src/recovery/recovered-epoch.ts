@@ -25,6 +25,7 @@ export function pooledEpoch(
 ): Epoch {
   const said = homes.map((home) => bytesToHex(sha256(encodeKnowledge(home))));
   said.push(...[...(answers.resetNumbers ?? [])].map(([chainId, life]) => `${chainId}=${life}`).sort());
+  said.push(...(answers.held ?? []).map((chainId) => `${chainId} is held`).sort());
   const { name } = recoveredEpoch(terms.from, JSON.stringify(['pooled', textOf(terms, 1), said, nonce]), sha256);
   const latest = counted.reduce((most, { epoch }) => Math.max(most, epoch.number), terms.from.number);
   return { number: Math.min(latest, terms.from.number + NUMBERS_SKIPPED_MAX) + 1, name };

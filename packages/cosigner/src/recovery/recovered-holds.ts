@@ -17,7 +17,7 @@ import type { KnowledgeDeps } from './types.js';
 /** @returns `recovery` if nothing else holds the chain. Only a height ends that one */
 export function carriedHold(
   witnesses: readonly Witness[],
-  { liars, wallMs }: Omit<Carrying, 'chainId'>,
+  { liars, wallMs, isHeld }: Omit<Carrying, 'chainId'>,
 ): { readonly hold: 'standby' | 'operator' | 'recovery'; readonly number: number } {
   const all = witnesses.flatMap(({ standing }) => standing ?? []);
   const free = all.filter(({ hold }) => hold === undefined || hold === 'recovery');
@@ -33,6 +33,7 @@ export function carriedHold(
     const number = Math.max(believed(held, liars)?.number ?? ended + 1, Math.min(last.number, Math.floor(wallMs)));
     return { hold: last.hold === 'operator' ? 'operator' : 'standby', number };
   }
+  if (isHeld) return { hold: 'operator', number: (believed(free, liars)?.number ?? 0) + 1 };
   const signing = witnesses.filter(({ standing, signed, floor }) =>
     standing !== undefined && standing.hold !== 'new'
       ? standing.hold === undefined

@@ -12,6 +12,8 @@ export interface Carrying {
   /** How many of the homes may be Byzantine. */
   readonly liars: number;
   readonly wallMs: number;
+  /** The operator or a backup knows of a pause, whatever the homes say. */
+  readonly isHeld?: boolean | undefined;
 }
 
 /** @param said - the operator's number, for backups that are older than a reset */

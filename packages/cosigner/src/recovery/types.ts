@@ -180,6 +180,8 @@ export interface RecoveryAnswers {
   readonly copies?: readonly string[] | undefined;
   /** Chains that have begun again from their genesis. Votes from before a reset refute no height of these. */
   readonly beganAgain?: readonly string[] | undefined;
+  /** Chains that were paused after all that the homes know. */
+  readonly held?: readonly string[] | undefined;
   /** By chain: its reset number, if that is higher than the homes know. */
   readonly resetNumbers?: ReadonlyMap<string, number> | undefined;
   /** Heights that are right although the endpoints are far below them. */

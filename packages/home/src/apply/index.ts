@@ -1,7 +1,6 @@
 // What `cluster apply` needs of a home. It is an entry of its own, so that no running cosigner loads it.
 
-export { checksumOfBackup, parseBackupName } from '../backup/directory.js';
-export { readClusterAuthority } from '../certs/cluster-authority.js';
+export { checksumOfBackup, parseBackupName, type StoredBackup } from '../backup/directory.js';
 export { parseChangeFile } from '../change-file.js';
 export { CONFIG_BYTES_MAX, parseWritten } from '../config/parse-config.js';
 export type { ExportedKeys } from '../keys/export-keys.js';

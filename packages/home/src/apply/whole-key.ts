@@ -8,7 +8,6 @@ import {
   type FoundSeed,
   type HomeKey,
   parseSealedSeed,
-  readBackupKey,
   renderSignerState,
   seedFileName,
   syncFolder,
@@ -35,7 +34,7 @@ export interface WholeKeyRequest extends FormatRequest {
   /** Absolute. */
   readonly out: string;
   /** Of at least t members of one epoch. */
-  readonly backups: readonly { readonly file: string; readonly keyFile: string }[];
+  readonly backups: readonly { readonly file: string; readonly key: HomeKey }[];
 }
 
 /**
@@ -57,8 +56,7 @@ export async function prepareWholeKey(
   const secrets: SigningShare[] = [];
   let keys: string[];
   try {
-    for (const { file, keyFile } of request.backups) {
-      const key = await readBackupKey(keyFile);
+    for (const { file, key } of request.backups) {
       const backup = await openBackup(file, { identity: key.identity, passphrase: async () => undefined }, tools.frost);
       parts.push(await partIn(backup, key, request, tools.frost));
     }

@@ -2,6 +2,7 @@
 
 import { loadFrost } from '@quorumsign/frost';
 import { type HomeKey, readBackupKey } from '@quorumsign/keystore';
+import type { OfflinePassphrase } from '@quorumsign/keystore/internal';
 import type { HomeContext } from '../context.js';
 import { findPassphrase } from '../passphrase.js';
 import type { PassphraseCommand } from '../passphrase-command.js';
@@ -11,6 +12,7 @@ export interface UnlockRequest {
   readonly file: string;
   /** The file with the private part of a backup key. */
   readonly identity: string | undefined;
+  readonly offlinePassphrase?: OfflinePassphrase | undefined;
   readonly passphraseFile: string | undefined;
   /** Asked if neither file is given. It must never give the command that is in the backup. */
   findCommand(): Promise<PassphraseCommand | undefined>;
@@ -25,9 +27,9 @@ export interface UnlockedBackup {
 /** @throws BackupError, NewerFormatError, HomeError, KeystoreError */
 export async function unlockBackup(
   context: HomeContext,
-  { file, identity, passphraseFile, findCommand }: UnlockRequest,
+  { file, identity, offlinePassphrase, passphraseFile, findCommand }: UnlockRequest,
 ): Promise<UnlockedBackup> {
-  const backupKey = identity === undefined ? undefined : await readBackupKey(identity);
+  const backupKey = identity === undefined ? undefined : await readBackupKey(identity, offlinePassphrase);
   // A person who gives a backup key may have lost the passphrase, and is not asked for it.
   const asking = backupKey === undefined ? context : { ...context, promptSecret: undefined };
   let asked: Promise<string | undefined> | undefined;

@@ -1,26 +1,30 @@
 /**
- * Reads the authority of a cluster, as `cluster create` wrote it. If its key is on another machine,
+ * Reads the authority of a cluster, as `cluster create` wrote it, or sealed. If its key is on another machine,
  * the error says what to do.
  */
 
 import { lstat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { readSavedFile } from '@quorumsign/keystore';
+import { type OfflinePassphrase, readOfflineKey } from '@quorumsign/keystore/internal';
 import type { CertificateWithKey } from '@quorumsign/pki';
 import { HomeError } from '../errors.js';
 import { AUTHORITY_FILES, readPemText } from './pem-files.js';
 
 /**
  * @param elsewhere - what to do if the key is not here, in words
- * @throws HomeError `AUTHORITY_KEY_MISSING`, `FILE`; KeystoreError if others can read the key
+ * @throws HomeError `AUTHORITY_KEY_MISSING`, `FILE`; KeystoreError if others can read the key, or it stays sealed
  */
-export async function readClusterAuthority(folder: string, elsewhere: string): Promise<CertificateWithKey> {
+export async function readClusterAuthority(
+  folder: string,
+  elsewhere: string,
+  passphrase: OfflinePassphrase | undefined,
+): Promise<CertificateWithKey> {
   const key = join(resolve(folder), AUTHORITY_FILES.key);
   const isThere = await lstat(key).then(
     () => true,
     (error: unknown) => !(error instanceof Error && 'code' in error && error.code === 'ENOENT'),
   );
   if (!isThere) throw new HomeError({ code: 'AUTHORITY_KEY_MISSING', path: key, elsewhere });
-  const keyPem = (await readSavedFile(key, true)).toString('latin1');
+  const keyPem = (await readOfflineKey(key, passphrase)).toString('latin1');
   return { certificatePem: await readPemText(join(resolve(folder), AUTHORITY_FILES.certificate)), keyPem };
 }

@@ -15,6 +15,7 @@
 
 import { dirname, join, resolve } from 'node:path';
 import { readSavedFile } from '@quorumsign/keystore';
+import type { OfflinePassphrase } from '@quorumsign/keystore/internal';
 import {
   type CertificateWithKey,
   type CosignerIdentity,
@@ -44,11 +45,13 @@ import { type ReplacedTlsFiles, replaceTlsFiles } from './replace-tls-files.js';
 export interface RenewInHomeRequest extends ConfiguredHome {
   /** The folder of the authority. Undefined: `ca/` beside the home, whose path must be absolute. */
   readonly ca: string | undefined;
+  readonly offlinePassphrase?: OfflinePassphrase | undefined;
   readonly days: number | undefined;
 }
 
 export interface RenewIntoRequest {
   readonly ca: string;
+  readonly offlinePassphrase?: OfflinePassphrase | undefined;
   /** The file with the old certificate. */
   readonly certificate: string;
   readonly out: string;
@@ -69,12 +72,16 @@ export interface InstalledCertificate extends CertificateFacts {
 /** @throws HomeError `FILE`, `AUTHORITY_KEY_MISSING`; PkiError, KeystoreError */
 export async function renewInHome(
   context: Pick<HomeContext, 'now'>,
-  { home, config, ca, days }: RenewInHomeRequest,
+  { home, config, ca, days, offlinePassphrase }: RenewInHomeRequest,
 ): Promise<InstalledCertificate> {
   const { cluster, cosigner } = config;
   await assertNotRootIn(home);
   await assertOwnCertificate(join(homePaths(home).tls, 'cert.pem'), { cluster, cosigner });
-  const authority = await readClusterAuthority(ca ?? join(dirname(home), 'ca'), elsewhereText(home, cosigner));
+  const authority = await readClusterAuthority(
+    ca ?? join(dirname(home), 'ca'),
+    elsewhereText(home, cosigner),
+    offlinePassphrase,
+  );
   const made = await issue({ authority, cluster, cosigner, days }, context);
   return await installCertificate(home, { made, cluster, cosigner, source: 'the new' }, context);
 }
@@ -82,14 +89,18 @@ export async function renewInHome(
 /** @throws HomeError `USAGE`, `FILE`, `AUTHORITY_KEY_MISSING`, `WOULD_OVERWRITE`; PkiError, KeystoreError */
 export async function renewInto(
   context: Pick<HomeContext, 'now'>,
-  { ca, certificate, out, days }: RenewIntoRequest,
+  { ca, certificate, out, days, offlinePassphrase }: RenewIntoRequest,
 ): Promise<RenewedCertificate> {
   const [old] = await readChain(certificate);
   if (old === undefined) throw usageError(`--certificate: there is no certificate in ${certificate}`);
   const { identity, subjectAltNames } = describeParsedCertificate(old);
   if (identity === undefined)
     throw new PkiError({ code: 'SAN', what: certificate, found: subjectAltNames.join(', ') || 'none' });
-  const authority = await readClusterAuthority(ca, `give --ca the directory that cluster create wrote as ca/`);
+  const authority = await readClusterAuthority(
+    ca,
+    `give --ca the directory that cluster create wrote as ca/`,
+    offlinePassphrase,
+  );
   const [issuer] = readNodeCertificates(join(ca, 'ca.pem'), authority.certificatePem);
   // This authority must have issued the old certificate, too.
   if (issuer === undefined || !isIssuedBy(old, issuer))

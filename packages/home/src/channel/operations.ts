@@ -69,6 +69,7 @@ export const operationSchema = z.discriminatedUnion('do', [
     restored: list,
     destroyed: list,
     beganAgain: list,
+    held: z.array(text).exactOptional(),
     resetNumber: list,
     acceptFloor: list,
     epoch: optional,

@@ -9,6 +9,7 @@ import {
   replaceHomeKey,
   rotatePassphrase,
 } from '@quorumsign/keystore';
+import type { OfflinePassphrase } from '@quorumsign/keystore/internal';
 import { assertNotRootIn } from '../checks/assert-not-root.js';
 import type { ConfiguredHome, HomeContext } from '../context.js';
 import { assertNothingThere } from '../create/fresh-folder.js';
@@ -58,6 +59,7 @@ export async function readHomeRecipient(
 export interface PassphraseChange extends ConfiguredHome {
   /** The file with the private part of a backup key. It stands in for the old passphrase. */
   readonly identity: string | undefined;
+  readonly offlinePassphrase?: OfflinePassphrase | undefined;
   oldPassphrase(): Promise<string>;
   newPassphrase(): Promise<string>;
 }
@@ -65,7 +67,7 @@ export interface PassphraseChange extends ConfiguredHome {
 /** @throws KeystoreError `KEY_FILE_LOCKED`; StoreError `STORE_LOCKED` with `identity`, while the cosigner runs */
 export async function changePassphrase(
   context: Pick<HomeContext, 'shareWorkFactor'>,
-  { home, config, identity, oldPassphrase, newPassphrase }: PassphraseChange,
+  { home, config, identity, offlinePassphrase, oldPassphrase, newPassphrase }: PassphraseChange,
 ): Promise<void> {
   await assertNotRootIn(home);
   const files = {
@@ -78,7 +80,7 @@ export async function changePassphrase(
     await rotatePassphrase({ ...files, passphrase }, await newPassphrase());
   } else {
     await assertStopped(home);
-    const backupKey = await readBackupKey(identity);
+    const backupKey = await readBackupKey(identity, offlinePassphrase);
     await replaceHomeKey({ ...files, backupKey, passphrase: await newPassphrase() });
   }
 }

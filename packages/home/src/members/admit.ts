@@ -8,6 +8,7 @@ import { mkdir, readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { type EpochChange, type EpochMember, newcomerRecords } from '@quorumsign/cosigner';
 import { type PreparedHomeKey, writePrivateFile } from '@quorumsign/keystore';
+import type { OfflinePassphrase } from '@quorumsign/keystore/internal';
 import { type CertificateWithKey, issueCosignerCertificate, readNodeCertificates } from '@quorumsign/pki';
 import { readClusterAuthority } from '../certs/cluster-authority.js';
 import { type ChangeFile, readChangeFile, renderChangeFile } from '../change-file.js';
@@ -45,6 +46,7 @@ export interface NewcomersRequest {
   readonly plan: AdmissionPlan;
   /** The folder of the cluster's authority. */
   readonly ca: string;
+  readonly offlinePassphrase?: OfflinePassphrase | undefined;
   /** Where the status is served. An entry without a name is for all other newcomers. */
   readonly http: readonly { readonly name: string | undefined; readonly address: string }[];
   /** The change in words, for its file in each home. */
@@ -74,10 +76,14 @@ export async function planAdmission(request: AdmissionRequest): Promise<Admissio
  */
 export async function admitNewcomers(
   context: HomeContext,
-  { plan, ca, http, summary, locks, onWritten }: NewcomersRequest,
+  { plan, ca, http, summary, locks, onWritten, offlinePassphrase }: NewcomersRequest,
 ): Promise<{ toCheck: string[] }> {
   const { file, out, isHelm, admitted, newcomers } = plan;
-  const authority = await readClusterAuthority(ca, 'run this where ca/ of the cluster is kept, or give --ca DIR');
+  const authority = await readClusterAuthority(
+    ca,
+    'run this where ca/ of the cluster is kept, or give --ca DIR',
+    offlinePassphrase,
+  );
   assertTrusted(authority, ca, admitted, file);
   const toCheck = settingsToCheck(admitted, file);
   if (!isHelm) await assertPlaceForHomes(out, { hasNewKey: false });

@@ -22,12 +22,23 @@ export function plannerDeps(context: Pick<HomeContext, 'now'>): RecoveryDeps {
 
 /** Without heights, because only a draft says which chains there are. */
 export function answersOf(flags: Omit<AnswerFlags, 'unreadable'>): RecoveryAnswers {
-  const { lost, destroyed, restored, beganAgain, epoch, olderShares } = flags;
+  const { lost, destroyed, restored, beganAgain, held, epoch, olderShares } = flags;
   const accepted = flags.acceptFloor?.map((text) =>
     parseHeight(text.slice(text.lastIndexOf('=') + 1), { flag: '--accept-floor' }),
   );
   const resetNumbers = new Map(flags.resetNumber?.map(resetNumberOf));
-  return { heights: new Map(), lost, destroyed, restored, beganAgain, epoch, olderShares, accepted, resetNumbers };
+  return {
+    heights: new Map(),
+    lost,
+    destroyed,
+    restored,
+    beganAgain,
+    held,
+    epoch,
+    olderShares,
+    accepted,
+    resetNumbers,
+  };
 }
 
 function resetNumberOf(text: string): [string, number] {

@@ -11,6 +11,7 @@ import {
   type UnlockedBackup,
   unlockBackup,
 } from '@quorumsign/home';
+import { offlinePassphraseOf } from '@quorumsign/home/internal';
 import type { CheckedShare } from '@quorumsign/keystore';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { CliError, usageError } from '../../errors.js';
@@ -44,11 +45,14 @@ export async function openWith(
   context: CommandContext,
 ): Promise<UnlockedBackup> {
   const file = given === '-' ? STANDARD_INPUT : given;
-  if ([file, identity, passphraseFile].filter((each) => each === STANDARD_INPUT).length > 1)
+  if (
+    [file, identity, passphraseFile, options.offlinePassphraseFile].filter((each) => each === STANDARD_INPUT).length > 1
+  )
     throw usageError('Only one of the backup, its key and its passphrase can come from standard input');
   return await unlockBackup(context, {
     file,
     identity,
+    offlinePassphrase: offlinePassphraseOf(context, options),
     passphraseFile,
     findCommand: () => commandOfHome(options, context),
   });

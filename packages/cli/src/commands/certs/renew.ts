@@ -8,6 +8,7 @@ import {
   renewInHome,
   renewInto,
 } from '@quorumsign/home';
+import { offlinePassphraseOf } from '@quorumsign/home/internal';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { usageError } from '../../errors.js';
 import { loadCommandConfig } from '../usable-config.js';
@@ -28,18 +29,29 @@ export interface RenewFlags {
 export async function certsRenew(flags: RenewFlags, options: GlobalOptions, context: CommandContext): Promise<void> {
   const { ca, certificate, out, from } = flags;
   const days = wholeNumber('--days', flags.days);
+  const offlinePassphrase = offlinePassphraseOf(context, options);
   if (from !== undefined) {
     if ([ca, certificate, out, flags.days].some((each) => each !== undefined))
       throw usageError('--from takes no other flags, because its files are renewed already');
     return await installWith((home) => installRenewed(context, { ...home, from }), options, context);
   }
   if (certificate === undefined && out === undefined)
-    return await installWith((home) => renewInHome(context, { ...home, ca, days }), options, context);
+    return await installWith(
+      (home) => renewInHome(context, { ...home, ca, days, offlinePassphrase }),
+      options,
+      context,
+    );
   if (certificate === undefined || out === undefined || ca === undefined)
     throw usageError(
       'give --ca DIR, --certificate FILE and --out DIR together (away from the home), or --ca DIR alone (in the home)',
     );
-  const { identity, files, fingerprint, notAfter } = await renewInto(context, { ca, certificate, out, days });
+  const { identity, files, fingerprint, notAfter } = await renewInto(context, {
+    ca,
+    certificate,
+    out,
+    days,
+    offlinePassphrase,
+  });
   printAnswer(context, options, {
     json: { ...identity, ...files, backups: [], fingerprint, notAfter },
     text: `${files.certificate}  cosigner ${identity.cosigner} of ${identity.cluster}, until ${notAfter}

@@ -32,8 +32,17 @@ export interface InitFlags {
   readonly local: readonly string[];
 }
 
-export function clusterContext(context: CommandContext): ClusterContext {
-  return { ...context, connect, sleep, tell: (text) => context.stderr.write(`${withoutControls(text)}\n`) };
+export function clusterContext(
+  context: CommandContext,
+  { offlinePassphraseFile }: Pick<GlobalOptions, 'offlinePassphraseFile'> = {},
+): ClusterContext {
+  return {
+    ...context,
+    offlinePassphraseFile,
+    connect,
+    sleep,
+    tell: (text) => context.stderr.write(`${withoutControls(text)}\n`),
+  };
 }
 
 export async function init(flags: InitFlags, options: GlobalOptions, context: CommandContext): Promise<void> {
@@ -59,7 +68,7 @@ export async function plan(flags: PlanFlags, options: GlobalOptions, context: Co
 }
 
 export async function apply(flags: PlanFlags, options: GlobalOptions, context: CommandContext): Promise<ExitCode> {
-  const cluster = clusterContext(context);
+  const cluster = clusterContext(context, options);
   const approve = async (found: Plan): Promise<void> => {
     cluster.tell(`The plan:\n${planText(found)}\n`);
     if (options.yes) return;

@@ -18,7 +18,7 @@ export async function leaveCluster(flags: LeaveFlags, options: GlobalOptions, co
   if (chainId === undefined) throw usageError('Name the chain that leaves, with --chain-id');
   const format = formatOf(flags);
   const remove = `When new blocks have the new signer's votes, move ${chainId} to remove.chains, unless it is the last chain, and run`;
-  await leave(clusterContext(context), {
+  await leave(clusterContext(context, options), {
     ...flags,
     ...format,
     chainId,

@@ -26,7 +26,7 @@ export async function onMachines(
   const { operation } = given;
   const options = { output: globals.output, place: { file } };
   let exitCode: ExitCode = EXIT_OK;
-  await forward(clusterContext(context), {
+  await forward(clusterContext(context, globals), {
     ...given,
     file,
     only,

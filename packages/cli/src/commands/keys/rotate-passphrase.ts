@@ -1,6 +1,7 @@
 /** `keys rotate-passphrase`: another passphrase for the shares of a home. */
 
 import { changePassphrase, findPassphrase, type PassphraseCommand, passphraseCommandOf } from '@quorumsign/home';
+import { offlinePassphraseOf } from '@quorumsign/home/internal';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { usageError } from '../../errors.js';
 import { loadCommandConfig } from '../usable-config.js';
@@ -29,6 +30,7 @@ export async function keysRotatePassphrase(
     home: options.home,
     config,
     identity: flags.identity,
+    offlinePassphrase: offlinePassphraseOf(context, options),
     oldPassphrase: () => oldPassphrase(flags, command, context),
     newPassphrase: () => newPassphrase(flags, context),
   });

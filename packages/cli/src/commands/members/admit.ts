@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import { admitNewcomers, isNewName, planAdmission } from '@quorumsign/home';
+import { offlinePassphraseOf } from '@quorumsign/home/internal';
 import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../../context.js';
 import { parseHttp } from '../../create/plan-cluster.js';
 import { locksForNewHomes } from '../../create/share-locks.js';
@@ -39,6 +40,7 @@ export async function membersAdmit(
   const { toCheck } = await admitNewcomers(context, {
     plan,
     ca: flags.ca,
+    offlinePassphrase: offlinePassphraseOf(context, options),
     http,
     summary,
     locks: () => locksForNewHomes(flags, names, context),

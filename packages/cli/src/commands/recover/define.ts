@@ -40,6 +40,7 @@ function withAnswers(command: Command): Command {
     .addOption(listOption('--restored <name>', 'it takes part from a copy, and its old disk may come back; repeatable'))
     .addOption(listOption('--destroyed <name>', 'no old disk of it exists any more; repeatable'))
     .addOption(listOption('--began-again <chain>', 'its votes from before a state reset do not count; repeatable'))
+    .addOption(listOption('--held <chain>', 'it stays paused, although no home knows of its pause; repeatable'))
     .addOption(listOption('--reset-number <chain=number>', 'if every home is older than that state reset; repeatable'))
     .addOption(
       listOption('--accept-floor <height>', 'take this height although the RPC endpoints are far below; repeatable'),

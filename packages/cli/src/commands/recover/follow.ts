@@ -57,6 +57,7 @@ function assertAsGiven(plan: RecoveryPlan, answers: RecoveryAnswers, { flags }: 
     ...[...(answersOf(flags).resetNumbers ?? [])].flatMap(([chainId, life]) =>
       (plan.lives?.get(chainId)?.life ?? 0) >= life ? [] : `the reset number of ${chainId} is below ${life}`,
     ),
+    ...(flags.held ?? []).flatMap((chainId) => (answers.held?.includes(chainId) ? [] : `${chainId} is not held`)),
     ...flags.lost.flatMap((name) => (plan.takers.includes(name) ? `${name} takes part` : [])),
     ...flags.restored.flatMap((name) => (plan.restored.includes(name) ? [] : `${name} is not taken for a copy`)),
     ...answers.destroyed.flatMap((name) => {

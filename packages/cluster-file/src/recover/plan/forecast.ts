@@ -118,7 +118,7 @@ function doubtsOfHomes({ takers, copies }: RecoveryDraft): string[] {
   return originals.length > 0
     ? [`A snapshot or clone looks like the original. If ${originals.join(' or ')} is one, name it with --restored.`]
     : [
-        'Every home is a copy, and knows of no later pause or reset. If you have paused a chain since, stop its other signer first. After a reset, give --reset-number.',
+        'Every home is a copy. If you have paused or reset a chain after the newest backups were made, give --held or --reset-number.',
       ];
 }
 

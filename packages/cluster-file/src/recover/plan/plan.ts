@@ -7,6 +7,7 @@ import { leftToOperator } from './afterwards.js';
 import { forecastOf } from './forecast.js';
 import { BY_HAND, emptyMachines, isPretended, keptHomes, machineProblems } from './machines.js';
 import { chooseBackups } from './restores.js';
+import { withTestimony } from './testimony.js';
 import type { Findings, Flags, RecoverPlan, Survey } from './types.js';
 
 /** @throws HomeError `USAGE` for a malformed flag */
@@ -35,7 +36,8 @@ export function planRecover(survey: Survey, deps: RecoveryDeps): RecoverPlan {
       members.map(({ name }) => name),
     ),
   );
-  const flags = flagsFor(survey.flags, attendees);
+  const telling = [...kept.flatMap(({ name }) => told.get(name) ?? []), ...restores].map(({ knowledge }) => knowledge);
+  const flags = withTestimony(survey, flagsFor(survey.flags, attendees), telling, found);
   const needed = Math.min(wanted.threshold, ...epochs.map(({ threshold }) => threshold));
   const isEnough = attendees.length >= needed;
   if (!isEnough)
@@ -143,6 +145,6 @@ function stepsOf(survey: Survey, plan: Omit<RecoverPlan, 'steps'>): RecoverPlan[
           'make a new home',
         )),
     ...(later.length > 0 ? [] : each(names, `get new key shares, as a ${wanted.threshold}-of-${names.length} cluster`)),
-    ...(wanted.backups === undefined ? [] : each(later.length > 0 ? takers : names, 'fetch and check a backup')),
+    ...each(later.length > 0 ? takers : names, 'fetch and check a backup'),
   ];
 }

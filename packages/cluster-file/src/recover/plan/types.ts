@@ -1,5 +1,6 @@
 /** What the plan of `recover --file` takes, and what it gives. */
 
+import type { ChainStanding } from '@quorumsign/cosigner';
 import type { Config } from '@quorumsign/home';
 import type { BackedUpHome, Told } from '@quorumsign/home/apply';
 import type { AnswerFlags } from '@quorumsign/home/internal';
@@ -22,6 +23,16 @@ export interface Backup extends BackedUpHome {
   readonly config: Config;
 }
 
+/** One of the newest backups of a member. */
+export interface Testimony {
+  readonly cosigner: string;
+  readonly file: string;
+  /** As in its name. */
+  readonly content: string;
+  /** Undefined: it could not be opened. */
+  readonly standings: readonly ChainStanding[] | undefined;
+}
+
 /** All that was read before the question. */
 export interface Survey {
   readonly wanted: Wanted;
@@ -31,6 +42,7 @@ export interface Survey {
   readonly told: ReadonlyMap<string, Told>;
   /** At most one for each cosigner. */
   readonly backups: readonly Backup[];
+  readonly testimonies: readonly Testimony[];
   /** The highest in the name of any backup. */
   readonly newestEpoch: number;
   /** What the endpoints show to this computer. They are asked only if no machine can ask them. */

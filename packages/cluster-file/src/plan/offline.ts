@@ -1,0 +1,29 @@
+/** What a plan needs of the offline passphrase. */
+
+import { offlineKeys, type Wanted } from '../file/schema.js';
+import type { Draft, Step } from './types.js';
+
+export const GIVE_PASSPHRASE = 'Run quorumsign cluster apply at a terminal, or give it --offline-passphrase-file FILE';
+
+/** Whether the step writes a private key. */
+export function seals({ caKey }: Wanted, step: Step): boolean {
+  return ['backup-key', 'seal'].includes(step.kind) || (step.kind === 'deal' && step.homes !== undefined && !caKey);
+}
+
+/** Whether the step issues a certificate with a sealed CA. */
+export function opens({ caKey, cosigners }: Wanted, step: Step): boolean {
+  const isPod = cosigners.some(({ name, kubectl }) => name === step.name && kubectl);
+  const issues = step.kind === 'deal' ? step.homes !== undefined : ['certificate', 'admit'].includes(step.kind);
+  return issues && !isPod && caKey?.isSealed === true;
+}
+
+/** It comes last, so that a stick which is read-only keeps no machine waiting. */
+export function planSeal({ wanted, options, steps, later, notes }: Draft): void {
+  notes.push(...wanted.unusable.map((problem) => `This is not used: ${problem}`));
+  const clear = offlineKeys(wanted).flatMap(({ file, isSealed }) => (isSealed ? [] : file));
+  if (clear.length === 0 || options.leavesKeys) return;
+  const text = clear.map((file) => `seal ${file} with the offline passphrase`).join('\n');
+  if (options.isLocked)
+    later.push(`${wanted.offline} has private keys in the clear. ${GIVE_PASSPHRASE}, which seals them`);
+  else steps.push({ kind: 'seal', name: '', text });
+}
