@@ -8,7 +8,24 @@ const rule = (name, file, from, to, test = 'sight/standing-rule') => ({
   tests: [`packages/cosigner/test/${test}.test.ts`],
 });
 
+const old = (name, file, from, to) => rule(name, file, from, to, 'sight/old-heights');
+const behind = (name, file, from, to) => rule(name, file, from, to, 'sight/left-behind');
+
 export const HOLD_MUTANTS = [
+  old('an old height waits for the commits', 'requests/requests', 'if (this.#isLeftBehind(request)) return;', ''),
+  old('the peers look back too', 'permission/notes', 'sight.lookBack(chainId, wanted);', ';'),
+  old('a new epoch knows what is unread', 'sight/sight', 'this.witnesses.inherit(before.witnesses);', ''),
+  old('a reset is judged again', 'permission/permission', ' ?? this.sight.resetCheck.refusal(message)', ''),
+  old("a reset's floor excuses old votes", 'sight/reset-check', ' || !isAbove(vote, mark(chainId))', ''),
+  old('a pause names the votes that were seen', 'permission/commands', "order.kind === 'pause' ? seen : []", '[]'),
+  old('a stopped home knows them too', 'sight/second-signer', 'this.#keep(precommit);', ';'),
+  behind('a vote clears no height', 'sight/look-back', "if (shown === 'signed') return undefined;", ''),
+  behind(
+    'a node that catches up is not at the tip',
+    'sight/left-behind',
+    '!hasGained(run, this.#deps.tip(chainId))',
+    'true',
+  ),
   rule('a vote from before the start counts', 'sight/sight', 'permits.signedElsewhere(', 'permits.signed('),
   rule('a restart keeps the disowned vote', 'sight/sight', 'permits.record(chainId).suspect, ', ''),
   rule('a later vote below a floor counts', 'sight/second-signer', ' || this.isAfterClaim(message)', ''),

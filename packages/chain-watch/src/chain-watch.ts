@@ -122,6 +122,7 @@ export type CommitAnswer =
       readonly isCanonical: boolean;
       /** It has a precommit of one of the validator's keys, for the block or nil. */
       readonly isSigned: boolean;
+      readonly precommits?: readonly Pick<SeenPrecommit, 'signBytes' | 'signature'>[];
     }
   /** `retryMs`: do not ask this endpoint again sooner. */
   | { readonly problem: string; readonly retryMs?: number | undefined };

@@ -39,7 +39,7 @@ export function readTip(asked: readonly Asked[], clock: Clock): Promise<Tip> {
 export async function readCommit(reader: EndpointReader, wanted: bigint | undefined): Promise<CommitAnswer> {
   try {
     const { height, headerMs, isCanonical, precommits } = await reader.commit(wanted);
-    return { height, timeMs: headerMs, isCanonical, isSigned: precommits.length > 0 };
+    return { height, timeMs: headerMs, isCanonical, isSigned: precommits.length > 0, precommits };
   } catch (error) {
     const { problem, retryMs, isPassing } = asEndpointError(error);
     return { problem: problem.text, retryMs: retryMs ?? (isPassing ? RETRY_MS : undefined) };

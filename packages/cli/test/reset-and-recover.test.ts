@@ -8,7 +8,7 @@ import { foldRecords, markRecord } from '@quorumsign/cosigner';
 import { editHomeStore, loadConfig } from '@quorumsign/home';
 import { encodeVoteSignBytes, parseSignBytes } from '@quorumsign/sign-state';
 import { readStore } from '@quorumsign/store';
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import { MockChain, MockEndpoint, type MockInclusion } from '../../../test/support/mock-rpc.mjs';
 import { RunningCluster } from './running-cluster.js';
 
@@ -85,17 +85,4 @@ it('a backup brings the reset number and the hold into a recovery, which checks 
   expect((await cluster.command('new', ...recover, '--accept-floor', '900000')).err).toContain('main-1 IS NOT SIGNED');
   const { lives, pauses } = foldRecords((await readStore(join(cluster.home('new'), 'store'))).records);
   expect([lives?.get(chainId)?.life, pauses?.get(chainId)?.hold]).toEqual([1, 'standby']);
-}, 60_000);
-
-it('a recovery warns of a height far below the chain, which no vote refutes', async () => {
-  clearInterval(blocks);
-  const old = new MockChain({ chainId, privateKey });
-  old.addPast(1200, 200, 'missed');
-  blocks = setInterval(() => old.add('missed'), 200);
-  const endpoint = await new MockEndpoint(old).listen();
-  onTestFinished(() => endpoint.close());
-  await cluster.configure('gamma', (text) => text.replace(mock.url, endpoint.url));
-  const recover = async (height) => (await cluster.command('gamma', 'members', 'recover', `--floor=${height}`)).err;
-  expect(await recover(120)).toMatch(/Height 120 is FAR BELOW main-1.*--yes/s);
-  expect(await recover(old.height - 50)).not.toContain('FAR BELOW');
 }, 60_000);

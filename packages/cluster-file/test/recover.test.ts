@@ -131,16 +131,10 @@ describe('recover --file', () => {
     lab.file.release = release;
   });
 
-  it('a floor far below the chain gets a warning, and nothing changes if the operator says no', async () => {
+  it('nothing changes if the operator says no', async () => {
     const { approve } = lab;
     lab.approve = () => Promise.reject(new Error('not approved'));
     await expectRefused(BOTH, 'not approved');
-    lab.between = async (_call, pass) => {
-      const outcome = await pass();
-      const later = '"tip":"90000","farAbove":"90200"';
-      return { ...outcome, stdout: outcome.stdout.replace(/"tip": ?"\d+",\s*"farAbove": ?"\d+"/, later) };
-    };
-    await expectRefused([...BOTH, '--floor=9000'], /9000 is FAR BELOW main-1.*not approved/s);
     lab.approve = approve;
   });
 

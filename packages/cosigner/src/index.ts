@@ -9,6 +9,7 @@ export type { ChainEvidence, Claim, Evidence, GateRefusal, Grant } from './core/
 export { firstChainRecords, firstStoreRecords } from './core/permission/first-records.js';
 export { askGate } from './core/permission/gate.js';
 export { holdText, refusalText, secondSignerText, warningText } from './core/permission/gate-words.js';
+export { storedHandOver } from './core/permission/hand-over.js';
 export type { Order, OrderDone, OrderOutcome } from './core/permission/orders.js';
 export {
   type DatedHeight,
@@ -21,6 +22,7 @@ export {
 } from './core/permission/quiet-blocks.js';
 export { loggedIn } from './core/replication/entry-data.js';
 export { safetyMargin } from './core/safety-margin.js';
+export { type CommitShown, LookBack } from './core/sight/look-back.js';
 export { judgeQuiet } from './core/sight/quiet.js';
 export { chainEvidence, type Testimony, witnessedHeights } from './core/sight/witnesses.js';
 export { neverSignedBudget } from './core/signer/chain-heights.js';

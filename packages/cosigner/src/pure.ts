@@ -21,6 +21,7 @@ export {
   type QuietWaitCode,
 } from './core/permission/quiet-blocks.js';
 export { loggedIn } from './core/replication/entry-data.js';
+export { type CommitShown, LookBack } from './core/sight/look-back.js';
 export type { Testimony } from './core/sight/witnesses.js';
 export { beginBudget } from './core/signer/height-budget.js';
 export { RECORD_PAUSE } from './core/storage/chain-record.js';

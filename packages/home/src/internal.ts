@@ -13,7 +13,6 @@ export {
   answerText,
   draftText,
   HEIGHT_ADVICE,
-  lowHeightTexts,
   planJson,
   termsOf,
   uncheckedText,

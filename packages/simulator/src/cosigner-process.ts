@@ -47,6 +47,7 @@ export interface ProcessSurroundings {
   readonly random: Random;
   readonly tell: Tell;
   disconnectNodes?(): void;
+  lookBack?(height: bigint): void;
   /** The process has ended. `silently`: its machine is down too. */
   ended(process: CosignerProcess, silently: boolean): void;
 }
@@ -281,6 +282,9 @@ export class CosignerProcess implements Endpoint {
         break;
       case 'disconnect-nodes':
         this.#world.disconnectNodes?.();
+        break;
+      case 'look-back':
+        this.#world.lookBack?.(effect.height);
         break;
       case 'stop-for-safety':
         this.isFenced = true;

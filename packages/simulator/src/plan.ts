@@ -113,6 +113,7 @@ export type ActKind =
   | 'move'
   | 'pause'
   | 'outage'
+  | 'snapshots'
   | 'unlist'
   | 'old-file'
   | 'typo'
@@ -128,6 +129,8 @@ export interface CarelessPlan {
   readonly beginning: 'standby' | 'floor' | 'early-floor' | 'never-signed';
   /** For each endpoint: by how many blocks each node behind its balancer lags. */
   readonly endpoints: readonly (readonly number[])[];
+  /** The endpoints prune all but so many blocks; default: none. */
+  readonly keptBlocks?: number | undefined;
   /** These members have no endpoint. */
   readonly blind?: readonly string[];
   /** By how much each machine's clock is ahead; default 0. */

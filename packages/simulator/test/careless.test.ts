@@ -4,7 +4,7 @@ import { drawPlan, runPlan } from '../src/index.js';
 /** The test ends as soon as everything has occurred. */
 const SEEDS_MAX = 150;
 const EXPECTED = {
-  act: ['move', 'pause', 'unlist', 'reset', 'rotate', 'replace', 'recover'],
+  act: ['move', 'pause', 'unlist', 'reset', 'rotate', 'replace', 'recover', 'snapshots', 'long-outage'],
   slip: [
     'signer-left-running',
     'early-state',

@@ -77,4 +77,8 @@ export const CARELESS_BUGS = [
     'a floor settles the votes that follow the command',
     patch('../sight/second-signer', 'isUnexplained || this.isAfterClaim(message)', 'isUnexplained'),
   ),
+  careless(
+    'only the newest commits count',
+    patch('../requests/requests', 'if (this.#isLeftBehind(request)) return;', ''),
+  ),
 ];

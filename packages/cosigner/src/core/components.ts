@@ -104,7 +104,7 @@ export function createComponents(
       log: () => log,
       state: () => state,
       releases: () => ownStore.releases(deps.monotonicMs()),
-      whyPaused: (message, key) => permission.permits.refusal(message, key),
+      whyPaused: (message, key) => permission.refusal(message, key),
       voted: (chainId) => permission.permits.voted(chainId),
       answerSelf: (reply) => coordinator.sessions.shareReplied(self, reply),
       copy: (released, shares) => requests.copies.released(released, shares),

@@ -208,7 +208,7 @@ export class CosignerCore {
 
   /** This core follows that of the epoch before. */
   inherit(before: CosignerCore): void {
-    this.#components.permission.sight.sightings.inherit(before.#components.permission.sight.sightings);
+    this.#components.permission.sight.inherit(before.#components.permission.sight);
   }
 
   /** This core gets no more input. Operators who wait for it are answered. */
@@ -238,7 +238,8 @@ export class CosignerCore {
     const result = input({
       precommitSeen: (signBytes, signature) => permission.sight.precommitSeen(signBytes, signature),
       witnessed: (chainId, testimony) => {
-        permission.sight.witnesses.hear(chainId, testimony);
+        permission.sight.witnessed(chainId, testimony);
+        this.#step.wake([chainId]);
         permission.follow(chainId);
         passing.missed(chainId, testimony.missed ?? [], this.#deps.monotonicMs());
       },

@@ -165,6 +165,8 @@ export type Effect =
       /** Undefined: all of them. */
       readonly only?: { readonly chainId: string; readonly node: string };
     }
+  /** Have the endpoints' commits from this height on read (`sight/look-back.ts`). */
+  | { readonly kind: 'look-back'; readonly chainId: string; readonly height: bigint }
   /** End the process, for an operator to look at: signing with this store could sign twice. */
   | { readonly kind: 'stop-for-safety'; readonly reason: string }
   /** For logs and metrics. */
@@ -192,9 +194,17 @@ export interface Sent {
 
 /**
  * Which guard has stopped a request that no signature or mark rules out. `HELD` includes the floor of
- * a resume. `RACING`: the node is far ahead of the chain's pace, or of its RPC endpoints.
+ * a resume. `RACING`: the node is far ahead of the chain's pace, or of its RPC endpoints. `LEFT_BEHIND`: it is
+ * behind them, and their commits do not clear its height.
  */
-export type RefusalCode = 'NOT_SERVED' | 'HELD' | 'ROUND_TOO_HIGH' | 'HEIGHT_LEFT_OUT' | 'HEIGHT_TOO_HIGH' | 'RACING';
+export type RefusalCode =
+  | 'NOT_SERVED'
+  | 'HELD'
+  | 'ROUND_TOO_HIGH'
+  | 'HEIGHT_LEFT_OUT'
+  | 'HEIGHT_TOO_HIGH'
+  | 'RACING'
+  | 'LEFT_BEHIND';
 
 /** See `SignOutcome` of @quorumsign/privval, which has the same shape. */
 export type Outcome =

@@ -7,6 +7,7 @@
 import type { MarkRecord } from '@quorumsign/sign-state';
 import { NO_EPOCH } from '../core/epoch.js';
 import { FIRST_LIFE } from '../core/lives/chain-lives.js';
+import { storedHandOver } from '../core/permission/hand-over.js';
 import { pauseNumber } from '../core/permission/hold-numbers.js';
 import { type ChainRecord, NO_RECORD, recordInLife, storedRecord } from '../core/storage/chain-record.js';
 import { livesRecord } from '../core/storage/lives-record.js';
@@ -21,7 +22,7 @@ export interface StoppedPause {
   readonly kind: 'plan';
   /** To be appended as one batch. */
   readonly records: readonly CoreRecord[];
-  /** This member has given no share above it. */
+  /** This member has given no share above it, and has seen no vote above it. */
   readonly mark: MarkRecord | undefined;
   /** The chain's reset number. Only marks of the same one can be compared. */
   readonly life: number;
@@ -60,5 +61,5 @@ export function pauseStopped(restored: RestoredStore, chainId: string, nowMs: nu
     ...(budget === undefined ? [] : [heightBudgetRecord(chainId, budget)]),
     storedRecord(chainId, { ...before, hold: 'operator', number }, mark !== undefined),
   ];
-  return { kind: 'plan', records, mark, life: lives.life };
+  return { kind: 'plan', records, mark: storedHandOver(restored, chainId), life: lives.life };
 }

@@ -170,6 +170,8 @@ export interface CosignerDeps {
   readonly leftOut?: ((chainId: string, error: unknown) => void) | undefined;
   /** `start` waits for this before it meets the nodes. It must not reject. */
   readonly beforeNodes?: (() => Promise<void>) | undefined;
+  /** A node asks for a height that the chain has left behind. It must not throw. */
+  readonly lookBack?: ((chainId: string, height: bigint) => void) | undefined;
   /** Without it, only an operator gives the height of a next key. */
   readonly switchLookout?: SwitchLookout | undefined;
   /** Why this cosigner takes part in making no key, if so. */

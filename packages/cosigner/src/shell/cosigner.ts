@@ -100,6 +100,7 @@ class CosignerShell implements Cosigner {
   readonly #admittedBy: EpochChange | undefined;
   readonly #answer: NonNullable<CosignerDeps['answer']>;
   readonly #beforeNodes: CosignerDeps['beforeNodes'];
+  readonly #lookBack: CosignerDeps['lookBack'];
   readonly #die: (reason: FatalReason) => void;
   #startedMs: number | undefined;
   #stopped = false;
@@ -117,6 +118,7 @@ class CosignerShell implements Cosigner {
     this.#admittedBy = deps.admittedBy;
     this.#answer = deps.answer ?? (() => Promise.reject(new Error('no question is answered here')));
     this.#beforeNodes = deps.beforeNodes;
+    this.#lookBack = deps.lookBack;
     this.#events = new CoreEvents({ ...deps, nowMs: () => performance.now() });
     this.#shares = new ShareKeeper({
       files: deps.shareFiles,
@@ -411,6 +413,9 @@ class CosignerShell implements Cosigner {
         }
         this.#logger.warn({ reason: effect.reason }, 'disconnecting the nodes');
         this.#nodes.giveUp(effect.reason);
+        break;
+      case 'look-back':
+        this.#lookBack?.(effect.chainId, effect.height);
         break;
       case 'connect':
         this.#peers.reach(effect.parties);

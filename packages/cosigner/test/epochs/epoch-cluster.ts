@@ -39,6 +39,7 @@ export interface Member {
   readonly forgotten: number[];
   /** The chains whose shares were destroyed. */
   readonly destroyed: string[];
+  readonly lookedBack: bigint[];
 }
 
 export class EpochCluster {
@@ -165,6 +166,9 @@ export class EpochCluster {
         throw new Error(effect.reason);
       case 'event':
         member.events.push(effect.event);
+        break;
+      case 'look-back':
+        member.lookedBack.push(effect.height);
         break;
       case 'keep-share-set':
         member.shareSets.push(effect.shareSet);
@@ -370,7 +374,7 @@ export class EpochCluster {
   #add(name: string, disk: CoreRecord[], shareSets: KeyShareSet[]): void {
     const storeId = this.random(16);
     const boot = this.members.get(name)?.boot ?? 0;
-    const empty = { events: [], forgotten: [], destroyed: [] };
+    const empty = { events: [], forgotten: [], destroyed: [], lookedBack: [] };
     this.members.set(name, { name, disk, storeId, shareSets, driver: undefined, core: undefined, boot, ...empty });
   }
 

@@ -4,20 +4,12 @@ import type { ChainView } from '@quorumsign/chain-watch';
 import type { ConsoleStatus } from '@quorumsign/console';
 import { type ChainEvidence, type Claim, warningText } from '@quorumsign/cosigner';
 import { addressOf } from '@quorumsign/keystore';
-import {
-  decodeMarkRecord,
-  floorMark,
-  formatHrs,
-  isFloor,
-  type ParsedSignBytes,
-  parseSignBytes,
-} from '@quorumsign/sign-state';
+import { decodeMarkRecord, floorMark, formatHrs, isFloor, parseSignBytes } from '@quorumsign/sign-state';
 import { z } from 'zod';
 import { awaitQuiet, type QuietDeps } from '../chain/await-quiet.js';
 import { whyNoVotesAreDue } from '../chain/standing.js';
 import type { Other } from '../cluster/others.js';
 import { carryOut, type OrderDeps } from './carry-out.js';
-import { judgeStateAge } from './old-state.js';
 import { isOvertaken } from './overtaken.js';
 
 const bytes = z.base64().transform((text) => Uint8Array.from(Buffer.from(text, 'base64')));
@@ -83,8 +75,6 @@ export async function resume(body: unknown, deps: ResumeDeps): Promise<z.output<
       proof: proof && { message: parseSignBytes(proof.signBytes), signature: proof.signature },
     };
   else if (wasHeld || replaces !== undefined) given = await fromChain(chainId, warnings, deps);
-  if (wasHeld && given?.proof?.message.chainId === chainId)
-    given = await unlessOutrun(given, given.proof.message, warnings, deps);
   if (deps.signal.aborted) throw new Error('the command was ended');
   const claim = given && { ...given, replaces, accepts };
   const chain = viewEvidence(deps.watch.view(chainId));
@@ -114,27 +104,10 @@ export async function resume(body: unknown, deps: ResumeDeps): Promise<z.output<
   };
 }
 
-/** An old state says nothing of the blocks since. If a vote refutes it, the gate says so. */
-async function unlessOutrun(
-  given: Pick<Claim, 'floor' | 'proof'>,
-  signed: ParsedSignBytes,
-  warnings: string[],
-  deps: ResumeDeps,
-): Promise<Pick<Claim, 'floor' | 'proof'> | undefined> {
-  const { chainId, height } = signed;
-  const tip = viewEvidence(deps.watch.view(chainId), 'live').tip;
-  const old = judgeStateAge(signed, { nowMs: deps.now().getTime(), tip });
-  if (old !== undefined) warnings.push(old.warning);
-  const isRefuted = (statusOf(chainId, deps)?.seen?.height ?? 0n) > height;
-  if (!old?.isOutrun || isRefuted) return given;
-  const quiet = await fromChain(chainId, warnings, deps);
-  return quiet && { ...given, floor: quiet.floor && quiet.floor.height > height ? quiet.floor : given.floor };
-}
-
 /** What endpoints have shown last. The node of a halted chain may be stopped by now. */
-function viewEvidence(view: ChainView | undefined, only?: 'live'): ChainEvidence {
+function viewEvidence(view: ChainView | undefined): ChainEvidence {
   const heights = (view?.endpoints ?? []).flatMap(({ state, height }) =>
-    state === 'other-chain' || state !== (only ?? state) ? [] : (height ?? []),
+    state === 'other-chain' ? [] : (height ?? []),
   );
   return { tip: heights.sort((a, b) => Number(b - a))[0], isNeeded: view?.isNeeded, isActive: view?.isActive };
 }

@@ -1,13 +1,16 @@
 /** Passes what the endpoints show on to the cosigner, which judges it. */
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { ChainWatch, ChainWatchEvents, SeenPrecommit, WatchedChain } from '@quorumsign/chain-watch';
-import type { CosignerSight, CosignerStatus } from '@quorumsign/cosigner';
+import { type CommitShown, type CosignerSight, type CosignerStatus, LookBack } from '@quorumsign/cosigner';
 import { testimonyOf } from '@quorumsign/home/internal';
 
 /** An endpoint that hangs delays this cosigner's nodes for so long. One that refuses the connection does not. */
 const FIRST_LOOK_MS_MAX = 5000;
 /** Each of 8 endpoints shows its last 20 commits at first. */
 const EARLY_MAX = 256;
+
+type Watch = Pick<ChainWatch, 'view' | 'firstLook' | 'readCommit'>;
 
 /** What the endpoints show of chains that the cosigner does not have yet, and would ignore. */
 export interface LookAhead {
@@ -18,7 +21,7 @@ export interface LookAhead {
 
 export class Evidence implements Pick<ChainWatchEvents, 'precommit' | 'changed'> {
   readonly #sight: CosignerSight | undefined;
-  readonly #watch: Pick<ChainWatch, 'view' | 'firstLook'>;
+  readonly #watch: Watch;
   /**
    * By chain, while an endpoint has not answered yet. That one may show that the chain has begun
    * again, and that these precommits are of the old one.
@@ -28,8 +31,9 @@ export class Evidence implements Pick<ChainWatchEvents, 'precommit' | 'changed'>
   #held: readonly string[] = [];
   /** These chains may be signed by now, so a silent endpoint holds none of their precommits back. */
   readonly #looked = new Set<string>();
+  readonly #lookBacks = new Map<string, LookBack>();
 
-  constructor(sight: CosignerSight | undefined, watch: Pick<ChainWatch, 'view' | 'firstLook'>) {
+  constructor(sight: CosignerSight | undefined, watch: Watch) {
     this.#sight = sight;
     this.#watch = watch;
   }
@@ -41,8 +45,14 @@ export class Evidence implements Pick<ChainWatchEvents, 'precommit' | 'changed'>
   }
 
   changed(chainId: string): void {
-    this.#sight?.witnessed(chainId, testimonyOf(this.#watch.view(chainId)));
+    const [view, lookBack] = [this.#watch.view(chainId), this.#lookBackOf(chainId)];
+    lookBack.polled(view?.endpoints ?? []);
+    this.#sight?.witnessed(chainId, { ...testimonyOf(view), unreadBelow: lookBack.unreadBelow });
     if (this.#haveAnswered(chainId)) this.#passOn(chainId);
+  }
+
+  lookBack(chainId: string, height: bigint): void {
+    this.#lookBackOf(chainId).want(height);
   }
 
   /** Another signer may have had the chains while this cosigner was down. So it first sees what they show. */
@@ -88,6 +98,26 @@ export class Evidence implements Pick<ChainWatchEvents, 'precommit' | 'changed'>
         }
       },
     };
+  }
+
+  #lookBackOf(chainId: string): LookBack {
+    const lookBack =
+      this.#lookBacks.get(chainId) ??
+      new LookBack({
+        nowMs: () => performance.now(),
+        read: (endpoint, height, done) => void this.#readCommit(chainId, endpoint, height).then(done),
+        changed: () => this.changed(chainId),
+      });
+    this.#lookBacks.set(chainId, lookBack);
+    return lookBack;
+  }
+
+  async #readCommit(chainId: string, endpoint: string, height: bigint): Promise<CommitShown> {
+    const commit = await this.#watch.readCommit(chainId, endpoint, height);
+    if ('problem' in commit)
+      return commit.retryMs === undefined ? 'missing' : await sleep(commit.retryMs, 'later' as const, { ref: false });
+    for (const { signBytes, signature } of commit.precommits ?? []) this.#sight?.precommitSeen(signBytes, signature);
+    return commit.isSigned ? 'signed' : 'unsigned';
   }
 
   #haveAnswered(chainId: string): boolean {

@@ -28,9 +28,10 @@ interface Answering {
 export class CosignerHooks {
   #connected: Answering | undefined;
 
-  readonly deps: Pick<CosignerDeps, 'answer' | 'beforeNodes' | 'switchLookout' | 'refreshWaitsFor'> = {
+  readonly deps: Pick<CosignerDeps, 'answer' | 'beforeNodes' | 'lookBack' | 'switchLookout' | 'refreshWaitsFor'> = {
     answer: async (question) => answer(question, this.#parts),
     beforeNodes: () => this.#parts.evidence.lookBeforeSigning(this.#parts.cosigner.status()),
+    lookBack: (chainId, height) => this.#parts.evidence.lookBack(chainId, height),
     switchLookout: {
       tip: (chainId) => this.#parts.rotation.finder.tip(chainId),
       voting: (chainId, height) => this.#parts.rotation.finder.voting(chainId, height),

@@ -10,7 +10,6 @@ import {
   type RecoveryPlan,
   type RecoveryQuestion,
   type RecoveryWarning,
-  type ResetEvidence,
   secondSignerText,
 } from '@quorumsign/cosigner';
 import { shellWord } from '@quorumsign/runtime/internal';
@@ -119,22 +118,6 @@ export function answerText(question: RecoveryQuestion): string {
 
 export function uncheckedText(chainIds: readonly string[]): string {
   return `No RPC endpoint shows new blocks of ${chainIds.toSorted().join(', ')} at this moment, so the plan gets no last check against the chain. A height that you gave rests on your word.`;
-}
-
-/**
- * The last blocks have no vote of a validator that is down, and backups know none. So nothing may refute a
- * height that lacks a digit. It is no refusal, because a height that was read an hour ago can be right.
- */
-export function lowHeightTexts(
-  heights: ReadonlyMap<string, bigint>,
-  shown: ReadonlyMap<string, Partial<ResetEvidence>>,
-): string[] {
-  return [...heights].flatMap(([chainId, height]) => {
-    const { tip, farAbove } = shown.get(chainId) ?? {};
-    // As far below the chain as a mistaken height is above it.
-    if (tip === undefined || farAbove === undefined || tip - height <= farAbove - tip) return [];
-    return `Height ${height} is FAR BELOW ${chainId}, whose endpoints are at ${tip}. If the validator has signed in between, it can double sign. Go on only if the chain made block ${height} after every cosigner had stopped.`;
-  });
 }
 
 function warningText(warning: RecoveryWarning, { from }: RecoveryDraft): string {

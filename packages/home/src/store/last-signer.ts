@@ -4,7 +4,7 @@
  * that no cosigner starts here and signs more.
  */
 
-import { Admission, foldRecords, type RestoredStore } from '@quorumsign/cosigner';
+import { Admission, foldRecords, type RestoredStore, storedHandOver } from '@quorumsign/cosigner';
 import { compareHrs, floorMark, type MarkRecord } from '@quorumsign/sign-state';
 import { readStore } from '@quorumsign/store';
 import { assertNotRootIn } from '../checks/assert-not-root.js';
@@ -45,7 +45,7 @@ export async function asIfStopped(home: string, now: Date): Promise<StoppedSigne
 
 function signerOf({ home, config, restored }: Omit<StoppedSigner, 'markOf'>, now: Date): StoppedSigner {
   const markOf = (chainId: string): MarkRecord | undefined => {
-    const mark = restored.marks.find((each) => each.chainId === chainId);
+    const mark = storedHandOver(restored, chainId);
     const floor = config.chains.find((each) => each.chainId === chainId)?.floor ?? 0n;
     const below = floor === 0n ? undefined : floorMark(floor, chainId, now.getTime());
     return below !== undefined && (mark === undefined || compareHrs(below, mark) > 0) ? below : mark;

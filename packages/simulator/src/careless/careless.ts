@@ -15,8 +15,9 @@ import { Fleet } from './fleet.js';
 import type { Entry } from './host.js';
 import { Judge } from './judge.js';
 import { Ledger } from './ledger.js';
-import { move, oldFile, outage, rollBackByPause, rollBackByRemoval, typo } from './moves.js';
+import { move, oldFile, rollBackByPause, rollBackByRemoval, typo } from './moves.js';
 import { Nodes } from './nodes.js';
+import { outage, snapshots } from './outages.js';
 import { rotate } from './rotation.js';
 import type { Scene } from './scene.js';
 import { BLOCK_MS, CHAIN, IDLE_CHAIN, Stage } from './stage.js';
@@ -31,6 +32,7 @@ const ACTS: Readonly<Record<ActKind, (scene: Scene) => Script>> = {
   unlist: rollBackByRemoval,
   'old-file': oldFile,
   outage,
+  snapshots,
   typo,
   routine,
   reset,

@@ -11,6 +11,7 @@ const ACTS = [
   'pause',
   'pause',
   'outage',
+  'snapshots',
   'unlist',
   'unlist',
   'old-file',
@@ -53,6 +54,7 @@ export function withCarelessOperator(plan: Plan, random: Random, size?: readonly
       mishaps: random.below(mishapsMax + 1),
     })),
     blind: random.chance(0.25) ? random.some(members, n - 1) : [],
+    keptBlocks: random.chance(0.4) ? random.pick([25, 35]) : undefined,
   };
   return { ...plan, members, threshold, faults: [], network: { ...plan.network, datagrams: false }, careless };
 }

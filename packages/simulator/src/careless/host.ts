@@ -56,7 +56,7 @@ export class Host {
     this.skewMs = skewMs;
     this.#world = world;
     this.site = new Site(name, name, new Home([]), undefined);
-    this.rpc = new Rpc(name, world);
+    this.rpc = new Rpc(this, world);
   }
 
   get wallMs(): number {
@@ -112,7 +112,7 @@ export class Host {
     const shares = new ShareLog(stage.tell).of(name);
     const policies = new Map([[IDLE_CHAIN, policyOf({ floor: 0n })]]);
     if (this.entry !== undefined) policies.set(CHAIN, policyOf(this.entry));
-    this.rpc = new Rpc(name, this.#world);
+    this.rpc = new Rpc(this, this.#world);
     this.#world.judge.refutations.forget(name);
     this.site.process = new CosignerProcess(
       {
@@ -143,6 +143,7 @@ export class Host {
         disk,
         random: stage.fork(),
         tell: stage.tell,
+        lookBack: (height) => this.rpc.lookBack.want(height),
         ended: (ended, silently) => network.remove(ended, silently),
       },
     );

@@ -41,7 +41,7 @@ export class Judge {
   /** By height, in the chain's current life. Nodes ask for one step of each height. */
   readonly #votes = new Map<
     bigint,
-    { readonly content: string; readonly by: string; readonly excuse: Excuse | undefined }
+    { readonly content: string; readonly by: string; readonly excuse: Excuse | undefined; readonly atMs: number }
   >();
   readonly #disks = new Map<string, Disk>();
 
@@ -60,10 +60,19 @@ export class Judge {
     this.refutations.beginAgain();
   }
 
+  /** The stores go back to that time. Their later votes are as those of another signer. */
+  forgetSince(sinceMs: number): void {
+    for (const [height, vote] of this.#votes)
+      if (vote.atMs >= sinceMs) this.#votes.set(height, { ...vote, by: 'the cluster before its snapshots' });
+    this.#disks.clear();
+    this.refutations.forgetSince(sinceMs);
+  }
+
   voted(message: Uint8Array, by: string, excuse?: Excuse): void {
     const { height = 0n, content = '' } = readSignBytes(message) ?? {};
     const first = this.#votes.get(height);
-    if (first === undefined || by === 'the cluster') this.#votes.set(height, { content, by, excuse });
+    if (first === undefined || by === 'the cluster')
+      this.#votes.set(height, { content, by, excuse, atMs: this.#stage.wallMs });
     if (first === undefined || first.content === content) return;
     const excused = first.by === by ? undefined : (first.excuse ?? excuse);
     if (excused !== undefined) this.#stage.count('excuse', excused);

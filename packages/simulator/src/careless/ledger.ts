@@ -39,6 +39,8 @@ export class Ledger {
   readonly states: Vote[] = [];
   /** Its last vote of this life. */
   lastOutside: Vote | undefined;
+  /** Votes of the cluster that its snapshots lack. */
+  readonly #forgotten = new Set<Vote>();
   readonly #stage: Stage;
   readonly #judge: Judge;
 
@@ -72,6 +74,15 @@ export class Ledger {
     this.outsideMark = 0n;
     this.lastOutside = undefined;
     this.#judge.beginAgain();
+  }
+
+  forgetSince(sinceMs: number): void {
+    for (const { vote } of [...this.blocks, this.open]) if (vote && vote.timeMs >= sinceMs) this.#forgotten.add(vote);
+  }
+
+  /** Whether the cluster's stores know nothing of it. */
+  isForeign(vote: Vote): boolean {
+    return this.#forgotten.has(vote) || this.states.includes(vote);
   }
 
   /** A vote that comes late is in no block. */

@@ -1,7 +1,7 @@
 /** The validator moves to the cluster, and back to the outside signer. */
 
 import type { Script } from '../disasters/estate.js';
-import { type Flags, onEach, pause, pauseHomes, resume, resumeSurveyed, survey } from './commands.js';
+import { type Flags, onEach, pause, resume, resumeSurveyed, survey } from './commands.js';
 import type { Entry, Host } from './host.js';
 import type { Scene } from './scene.js';
 import { BLOCK_MS, CHAIN } from './stage.js';
@@ -16,6 +16,11 @@ export function* move(scene: Scene): Script {
   nodes.areAway = stage.random.chance(0.7);
   if (ledger.outside === 'running' && !stage.slips('signer-left-running', 0.25)) ledger.outside = 'stopped';
   yield stage.random.pick([0, 100, BLOCK_MS]);
+  if (nodes.areAway && ledger.outside === 'stopped' && stage.slips('move-after-an-outage', 0.15)) {
+    for (const host of fleet.hosts) host.stop();
+    yield stage.longOutageMs();
+    yield* fleet.heal();
+  }
   const ahead = ledger.open.height + FLOOR_AHEAD;
   const isAhead = stage.slips('floor-ahead', ledger.outside === 'running' ? 0.4 : 0.05);
   const first = isAhead ? { floor: ahead } : stage.random.chance(0.5) ? wrongFlags(scene) : rightFlags(scene);
@@ -68,20 +73,6 @@ export function* rollBackByRemoval(scene: Scene): Script {
     storedHeights(fleet.hosts).reduce((a, b) => (a > b ? a : b)),
   );
   if (stage.random.chance(0.5)) for (const host of fleet.some()) host.configure({ standBy: true });
-}
-
-/** All cosigners are down, so the operator starts the outside signer. Then they come back. */
-export function* outage(scene: Scene): Script {
-  const { stage, fleet, judge, nodes } = scene;
-  yield* fleet.heal();
-  for (const host of fleet.hosts) host.stop();
-  yield BLOCK_MS;
-  const isPaused = !stage.slips('outage-without-pause', 0.7) && (yield* pauseHomes(scene));
-  if (!isPaused && judge.pause === undefined) judge.claims.add({ excuse: 'NOT_PAUSED' });
-  yield* startOutside(scene, judge.heights.at(-1) ?? 0n);
-  yield BLOCK_MS;
-  nodes.areAway = false;
-  yield* fleet.heal();
 }
 
 /** A floor gets one digit too many, in a command or in the file. */
@@ -138,7 +129,7 @@ function storedHeights(hosts: readonly Host[]): bigint[] {
   return hosts.map(({ site }) => site.store?.marks.find(({ chainId }) => chainId === CHAIN)?.height ?? 0n);
 }
 
-function* startOutside({ ledger, stage, nodes }: Scene, height: bigint): Script {
+export function* startOutside({ ledger, stage, nodes }: Scene, height: bigint): Script {
   stage.say(`the outside signer starts above ${height}`);
   if (height > ledger.outsideMark) ledger.outsideMark = height;
   ledger.outside = 'running';

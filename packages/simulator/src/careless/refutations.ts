@@ -1,6 +1,6 @@
 /**
- * Takes the excuse from a false claim when the cluster could have known better: an endpoint has shown
- * a member a vote of the outside signer that refutes the claim, and the members had time to talk.
+ * Takes the excuse from a false claim when the cluster could have known better: a member's live endpoint
+ * has a foreign vote that refutes the claim, and the members had time to talk. It does not matter whether they read it.
  */
 
 import type { Excuse } from './excuses.js';
@@ -23,6 +23,8 @@ export class Refutations {
   readonly #stage: Stage;
   readonly #floors = new Set<{ readonly height: bigint; readonly atMs: number }>();
   #shown: { readonly member: string; readonly vote: Vote; readonly atMs: number }[] = [];
+  /** By member: the highest foreign vote that its endpoints have now, however old, and since when. */
+  readonly #had = new Map<string, { readonly vote: Vote; readonly atMs: number }>();
   /** The cluster's shares, oldest first. */
   #shares: { readonly height: bigint; readonly atMs: number }[] = [];
   /** A restarted member cannot tell votes up to its mark from its own. */
@@ -42,7 +44,12 @@ export class Refutations {
     return () => void this.#floors.delete(floor);
   }
 
-  /** @param vote - of the outside signer */
+  has(member: string, vote: Vote | undefined): void {
+    if (vote === undefined) this.#had.delete(member);
+    else if (vote !== this.#had.get(member)?.vote) this.#had.set(member, { vote, atMs: this.#stage.wallMs });
+  }
+
+  /** @param vote - a foreign one in the newest blocks. It counts against a vote at any height */
   shown(member: string, vote: Vote): void {
     this.#shown.push({ member, vote, atMs: this.#stage.wallMs });
   }
@@ -54,8 +61,13 @@ export class Refutations {
   /** A member's process, its epoch or its entry of the chain ends or begins. */
   forget(member: string): void {
     this.#shown = this.#shown.filter((each) => each.member !== member);
+    this.#had.delete(member);
     this.#forgotten = this.#shares.reduce((max, { height }) => (height > max ? height : max), 0n);
     this.trouble()();
+  }
+
+  forgetSince(sinceMs: number): void {
+    this.#shares = this.#shares.filter(({ atMs }) => atMs < sinceMs);
   }
 
   /** The members may be unable to talk. @returns what to call when that is over */
@@ -69,6 +81,7 @@ export class Refutations {
 
   beginAgain(): void {
     this.#floors.clear();
+    this.#had.clear();
     [this.#shown, this.#shares, this.#forgotten] = [[], [], 0n];
     this.#resetMs = this.#stage.wallMs;
   }
@@ -78,8 +91,9 @@ export class Refutations {
     const { wallMs, plan } = this.#stage;
     if (this.#troubles > 0 || wallMs - this.#troubledMs < TALK_MS) return excuse;
     const skewMs = Math.max(0, ...(plan.careless?.skewsMs ?? []).map(Math.abs));
+    const above = [...this.#had.values()].filter(({ vote }) => vote.height >= height);
     const refuting = (slackMs: number): Vote[] =>
-      this.#shown
+      [...this.#shown, ...above]
         .filter(({ vote, atMs }) => wallMs - atMs >= TALK_MS && vote.height > this.#forgotten)
         .filter(({ vote, atMs }) => this.#refutes(vote, { shownMs: atMs, slackMs, height }))
         .map(({ vote }) => vote);

@@ -59,6 +59,12 @@ export class Stage {
     return isMade;
   }
 
+  /** More blocks than a watch reads back at its start. */
+  longOutageMs(): number {
+    this.count('act', 'long-outage');
+    return this.random.between(22, 50) * BLOCK_MS;
+  }
+
   /** It does not throw, because a core that is on the stack would take that for its own failure. */
   fail(rule: string, text: string): void {
     this.violation ??= { rule, text: `${rule}: ${text}`, atMs: this.queue.nowMs };

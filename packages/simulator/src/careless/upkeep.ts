@@ -21,9 +21,14 @@ export function* routine(scene: Scene): Script {
   if (isWatched && stage.slips('reset-of-live-chain', 0.4)) {
     scene.nodes.areAway = true;
     yield BLOCK_MS;
-    for (const host of fleet.hosts) yield* resetStore(scene, host, true);
+    const isUnchecked = stage.slips('reset-while-endpoints-are-down', 0.5);
+    for (const host of fleet.hosts) yield* resetStore(scene, host, isUnchecked ? 'unchecked' : 'checked');
+    if (isUnchecked) yield stage.random.chance(0.5) ? stage.longOutageMs() : 2 * BLOCK_MS;
     yield* fleet.heal();
     yield* scene.nodes.replay();
+    // The refusal says to take the reset back.
+    if (isUnchecked) for (const host of fleet.hosts) yield* resetStore(scene, host);
+    yield* fleet.heal();
   }
   if (stage.slips('late-member', 0.5)) {
     const [late, ...hosts] = fleet.some(1 + fleet.needed);
@@ -74,9 +79,10 @@ export function* disaster(scene: Scene): Script {
 /**
  * `state reset`. It leaves the cosigner stopped.
  *
- * @param isMistake - it has no number, and the chain goes on
+ * @param mistake - it has no number, and the chain goes on. `unchecked`: no endpoint answers the command
  */
-function* resetStore({ stage, ledger }: Scene, host: Host, isMistake = false): Script {
+function* resetStore({ stage, ledger }: Scene, host: Host, mistake?: 'checked' | 'unchecked'): Script {
+  const isMistake = mistake !== undefined;
   let isDone = false;
   host.stop();
   const life = isMistake ? undefined : ledger.life;
@@ -85,7 +91,7 @@ function* resetStore({ stage, ledger }: Scene, host: Host, isMistake = false): S
   stage.say(`reset number ${life} on ${host.name}`);
   host.site.disk?.open((disk) => {
     if (disk instanceof Error) throw disk;
-    const [known, shown] = [foldRecords(disk.records), host.rpc.recentVotes()];
+    const [known, shown] = [foldRecords(disk.records), mistake === 'unchecked' ? undefined : host.rpc.recentVotes()];
     let verdict = planReset(known, claim, shown);
     if (verdict.kind === 'refused') stage.count('refusal', verdict.refusal.code);
     if (verdict.kind === 'refused' && verdict.refusal.code === 'CHAIN_GOES_ON' && !isMistake)

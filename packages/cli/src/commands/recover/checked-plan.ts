@@ -3,7 +3,7 @@
 import { planRecovery, type RecoveryInput, type RecoveryOutcome } from '@quorumsign/cosigner';
 import { lookAtChains } from '@quorumsign/daemon';
 import type { RecoveringHome } from '@quorumsign/home';
-import { lowHeightTexts, plannerDeps, uncheckedText } from '@quorumsign/home/internal';
+import { plannerDeps, uncheckedText } from '@quorumsign/home/internal';
 import type { CommandContext } from '../../context.js';
 
 export async function checkedPlan(
@@ -17,6 +17,5 @@ export async function checkedPlan(
   const shown = await lookAtChains(home, { chainIds, homes: input.homes }, context);
   const unchecked = chainIds.filter((chainId) => shown.get(chainId)?.tip === undefined);
   if (unchecked.length > 0) home.reading.warn(uncheckedText(unchecked));
-  for (const text of lowHeightTexts(input.answers.heights, shown)) home.reading.warn(text);
   return shown.size === 0 ? outcome : planRecovery({ ...input, shown }, plannerDeps(context));
 }

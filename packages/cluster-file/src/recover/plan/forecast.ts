@@ -19,7 +19,6 @@ import {
   HEIGHT_ADVICE,
   halfRemovedTexts,
   heightsOf,
-  lowHeightTexts,
   refusalText,
   termsOf,
   uncheckedText,
@@ -59,7 +58,6 @@ export function forecastOf(
   checkEndpoints(survey, meeting, open, found);
   const unseen = [...given.keys()].filter((chainId) => shown.get(chainId)?.tip === undefined);
   if (unseen.length > 0) found.unchecked.push(uncheckedText(unseen));
-  found.warnings.push(...lowHeightTexts(given, shown));
   found.unchecked.push(...doubtsOfHomes(draft));
   const leftOut = lostChains(survey, draft, found);
   const { takers } = draft;

@@ -17,6 +17,7 @@ import { typedFloors, withoutFloors } from './floors.js';
 import { isSameKey, lacksClaim } from './following.js';
 import { askGate } from './gate.js';
 import { holdText, refusalText } from './gate-words.js';
+import { handedOver } from './hand-over.js';
 import { highestOf } from './highest-of.js';
 import { HoldNumbers } from './hold-numbers.js';
 import {
@@ -201,7 +202,7 @@ export class Commands {
   }
 
   #confirm(command: Command): OrderOutcome | undefined {
-    const { permits, options } = this.#context;
+    const { permits, sight, options } = this.#context;
     const { order, decided } = command;
     const { chainId } = order;
     if (decided === undefined) return undefined;
@@ -218,11 +219,16 @@ export class Commands {
     if (order.kind !== 'survey' && !this.#areEnough(stored, decided.atMs)) return undefined;
     if (resume !== undefined && permits.of(chainId) !== undefined) return this.#failure(command);
     const missing = this.#missing(stored);
+    // Each answer has brought that member's highest sighting.
+    const seen = [sight.sightings.precommit(chainId), ...[own, ...stored].map(({ foreign }) => foreign)];
     return {
       kind: 'done',
       hold: number,
       wasHeld,
-      mark: highestOf([permits.mark(chainId).mark, ...stored.map(({ mark }) => mark)]),
+      mark: handedOver(
+        [permits.mark(chainId).mark, ...stored.map(({ mark }) => mark)],
+        order.kind === 'pause' ? seen : [],
+      ),
       missing,
       stillHeld: this.#answers(command).flatMap(({ peer, holdsBack }) =>
         holdsBack && missing.includes(peer) ? peer : [],

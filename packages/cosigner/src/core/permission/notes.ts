@@ -24,6 +24,9 @@ const NEXT_MACHINE_MS = 600_000;
 /** A precommit and its signature have about 250 bytes. */
 const PRECOMMIT_BYTES_MAX = 1024;
 
+/** As many as a chain can have endpoints. */
+const UNREAD_MAX = 8;
+
 export function offerMs(liars: number): number {
   return liars === 0 ? COMMAND_MS : NEXT_MACHINE_MS;
 }
@@ -61,6 +64,7 @@ interface Heard {
   readonly note: Note;
   /** Not verified yet: this cosigner may lack the chain's key. */
   readonly reported: readonly Reported[];
+  readonly unreadBelow: readonly bigint[];
   /** Its last question, and when that first came. */
   readonly question: number;
   readonly askedMs: number;
@@ -86,6 +90,11 @@ export class Notes {
     });
   }
 
+  /** For each peer, as {@link Testimony.unreadBelow}. */
+  unreadBelow(chainId: string): (readonly bigint[])[] {
+    return [...this.#heard.values()].map((ofPeer) => ofPeer.get(chainId)?.unreadBelow ?? []);
+  }
+
   forget(peer: string): void {
     this.#heard.delete(peer);
   }
@@ -101,12 +110,15 @@ export class Notes {
     return (permits.of(chainId) ?? this.#asking(chainId) ?? sight.secondSigner.suspects(chainId)[0]) !== undefined;
   }
 
-  /** Whether a peer may have missed a command while it was away. */
+  /** Whether a peer may have missed a command while it was away, or what the endpoints show. */
   hasHistory(chainId: string): boolean {
     const { permits, sight } = this.#context;
     const { number, hold, foreign, resumed, isUntried } = permits.record(chainId);
     return (
-      number > 0 || isUntried || (hold ?? foreign ?? resumed ?? sight.secondSigner.suspects(chainId)[0]) !== undefined
+      sight.witnesses.unreadBelow(chainId).length > 0 ||
+      number > 0 ||
+      isUntried ||
+      (hold ?? foreign ?? resumed ?? sight.secondSigner.suspects(chainId)[0]) !== undefined
     );
   }
 
@@ -115,19 +127,26 @@ export class Notes {
    * @throws PeerInputError `FRAME_MALFORMED`, `MARK_REFUSED`
    */
   heard(peer: string, notes: readonly PauseNote[], follow: (chainId: string) => void): void {
-    const { chains, permits, deps } = this.#context;
+    const { chains, permits, sight, deps } = this.#context;
     for (const [chainId, sent] of new Map(notes.map((each) => [each.pause?.chainId ?? '', each]))) {
       const note = permits.all.has(chainId) ? this.#read(peer, sent) : undefined;
       if (note === undefined) continue;
       const ofPeer = this.#heard.get(peer) ?? new Map<string, Heard>();
       const { question = 0 } = sent;
+      const { unreadBelow = [], wanted } = sent.lookBack ?? {};
       const before = ofPeer.get(chainId) ?? { question: 0, askedMs: Number.NEGATIVE_INFINITY };
       const isNew = question > PLAIN_QUESTION && question !== before.question;
       const asked = isNew ? { question, askedMs: deps.monotonicMs() } : before;
-      ofPeer.set(chainId, { ...asked, note, reported: reportedIn(sent) });
+      ofPeer.set(chainId, {
+        ...asked,
+        note,
+        reported: reportedIn(sent),
+        unreadBelow: unreadBelow.slice(0, UNREAD_MAX),
+      });
       this.#heard.set(peer, ofPeer);
       this.#see(peer, chainId);
       if (chains.has(chainId)) follow(chainId);
+      if (wanted !== undefined) sight.lookBack(chainId, wanted);
       if (question > 0 || (note.holdsBack && permits.of(chainId) === undefined)) this.#send(peer, chainId, 0);
     }
   }
@@ -160,6 +179,7 @@ export class Notes {
       pause: sentRecord(chainId, { ...record, resumed, covers }),
       suspects: sight.secondSigner.suspects(chainId).map(sentPrecommit),
       sighting: sighting && sentPrecommit(sighting),
+      lookBack: { unreadBelow: [...sight.witnesses.unreadBelow(chainId)], wanted: sight.leftBehind.wanted(chainId) },
       claimAgeMs: claimedMs === undefined ? undefined : BigInt(Math.max(0, Math.floor(deps.wallMs() - claimedMs))),
       holdsBack: permits.of(chainId) !== undefined,
       serves: chains.has(chainId) && !signer.closing.isClosed,

@@ -3,7 +3,7 @@
  * the configuration (`loads.ts`), the operator (`commands.ts`) and the peers (`following.ts`).
  */
 
-import type { MarkRecord } from '@quorumsign/sign-state';
+import type { MarkRecord, ParsedSignBytes } from '@quorumsign/sign-state';
 import type { PauseNote } from '../../gen/cosigner/cosigner.js';
 import { safetyMargin } from '../safety-margin.js';
 import { Sight } from '../sight/sight.js';
@@ -46,12 +46,17 @@ export class Permission {
       restored.pauses,
     );
     this.permits = permits;
-    this.sight = new Sight({ ...given, permits });
     const liars = safetyMargin(options.threshold, options.members.length);
+    this.sight = new Sight({ ...given, permits, liars, peers: (chainId) => this.notes.unreadBelow(chainId) });
     this.#context = { ...given, permits, sight: this.sight, liars };
     this.notes = new Notes(this.#context, (chainId) => this.commands.asking(chainId));
     this.commands = new Commands(this.#context, this.notes);
     this.loads = new Loads(this.#context, restored.wasRecovered === true);
+  }
+
+  /** @returns why a message gets no share; undefined: the chain's record and its endpoints allow it */
+  refusal(message: ParsedSignBytes, key: Uint8Array): string | undefined {
+    return this.permits.refusal(message, key) ?? this.sight.resetCheck.refusal(message);
   }
 
   /** @throws PeerInputError */

@@ -27,7 +27,7 @@ interface CreateRequestsDeps {
   readonly self: CoreMember;
   readonly coordinator: Pick<Coordinator, 'reports' | 'votes' | 'sessions'>;
   readonly heights: ChainHeights;
-  readonly permission: Pick<Permission, 'sight' | 'permits'>;
+  readonly permission: Pick<Permission, 'sight' | 'refusal'>;
   readonly state: ReplicatedState;
   readonly log: SignStateReplicator;
   readonly ownStore: Pick<OwnStore, 'releases'>;
@@ -73,7 +73,8 @@ export function createRequests(given: CreateRequestsDeps): RequestComponents {
     view: given.view,
     isHearing: () => given.ownStore.releases(deps.monotonicMs()) === 'soon',
     votes: coordinator.votes,
-    whyPaused: (message, key) => given.permission.permits.refusal(message, key),
+    whyPaused: (message, key) => given.permission.refusal(message, key),
+    leftBehind: given.permission.sight.leftBehind,
     chain,
     isLeader,
     roundTripMs: () => coordinator.sessions.roundTripMs(),

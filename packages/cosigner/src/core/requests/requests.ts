@@ -2,7 +2,7 @@
  * The requests of nodes. Each is held until it is signed, denied, or given up at the deadline.
  *
  * A denial is final for a node. So a request is denied only if a verified result, n - t + 1 marks
- * on disk, the limits or a pause rule it out. Everything else is held.
+ * on disk, the limits, a pause or the chain's newer blocks rule it out. Everything else is held.
  *
  * A follower forwards a request that its own verified results cannot answer. If that leader is
  * gone, the follower asks the next one.
@@ -25,6 +25,7 @@ import { keyAt, noSuchKey, withKey } from '../keys/chain-keys.js';
 import { exceededRound } from '../limits.js';
 import { mismatchProblem } from '../lives/mismatch-problem.js';
 import type { ReplicatedState, VerifiedResult } from '../replication/replicated-state.js';
+import { type LeftBehind, leftBehindProblem } from '../sight/left-behind.js';
 import { type ChainHeights, heightProblem } from '../signer/chain-heights.js';
 import type { Connection, CoreChain, CoreDeps, CoreOptions, HeldRequest, Outcome, RefusalCode } from '../types.js';
 import type { AskedBy, HeightSigns } from './height-signs.js';
@@ -49,6 +50,7 @@ export interface RequestsDeps {
   readonly reports: MarkReports;
   readonly heights: ChainHeights;
   readonly signs: HeightSigns;
+  readonly leftBehind: LeftBehind;
   readonly votes: VoteSigning;
   readonly view: ClusterView;
   /** Whether this cosigner has just started, and not heard all its peers yet. */
@@ -110,13 +112,16 @@ export class Requests {
    */
   askedOfPeer(cosigner: string, asked: AskedHeight): void {
     if (!this.#deps.view.sharesLife(cosigner, asked.chainId)) return;
-    if (this.#deps.chain(asked.chainId) !== undefined) this.#deps.signs.asked(asked, { cosigner, node: asked.node });
+    if (this.#deps.chain(asked.chainId) === undefined) return;
+    this.#deps.signs.asked(asked, { cosigner, node: asked.node });
+    this.#deps.leftBehind.asked(asked);
   }
 
   #noteHeight(request: HeldRequest): void {
     const { message, node, origin } = request;
     const { chainId, height, round } = message;
     if (node === undefined || this.#deps.chain(chainId) === undefined) return;
+    this.#deps.leftBehind.asked(message);
     const isNew = this.#deps.signs.asked(message, this.#askedBy(request));
     if (isNew && origin === undefined) this.#deps.tellHeight({ chainId, node, height, round });
   }
@@ -216,7 +221,7 @@ export class Requests {
     return this.#held.ofChain(signed.chainId).some(({ message }) => compareHrs(message, signed) === 0);
   }
 
-  /** Whether this cosigner leads, and keeps the request of a racing node waiting. */
+  /** Whether this cosigner leads, and keeps a request waiting on purpose. */
   withholds(): boolean {
     return this.#deps.isLeader() && [...this.#held.values()].some((request) => this.#withheld.has(request));
   }
@@ -385,6 +390,7 @@ export class Requests {
     const candidates = [...(intent === undefined ? [] : [intent]), message, ...variants, ...found];
     const chosen = candidates.find((candidate) => this.#allowed(candidate));
     if (chosen !== undefined) {
+      if (this.#isLeftBehind(request)) return;
       if (!hasTurn && this.#starts.defers(request, this.#held.size)) return;
       const extension = this.#extensionFor(request, chosen);
       votes.start(chain, { message: chosen, wantsVote: true, extension, origin: request.origin });
@@ -436,7 +442,8 @@ export class Requests {
     this.advance(request);
     if (!this.#held.has(request.id)) return true;
     const chain = this.#deps.chain(request.message.chainId);
-    const problem = chain && this.#problem(chain, request);
+    const behind = this.#deps.leftBehind.isBehind(request.message) ? leftBehindProblem(request.message) : undefined;
+    const problem = chain && (this.#problem(chain, request) ?? behind);
     if (problem !== undefined) this.#denyFor(request, problem);
     return problem !== undefined;
   }
@@ -465,6 +472,14 @@ export class Requests {
     const isRacing = request.node !== undefined && this.#deps.signs.isRacing(request.message, this.#askedBy(request));
     if (isRacing) this.#withheld.add(request);
     return isRacing;
+  }
+
+  /** Whether a request waits for the chain's old commits, or is denied for want of them. */
+  #isLeftBehind(request: HeldRequest): boolean {
+    const verdict = this.#deps.leftBehind.judge(request.message);
+    if (verdict === 'waits') this.#withheld.add(request);
+    if (verdict === 'refused') this.#denyFor(request, leftBehindProblem(request.message));
+    return verdict !== 'free';
   }
 
   #askedBy({ origin, node = '' }: HeldRequest): AskedBy {

@@ -29,6 +29,7 @@ export interface SecondSignerDeps {
     holdsKeyOf(precommit: Precommit): boolean;
     secondSigner(proof: Precommit): void;
     write(chainId: string, record: ChainRecord): void;
+    derive(chainId: string, record: ChainRecord): void;
   };
   readonly precommits: MarkedPrecommits;
   readonly state: Pick<ReplicatedState, 'result' | 'highestResult'>;
@@ -82,7 +83,17 @@ export class SecondSigner {
     const { message } = precommit;
     if (this.mayBeOurs(message)) return;
     this.#clocks.shown(message);
-    if (!this.#isAccountedFor(message) && !permits.holdsKeyOf(precommit)) this.#disown(precommit, disownedBy);
+    if (permits.holdsKeyOf(precommit)) this.#keep(precommit);
+    else if (!this.#isAccountedFor(message)) this.#disown(precommit, disownedBy);
+  }
+
+  /** The state that a stopped home hands out has to cover it. It is worth no write of its own. */
+  #keep(suspect: Precommit): void {
+    const { permits } = this.#deps;
+    const { chainId } = suspect.message;
+    const record = permits.record(chainId);
+    if (isAbove(suspect.message, record.suspect?.message) && isAbove(suspect.message, permits.mark(chainId).mark))
+      permits.derive(chainId, { ...record, suspect });
   }
 
   #isAccountedFor(message: ParsedSignBytes): boolean {

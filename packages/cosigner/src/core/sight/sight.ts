@@ -9,11 +9,15 @@ import type { OwnLives } from '../lives/own-lives.js';
 import type { Signer } from '../signer/signer.js';
 import type { Precommit } from '../storage/chain-record.js';
 import type { CoreChain, CoreDeps } from '../types.js';
+import { LeftBehind, type LeftBehindDeps } from './left-behind.js';
+import { ResetCheck } from './reset-check.js';
 import { SecondSigner, type SecondSignerDeps } from './second-signer.js';
 import { Sightings, signedMs } from './sightings.js';
-import { Witnesses } from './witnesses.js';
+import { type Testimony, Witnesses } from './witnesses.js';
 
-export interface SightDeps extends Pick<SecondSignerDeps, 'options' | 'state' | 'changed'> {
+export interface SightDeps
+  extends Pick<SecondSignerDeps, 'options' | 'state' | 'changed'>,
+    Pick<LeftBehindDeps, 'liars' | 'peers'> {
   readonly deps: CoreDeps;
   readonly signer: Signer;
   readonly permits: SecondSignerDeps['permits'] & {
@@ -30,6 +34,8 @@ export class Sight {
   readonly witnesses: Witnesses;
   readonly sightings: Sightings;
   readonly secondSigner: SecondSigner;
+  readonly leftBehind: LeftBehind;
+  readonly resetCheck: ResetCheck;
   readonly #deps: SightDeps;
 
   constructor(given: SightDeps) {
@@ -42,6 +48,46 @@ export class Sight {
       precommits: signer.precommits,
       begunMs: (chainId) => this.sightings.begunMs(chainId),
     });
+    const tip = (chainId: string): bigint | undefined => this.witnesses.of(chainId)?.highest;
+    this.leftBehind = new LeftBehind({
+      ...given,
+      nowMs: () => deps.monotonicMs(),
+      own: (chainId) => this.witnesses.unreadBelow(chainId),
+      tip,
+      want: ({ chainId, height }) => {
+        this.lookBack(chainId, height);
+        given.changed(chainId);
+      },
+    });
+    this.resetCheck = new ResetCheck({
+      lives,
+      mark: (chainId) => signer.marks.latest(chainId),
+      hasVoted: (chainId) => given.state.highestResult(chainId) !== undefined,
+      tip,
+    });
+  }
+
+  /** Takes over what the epoch before has seen. */
+  inherit(before: Sight): void {
+    this.witnesses.inherit(before.witnesses);
+    this.sightings.inherit(before.sightings);
+    this.leftBehind.inherit(before.leftBehind);
+    this.resetCheck.inherit(before.resetCheck);
+  }
+
+  witnessed(chainId: string, testimony: Testimony): void {
+    const before = this.witnesses.unreadBelow(chainId);
+    this.witnesses.hear(chainId, testimony);
+    // The leader may have no endpoint of its own.
+    if (before.join() !== this.witnesses.unreadBelow(chainId).join() && this.#deps.chains.has(chainId))
+      this.#deps.changed(chainId);
+  }
+
+  /** Has the commits from this height on read. Below the mark they could change nothing. */
+  lookBack(chainId: string, height: bigint): void {
+    const { deps, signer } = this.#deps;
+    const isUnread = this.witnesses.unreadBelow(chainId).some((below) => height < below);
+    if (isUnread && height >= signer.heights.marked(chainId)) deps.emit({ kind: 'look-back', chainId, height });
   }
 
   /** An endpoint shows a precommit. The caller has verified it with a key of the validator. */
@@ -49,6 +95,7 @@ export class Sight {
     const message = tryParseSignBytes(signBytes);
     if (message?.step !== 'precommit' || !this.#deps.chains.has(message.chainId)) return;
     const precommit = { message, signature };
+    this.resetCheck.shown(message);
     if (!this.sightings.add(precommit)) return;
     this.#raiseMark(precommit);
     this.seen(precommit);
@@ -57,6 +104,7 @@ export class Sight {
   /** Takes a verified precommit from any source. @param disownedBy - a peer that disowns it */
   seen(precommit: Precommit, disownedBy?: string): void {
     const { signer, isAdmitted } = this.#deps;
+    this.resetCheck.shown(precommit.message);
     if (!this.sightings.add(precommit) || this.sightings.isNearReset(precommit.message)) return;
     // Otherwise the others may sign without this store, and its word proves nothing.
     if (isAdmitted() && !signer.closing.isClosed) this.secondSigner.judge(precommit, disownedBy);
@@ -65,6 +113,7 @@ export class Sight {
   /** Judges again what is known of a chain. Call it whenever this cosigner may begin to sign. */
   review(chainId: string): void {
     const { permits } = this.#deps;
+    this.leftBehind.forgetLook(chainId);
     for (const precommit of [permits.record(chainId).suspect, this.sightings.precommit(chainId)])
       if (precommit !== undefined && permits.keyOf(precommit) !== undefined) this.seen(precommit);
   }

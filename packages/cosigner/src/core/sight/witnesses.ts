@@ -11,6 +11,8 @@ export interface Testimony {
   readonly blockMs: number | undefined;
   /** The recent blocks that only this validator has missed, if the newest block is one of them. */
   readonly missed?: readonly bigint[];
+  /** For each endpoint: its commits below this height were not read (`look-back.ts`). */
+  readonly unreadBelow?: readonly bigint[];
 }
 
 export interface WitnessedHeights {
@@ -61,6 +63,15 @@ export class Witnesses {
 
   hear(chainId: string, testimony: Testimony): void {
     this.#heard.set(chainId, { testimony, atMs: this.#nowMs() });
+  }
+
+  /** An endpoint speaks again only at its next block. */
+  inherit(before: Witnesses): void {
+    for (const [chainId, heard] of before.#heard) this.#heard.set(chainId, heard);
+  }
+
+  unreadBelow(chainId: string): readonly bigint[] {
+    return this.#heard.get(chainId)?.testimony.unreadBelow ?? [];
   }
 
   evidence(chainId: string): ReturnType<typeof chainEvidence> {

@@ -56,7 +56,7 @@ export interface ChainRecord {
   readonly unsharedAbove: { readonly mark: MarkRecord | undefined } | undefined;
   /** When the last floor was claimed, by this cosigner's clock. It lasts until the next share. */
   readonly claimedMs?: number | undefined;
-  /** The highest precommit that this cosigner disowns. It lasts until the next share. */
+  /** The highest precommit that this cosigner disowns, or has seen during a hold. It lasts until the next share. */
   readonly suspect?: Precommit | undefined;
   /** A file has released the chain, and this store has given no share for it. */
   readonly isUntried: boolean;

@@ -214,6 +214,14 @@ export interface PauseNote {
     | undefined;
   /** How long ago the sender's floor was claimed. An age needs no common clock. */
   claimAgeMs?: bigint | undefined;
+  lookBack?: LookBackNote | undefined;
+}
+
+export interface LookBackNote {
+  /** For each live endpoint of the sender: its commits below this height were not read. */
+  unreadBelow: bigint[];
+  /** A node asks for this old height. The receiver is to read its endpoints' commits from there on. */
+  wanted?: bigint | undefined;
 }
 
 export interface SignedPrecommit {
@@ -1664,6 +1672,7 @@ function createBasePauseNote(): PauseNote {
     coveredClaim: undefined,
     sighting: undefined,
     claimAgeMs: undefined,
+    lookBack: undefined,
   };
 }
 
@@ -1707,6 +1716,9 @@ export const PauseNote: MessageFns<PauseNote> = {
         throw new globalThis.Error("value provided for field message.claimAgeMs of type uint64 too large");
       }
       writer.uint32(96).uint64(message.claimAgeMs);
+    }
+    if (message.lookBack !== undefined) {
+      LookBackNote.encode(message.lookBack, writer.uint32(106).fork()).join();
     }
     return writer;
   },
@@ -1818,6 +1830,91 @@ export const PauseNote: MessageFns<PauseNote> = {
             }
 
             message.claimAgeMs = reader.uint64() as bigint;
+            continue;
+          }
+          case 13: {
+            if (tag !== 106) {
+              break;
+            }
+
+            message.lookBack = LookBackNote.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseLookBackNote(): LookBackNote {
+  return { unreadBelow: [], wanted: undefined };
+}
+
+export const LookBackNote: MessageFns<LookBackNote> = {
+  encode(message: LookBackNote, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.unreadBelow.length !== 0) {
+      writer.uint32(10).fork();
+      for (const v of message.unreadBelow) {
+        if (BigInt.asUintN(64, v) !== v) {
+          throw new globalThis.Error("a value provided in array field unreadBelow of type uint64 is too large");
+        }
+        writer.uint64(v);
+      }
+      writer.join();
+    }
+    if (message.wanted !== undefined) {
+      if (BigInt.asUintN(64, message.wanted) !== message.wanted) {
+        throw new globalThis.Error("value provided for field message.wanted of type uint64 too large");
+      }
+      writer.uint32(16).uint64(message.wanted);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): LookBackNote {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseLookBackNote();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag === 8) {
+              message.unreadBelow.push(reader.uint64() as bigint);
+
+              continue;
+            }
+
+            if (tag === 10) {
+              const end2 = reader.uint32() + reader.pos;
+              while (reader.pos < end2) {
+                message.unreadBelow.push(reader.uint64() as bigint);
+              }
+
+              continue;
+            }
+
+            break;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.wanted = reader.uint64() as bigint;
             continue;
           }
         }
