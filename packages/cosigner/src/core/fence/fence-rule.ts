@@ -91,7 +91,7 @@ export function judgeNewStore(
     if (position !== undefined && !equalBytes(position.store, own))
       return {
         kind: 'not-first',
-        reason: `${peer} remembers another store of this cosigner, so this one is not its first (after state reset or members recover: run that again on all cosigners instead of what follows)`,
+        reason: `${peer} remembers another store of this cosigner, so this one is not its first`,
       };
     if (position === undefined && admission === Admission.ADMITTED)
       return {
