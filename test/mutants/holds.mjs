@@ -20,12 +20,7 @@ export const HOLD_MUTANTS = [
   old('a pause names the votes that were seen', 'permission/commands', "order.kind === 'pause' ? seen : []", '[]'),
   old('a stopped home knows them too', 'sight/second-signer', 'this.#keep(precommit);', ';'),
   behind('a vote clears no height', 'sight/look-back', "if (shown === 'signed') return undefined;", ''),
-  behind(
-    'a node that catches up is not at the tip',
-    'sight/left-behind',
-    '!hasGained(run, this.#deps.tip(chainId))',
-    'true',
-  ),
+  behind('a node that catches up is not at the tip', 'sight/left-behind', '!hasGained(run, tip)', 'true'),
   rule('a vote from before the start counts', 'sight/sight', 'permits.signedElsewhere(', 'permits.signed('),
   rule('a restart keeps the disowned vote', 'sight/sight', 'permits.record(chainId).suspect, ', ''),
   rule('a later vote below a floor counts', 'sight/second-signer', ' || this.isAfterClaim(message)', ''),

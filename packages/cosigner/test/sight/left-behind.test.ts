@@ -35,21 +35,21 @@ describe('the look back', () => {
     const { look, state, run } = endpoint({ votes: [1499n], limited: 2 });
     look.want(1500n);
     run();
-    expect([look.unreadBelow, state.changes, new Set(state.read).size]).toEqual([[1500n], 1, 499]);
+    expect([look.coverage.unreadBelow, state.changes, new Set(state.read).size]).toEqual([[1500n], 1, 499]);
   });
 
   it.each([1500n, 1501n, 1777n, 1998n])('finds a vote at %i, and clears nothing', (vote) => {
     const { look, state, run } = endpoint({ votes: [vote] });
     look.want(1500n);
     run();
-    expect([look.unreadBelow, state.read.at(-1)]).toEqual([[1999n], vote]);
+    expect([look.coverage.unreadBelow, state.read.at(-1)]).toEqual([[1999n], vote]);
   });
 
   it('clears no pruned height, and does not ask for each', () => {
     const { look, state, run } = endpoint({ earliest: 1990n });
     look.want(10n);
     run();
-    expect(look.unreadBelow).toEqual([1990n]);
+    expect(look.coverage.unreadBelow).toEqual([1990n]);
     expect(state.read.length).toBeLessThan(25);
   });
 
@@ -57,7 +57,7 @@ describe('the look back', () => {
     const { look, state, run } = endpoint({ earliest: 1234n, votes: [1234n] });
     look.want(10n);
     run();
-    expect([look.unreadBelow, state.read.at(-1)]).toEqual([[1999n], 1234n]);
+    expect([look.coverage.unreadBelow, state.read.at(-1)]).toEqual([[1999n], 1234n]);
   });
 
   it('goes on while a node follows it, begins again for a lower one, and ends when nobody asks', () => {
@@ -69,27 +69,47 @@ describe('the look back', () => {
     run(2);
     state.nowMs = 31_000;
     run();
-    expect([state.read, look.unreadBelow]).toEqual([[100n, 101n, 102n, 103n, 50n, 51n], [1999n]]);
+    expect([state.read, look.coverage.unreadBelow]).toEqual([[100n, 101n, 102n, 103n, 50n, 51n], [1999n]]);
   });
 
   it('takes skipped and owed commits for unread, also during a search', () => {
     const { look, poll, run } = endpoint();
     poll(2020n);
-    expect(look.unreadBelow).toEqual([1999n]);
+    expect(look.coverage.unreadBelow).toEqual([1999n]);
     look.want(1990n);
     poll(2200n);
     run();
-    expect(look.unreadBelow).toEqual([2199n]);
+    expect(look.coverage.unreadBelow).toEqual([2199n]);
     poll(2210n, { unread: 8 });
-    expect(look.unreadBelow).toEqual([2209n]);
+    expect(look.coverage.unreadBelow).toEqual([2209n]);
   });
 
-  it('remembers an endpoint that fails, but not one that has halted', () => {
+  it('remembers an endpoint that fails, until another one is live', () => {
     const { look, poll } = endpoint();
     poll(2000n, { state: 'failing' });
-    expect(look.unreadBelow).toEqual([1999n]);
+    expect(look.coverage).toEqual({ unreadBelow: [1999n], tip: 2000n, hasSilent: true });
+    look.polled([
+      { name: 'rpc', state: 'failing', height: 2000n },
+      { name: 'other', state: 'live', height: 5000n },
+    ]);
+    expect(look.coverage.unreadBelow).toEqual([4999n]);
+  });
+
+  it('reads the endpoints of a halted chain, and lets them refuse nothing', () => {
+    const { look, state, poll, run } = endpoint({ votes: [1500n] });
     poll(2000n, { state: 'stale' });
-    expect(look.unreadBelow).toEqual([]);
+    look.want(1499n);
+    run();
+    expect(state.read).toEqual([1499n, 1500n]);
+    expect(look.coverage).toEqual({ unreadBelow: [1999n, 0n], tip: undefined, hasSilent: false });
+  });
+
+  it('asks a silent endpoint for its newest commits, once at a time', () => {
+    const { look, state, poll } = endpoint();
+    poll(undefined, { state: 'failing' });
+    look.want(5n);
+    look.want(6n);
+    expect(state.read).toEqual([undefined]);
   });
 });
 
@@ -99,9 +119,9 @@ describe('a height that the chain has left behind', () => {
     const rule = new LeftBehind({
       nowMs: () => state.nowMs,
       liars,
-      own: () => own,
+      own: () => ({ unreadBelow: own, tip: own.length > 0 ? state.tip : undefined, hasSilent: false }),
+      isUnvotedReset: () => false,
       peers: () => peers,
-      tip: () => state.tip,
       want: ({ height }) => state.wanted.push(height),
     });
     const ask = (height, laterMs = 0) => {
@@ -134,7 +154,7 @@ describe('a height that the chain has left behind', () => {
     expect([ask(1000n), ask(1000n, 1500), ask(1001n, 1000), ask(995n), ask(996n, 1500)].join()).toBe(
       'waits,free,free,waits,free',
     );
-    rule.forgetLook(chainId);
+    rule.resumed(chainId);
     expect(ask(1002n)).toBe('waits');
   });
 
@@ -155,6 +175,17 @@ describe('a height that the chain has left behind', () => {
   it('stays refused while the node catches up, or stands still', () => {
     expect(leader([1999n]).follow(1000n, 2)).not.toContain('free');
     expect(leader([1999n]).follow(1000n, 0)).not.toContain('free');
+  });
+
+  it('counts no pace from before the first endpoint, or from before a resume', () => {
+    const own: bigint[] = [];
+    const { rule, ask, follow } = leader(own);
+    follow(1000n, 2);
+    own.push(1999n);
+    expect(ask(1140n, 500)).toBe('waits');
+    expect(follow(1141n, 1).at(-1)).toBe('free');
+    rule.resumed(chainId);
+    expect(ask(1211n, 1000)).toBe('waits');
   });
 
   it('is not delayed by an endpoint that begins to lie beside a signing cluster, but is after an outage', () => {

@@ -13,8 +13,9 @@ function signing() {
   cluster.run(1000);
   const votes = [1n, 2n, 3n, 4n, 5n].map((height) => cluster.own('a', height));
   cluster.run(500);
-  const testify = (tip: bigint, below: bigint, names = NAMES) => {
-    const testimony = { readings: [{ height: tip, ageMs: 0 }], blockMs: 1000, unreadBelow: [below] };
+  const testify = (tip: bigint, below: bigint, names = NAMES, hasSilent = false) => {
+    const coverage = { unreadBelow: [below], tip, hasSilent };
+    const testimony = { readings: [{ height: tip, ageMs: 0 }], blockMs: 1000, coverage };
     for (const name of names) cluster.input(name, (core) => core.witnessed(CHAIN, testimony));
     cluster.run(50);
   };
@@ -56,6 +57,13 @@ describe('a vote at a height that the chain has left behind', () => {
     expect([term > 0n, cluster.core('a').status().term]).toEqual([true, term]);
   });
 
+  it('is signed again when the endpoints that passed it have been gone for minutes', () => {
+    const { cluster, testify } = signing();
+    testify(5000n, 4999n);
+    cluster.run(121_000);
+    cluster.own('a', 6n);
+  });
+
   it('waits in the next epoch too, before an endpoint has spoken again', () => {
     const { cluster, testify, ask } = signing();
     testify(50n, 49n);
@@ -91,10 +99,23 @@ describe('a reset that no endpoint has checked', () => {
     expect(kinds(6n, 7n)).toContain('signed');
   });
 
-  it('forgets no vote if a live endpoint has gone on with the old chain', () => {
+  it('waits with the first vote for an endpoint that polling has not found yet', () => {
+    const { cluster, votes, testify, ask, kinds } = reset(1n);
+    testify(0n, 0n, NAMES, true);
+    const outcomes = ask(2n);
+    expect([outcomes, cluster.member('b').lookedBack]).toEqual([[], [2n]]);
+    cluster.show(votes[0]);
+    cluster.run(1500);
+    expect([outcomes[0]?.kind, ask(3n)[0]?.kind, ...kinds(4n)]).toEqual(['signed', 'signed', 'signed']);
+  });
+
+  it.each(NAMES)('forgets no vote if the endpoint of %s has gone on with the old chain', (name) => {
     const { cluster, votes, testify, kinds } = reset();
-    testify(9n, 1n);
+    cluster.show(votes[4], [name]);
+    testify(9n, 8n, [name]);
+    for (const other of NAMES) expect(cluster.answer(other, cluster.precommit(1n, 0, 9)).kind).not.toBe('signed');
     cluster.show(votes[4]);
+    testify(9n, 1n);
     expect(kinds(1n, 2n)).not.toContain('signed');
   });
 

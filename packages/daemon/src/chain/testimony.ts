@@ -47,7 +47,7 @@ export class Evidence implements Pick<ChainWatchEvents, 'precommit' | 'changed'>
   changed(chainId: string): void {
     const [view, lookBack] = [this.#watch.view(chainId), this.#lookBackOf(chainId)];
     lookBack.polled(view?.endpoints ?? []);
-    this.#sight?.witnessed(chainId, { ...testimonyOf(view), unreadBelow: lookBack.unreadBelow });
+    this.#sight?.witnessed(chainId, { ...testimonyOf(view), coverage: lookBack.coverage });
     if (this.#haveAnswered(chainId)) this.#passOn(chainId);
   }
 
@@ -112,12 +112,16 @@ export class Evidence implements Pick<ChainWatchEvents, 'precommit' | 'changed'>
     return lookBack;
   }
 
-  async #readCommit(chainId: string, endpoint: string, height: bigint): Promise<CommitShown> {
+  async #readCommit(chainId: string, endpoint: string, height: bigint | undefined): Promise<CommitShown> {
     const commit = await this.#watch.readCommit(chainId, endpoint, height);
     if ('problem' in commit)
       return commit.retryMs === undefined ? 'missing' : await sleep(commit.retryMs, 'later' as const, { ref: false });
     for (const { signBytes, signature } of commit.precommits ?? []) this.#sight?.precommitSeen(signBytes, signature);
-    return commit.isSigned ? 'signed' : 'unsigned';
+    if (commit.isSigned) return 'signed';
+    // The newest commit may lack a third of the votes.
+    return height === undefined && commit.height > 1n
+      ? await this.#readCommit(chainId, endpoint, commit.height - 1n)
+      : 'unsigned';
   }
 
   #haveAnswered(chainId: string): boolean {

@@ -93,10 +93,10 @@ export class Rpc {
   }
 
   #testify(core: EpochedCore): void {
-    core.witnessed(CHAIN, { readings: this.#readings, blockMs: BLOCK_MS, unreadBelow: this.lookBack.unreadBelow });
+    core.witnessed(CHAIN, { readings: this.#readings, blockMs: BLOCK_MS, coverage: this.lookBack.coverage });
   }
 
-  #readCommit(core: EpochedCore, height: bigint): CommitShown {
+  #readCommit(core: EpochedCore, height: bigint | undefined): CommitShown {
     const block = this.#kept().find((each) => each.height === height);
     if (block === undefined) return 'missing';
     if (block.vote === undefined || !isOfKeys(block.vote, core)) return 'unsigned';

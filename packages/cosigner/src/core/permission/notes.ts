@@ -24,8 +24,8 @@ const NEXT_MACHINE_MS = 600_000;
 /** A precommit and its signature have about 250 bytes. */
 const PRECOMMIT_BYTES_MAX = 1024;
 
-/** As many as a chain can have endpoints. */
-const UNREAD_MAX = 8;
+/** One for each endpoint that a chain can have, and one for a halt. */
+const UNREAD_MAX = 9;
 
 export function offerMs(liars: number): number {
   return liars === 0 ? COMMAND_MS : NEXT_MACHINE_MS;
@@ -90,7 +90,7 @@ export class Notes {
     });
   }
 
-  /** For each peer, as {@link Testimony.unreadBelow}. */
+  /** For each peer, as `Coverage.unreadBelow`. */
   unreadBelow(chainId: string): (readonly bigint[])[] {
     return [...this.#heard.values()].map((ofPeer) => ofPeer.get(chainId)?.unreadBelow ?? []);
   }
@@ -115,7 +115,7 @@ export class Notes {
     const { permits, sight } = this.#context;
     const { number, hold, foreign, resumed, isUntried } = permits.record(chainId);
     return (
-      sight.witnesses.unreadBelow(chainId).length > 0 ||
+      sight.witnesses.coverage(chainId).unreadBelow.length > 0 ||
       number > 0 ||
       isUntried ||
       (hold ?? foreign ?? resumed ?? sight.secondSigner.suspects(chainId)[0]) !== undefined
@@ -179,7 +179,10 @@ export class Notes {
       pause: sentRecord(chainId, { ...record, resumed, covers }),
       suspects: sight.secondSigner.suspects(chainId).map(sentPrecommit),
       sighting: sighting && sentPrecommit(sighting),
-      lookBack: { unreadBelow: [...sight.witnesses.unreadBelow(chainId)], wanted: sight.leftBehind.wanted(chainId) },
+      lookBack: {
+        unreadBelow: [...sight.witnesses.coverage(chainId).unreadBelow],
+        wanted: sight.leftBehind.wanted(chainId),
+      },
       claimAgeMs: claimedMs === undefined ? undefined : BigInt(Math.max(0, Math.floor(deps.wallMs() - claimedMs))),
       holdsBack: permits.of(chainId) !== undefined,
       serves: chains.has(chainId) && !signer.closing.isClosed,

@@ -68,5 +68,6 @@ export function storeResume(
   if (seen !== undefined && seen.highest <= height + signer.heights.jump(chainId) && height <= seen.reach)
     signer.heights.confirmed(chainId, height);
   if (wasHeld) deps.emit({ kind: 'event', event: { kind: 'resumed', chainId, height } });
+  sight.leftBehind.resumed(chainId);
   sight.review(chainId);
 }

@@ -9,6 +9,7 @@
  */
 
 import type { ChainHeight } from '../signer/chain-heights.js';
+import type { Coverage } from './look-back.js';
 
 /** Below the usual deadline of a request, and enough for the first commits. */
 const LOOK_MS = 1500;
@@ -19,11 +20,11 @@ export interface LeftBehindDeps {
   nowMs(): number;
   /** The safety margin. */
   readonly liars: number;
-  /** {@link LookBack.unreadBelow} of this cosigner, and of each peer. */
-  own(chainId: string): readonly bigint[];
+  own(chainId: string): Coverage;
+  /** {@link Coverage.unreadBelow} of each peer. */
   peers(chainId: string): readonly (readonly bigint[])[];
-  /** The newest block of the live endpoints. */
-  tip(chainId: string): bigint | undefined;
+  /** Whether the chain was reset, and has had no vote since (`reset-check.ts`). */
+  isUnvotedReset(chainId: string): boolean;
   /** Every member is to look back to this height. */
   want(wanted: ChainHeight): void;
 }
@@ -60,22 +61,24 @@ export class LeftBehind {
 
   /** A node of any member asks for a height. */
   asked({ chainId, height }: ChainHeight): void {
-    const [run, nowMs] = [this.#runs.get(chainId), this.#deps.nowMs()];
-    if (run !== undefined && nowMs - run.lastMs <= PACE_MS) {
+    const [run, nowMs, { tip }] = [this.#runs.get(chainId), this.#deps.nowMs(), this.#deps.own(chainId)];
+    // The pace so far says nothing if there was no tip to hold it against.
+    if (run !== undefined && nowMs - run.lastMs <= PACE_MS && (run.firstTip !== undefined || tip === undefined)) {
       if (height <= run.last) return;
       run.last = height;
       run.lastMs = nowMs;
       if (run.keepsPace || nowMs - run.firstMs < PACE_MS) return;
-      run.keepsPace = !hasGained(run, this.#deps.tip(chainId));
+      run.keepsPace = !hasGained(run, tip);
       if (run.keepsPace) return;
     }
-    const firstTip = this.#deps.tip(chainId);
-    this.#runs.set(chainId, { first: height, firstTip, firstMs: nowMs, last: height, lastMs: nowMs, keepsPace: false });
+    const first = { first: height, firstTip: tip, firstMs: nowMs };
+    this.#runs.set(chainId, { ...first, last: height, lastMs: nowMs, keepsPace: false });
   }
 
-  /** The next old height gets the whole wait again. */
-  forgetLook(chainId: string): void {
+  /** A new floor may be too low, whatever the nodes have asked for until now. */
+  resumed(chainId: string): void {
     this.#looks.delete(chainId);
+    this.#runs.delete(chainId);
   }
 
   /** The height that the members are to look back to now. */
@@ -86,8 +89,10 @@ export class LeftBehind {
 
   judge(message: ChainHeight): 'free' | 'waits' | 'refused' {
     const { chainId, height } = message;
-    const all = [this.#deps.own(chainId), ...this.#deps.peers(chainId)];
-    if (!all.some((each) => each.some((below) => height < below))) return 'free';
+    const { unreadBelow, hasSilent } = this.#deps.own(chainId);
+    const isUnread = [unreadBelow, ...this.#deps.peers(chainId)].some((each) => each.some((below) => height < below));
+    // The nodes are stopped for a reset, and are often the endpoints too. They ask before polling has found them.
+    if (!isUnread && !(hasSilent && this.#deps.isUnvotedReset(chainId))) return 'free';
     const lookedMs = this.#look(message);
     if (lookedMs < LOOK_MS && !this.#isAtTip(message)) return 'waits';
     return this.isBehind(message) ? 'refused' : 'free';
@@ -99,7 +104,9 @@ export class LeftBehind {
     const { own, peers, liars } = this.#deps;
     if (this.#isAtTip(message)) return false;
     const havePassed = (all: readonly bigint[]): boolean => all.length > 0 && all.every((below) => height < below);
-    return own(chainId).length > 0 ? havePassed(own(chainId)) : peers(chainId).filter(havePassed).length > liars;
+    const { unreadBelow, tip } = own(chainId);
+    if (unreadBelow.length === 0) return peers(chainId).filter(havePassed).length > liars;
+    return tip !== undefined && havePassed(unreadBelow);
   }
 
   /** A node that keeps pace does not vouch for another one that is far behind it. */

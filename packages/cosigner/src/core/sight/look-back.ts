@@ -24,11 +24,26 @@ export interface PolledEndpoint {
   readonly unread?: number | undefined;
 }
 
+/** How far the endpoints' commits were read. */
+export interface Coverage {
+  /** For each endpoint that counts: its commits below this height were not read. */
+  readonly unreadBelow: readonly bigint[];
+  /** Their newest block; undefined: there is none, or the chain is halted. */
+  readonly tip: bigint | undefined;
+  /** Polling has nothing from some endpoint, which may have started since its last try. */
+  readonly hasSilent: boolean;
+}
+
 export interface LookBackDeps {
   nowMs(): number;
-  /** Gives a vote that it finds to the core. @param done - called once, and not before this returns */
-  read(endpoint: string, height: bigint, done: (shown: CommitShown) => void): void;
-  /** {@link LookBack.unreadBelow} has fallen. */
+  /**
+   * Gives a vote that it finds to the core.
+   *
+   * @param height - undefined: the newest commits
+   * @param done - called once, and not before this returns
+   */
+  read(endpoint: string, height: bigint | undefined, done: (shown: CommitShown) => void): void;
+  /** More is covered. */
   changed(): void;
 }
 
@@ -43,25 +58,41 @@ interface Endpoint {
 export class LookBack {
   readonly #deps: LookBackDeps;
   #endpoints = new Map<string, Endpoint>();
+  #silent: readonly string[] = [];
+  readonly #probed = new Set<string>();
+  #isHalted = false;
   #wantedMs = 0;
 
   constructor(deps: LookBackDeps) {
     this.#deps = deps;
   }
 
-  /** For each live endpoint: from this height up to its tip, its commits were read. */
-  get unreadBelow(): bigint[] {
-    return [...this.#endpoints.values()].map(({ unreadBelow }) => unreadBelow);
+  get coverage(): Coverage {
+    const all = [...this.#endpoints.values()];
+    const unreadBelow = all.map((each) => each.unreadBelow);
+    const hasSilent = this.#silent.length > 0;
+    // Endpoints that stand still may have kept a chain that has ended. So they are read, but can refuse nothing.
+    if (this.#isHalted) return { unreadBelow: [...unreadBelow, 0n], tip: undefined, hasSilent };
+    const [tip] = all.map((each) => each.tip).sort((a, b) => Number(b - a));
+    return { unreadBelow, tip, hasSilent };
   }
 
+  /** The live endpoints count. Without one, the stale ones do, and without those the ones that have failed since. */
   polled(endpoints: readonly PolledEndpoint[]): void {
     const before = this.#endpoints;
-    this.#endpoints = new Map();
-    for (const { name, state, height, unread } of endpoints) {
-      const known = before.get(name);
+    const having = (wanted: string): PolledEndpoint[] => endpoints.filter(({ state }) => state === wanted);
+    const [live, stale] = [having('live'), having('stale').filter(({ height }) => height !== undefined)];
+    this.#silent = endpoints.flatMap((each) => (live.includes(each) || stale.includes(each) ? [] : each.name));
+    if (live.length + stale.length === 0) {
       // The search itself can run into a rate limit. The chain is no lower for that.
-      if (state === 'failing' && known !== undefined && height !== undefined) this.#endpoints.set(name, known);
-      if (state !== 'live' || height === undefined) continue;
+      const failing = having('failing').flatMap(({ name, height }) => (height === undefined ? [] : name));
+      this.#endpoints = new Map([...before].filter(([name]) => failing.includes(name)));
+      return;
+    }
+    this.#isHalted = live.length === 0;
+    this.#endpoints = new Map();
+    for (const { name, height = 0n, unread } of this.#isHalted ? stale : live) {
+      const known = before.get(name);
       const endpoint = known ?? { tip: height, unreadBelow: height };
       if (unread !== undefined || height > endpoint.tip + STEP_MAX || height <= endpoint.unreadBelow)
         endpoint.unreadBelow = height - 1n;
@@ -72,6 +103,10 @@ export class LookBack {
 
   want(height: bigint): void {
     this.#wantedMs = this.#deps.nowMs();
+    for (const name of this.#silent.filter((each) => !this.#probed.has(each))) {
+      this.#probed.add(name);
+      this.#deps.read(name, undefined, () => this.#probed.delete(name));
+    }
     for (const [name, endpoint] of this.#endpoints) {
       const { unreadBelow: below, running } = endpoint;
       if (height >= below || (running !== undefined && running.from <= height && height <= running.at)) continue;

@@ -21,7 +21,7 @@ export interface ResetCheckDeps {
   mark(chainId: string): MarkRecord | undefined;
   /** Whether the cluster is known to have voted since the reset. */
   hasVoted(chainId: string): boolean;
-  /** The newest block of the live endpoints. */
+  /** A height that live endpoints have reached. */
   tip(chainId: string): bigint | undefined;
 }
 
@@ -46,13 +46,17 @@ export class ResetCheck {
       this.#oldVotes.set(vote.chainId, vote);
   }
 
+  isOpen(chainId: string): boolean {
+    return this.#deps.lives.own(chainId) > 0 && !this.#deps.hasVoted(chainId);
+  }
+
   /** @returns why the message gets no share; undefined: nothing refutes the reset */
   refusal({ chainId, height }: ParsedSignBytes): string | undefined {
-    const { lives, mark, hasVoted, tip } = this.#deps;
+    const { lives, mark, tip } = this.#deps;
     const vote = this.#oldVotes.get(chainId);
     const old = vote && this.#oldMark(chainId);
     if (vote === undefined || old === undefined || height > old.height) return undefined;
-    if (hasVoted(chainId) || !isAbove(vote, mark(chainId))) return undefined;
+    if (!this.isOpen(chainId) || !isAbove(vote, mark(chainId))) return undefined;
     const goesOn = height > vote.height && height <= vote.height + GOES_ON_HEIGHTS;
     if (!goesOn && (tip(chainId) ?? 0n) <= old.height) return undefined;
     const back = `quorumsign state reset ${shellWord(chainId)} --reset-number ${lives.own(chainId) - 1}`;

@@ -48,12 +48,11 @@ export class Sight {
       precommits: signer.precommits,
       begunMs: (chainId) => this.sightings.begunMs(chainId),
     });
-    const tip = (chainId: string): bigint | undefined => this.witnesses.of(chainId)?.highest;
     this.leftBehind = new LeftBehind({
       ...given,
       nowMs: () => deps.monotonicMs(),
-      own: (chainId) => this.witnesses.unreadBelow(chainId),
-      tip,
+      own: (chainId) => this.witnesses.coverage(chainId),
+      isUnvotedReset: (chainId) => this.resetCheck.isOpen(chainId),
       want: ({ chainId, height }) => {
         this.lookBack(chainId, height);
         given.changed(chainId);
@@ -63,7 +62,7 @@ export class Sight {
       lives,
       mark: (chainId) => signer.marks.latest(chainId),
       hasVoted: (chainId) => given.state.highestResult(chainId) !== undefined,
-      tip,
+      tip: (chainId) => this.witnesses.coverage(chainId).tip ?? reachedBy(given.peers(chainId), given.liars),
     });
   }
 
@@ -76,18 +75,18 @@ export class Sight {
   }
 
   witnessed(chainId: string, testimony: Testimony): void {
-    const before = this.witnesses.unreadBelow(chainId);
+    const before = this.witnesses.coverage(chainId).unreadBelow;
     this.witnesses.hear(chainId, testimony);
+    const hasChanged = before.join() !== this.witnesses.coverage(chainId).unreadBelow.join();
     // The leader may have no endpoint of its own.
-    if (before.join() !== this.witnesses.unreadBelow(chainId).join() && this.#deps.chains.has(chainId))
-      this.#deps.changed(chainId);
+    if (hasChanged && this.#deps.chains.has(chainId)) this.#deps.changed(chainId);
   }
 
   /** Has the commits from this height on read. Below the mark they could change nothing. */
   lookBack(chainId: string, height: bigint): void {
-    const { deps, signer } = this.#deps;
-    const isUnread = this.witnesses.unreadBelow(chainId).some((below) => height < below);
-    if (isUnread && height >= signer.heights.marked(chainId)) deps.emit({ kind: 'look-back', chainId, height });
+    const { deps, signer, chains } = this.#deps;
+    if (chains.has(chainId) && height >= signer.heights.marked(chainId))
+      deps.emit({ kind: 'look-back', chainId, height });
   }
 
   /** An endpoint shows a precommit. The caller has verified it with a key of the validator. */
@@ -113,7 +112,6 @@ export class Sight {
   /** Judges again what is known of a chain. Call it whenever this cosigner may begin to sign. */
   review(chainId: string): void {
     const { permits } = this.#deps;
-    this.leftBehind.forgetLook(chainId);
     for (const precommit of [permits.record(chainId).suspect, this.sightings.precommit(chainId)])
       if (precommit !== undefined && permits.keyOf(precommit) !== undefined) this.seen(precommit);
   }
@@ -133,4 +131,10 @@ export class Sight {
     permits.signedElsewhere({ chainId, height, round, step, signBytes: message, timeMs });
     deps.emit({ kind: 'event', event: { kind: 'signed-before', chainId, height } });
   }
+}
+
+/** The height that all endpoints of some honest peer have reached. */
+function reachedBy(peers: readonly (readonly bigint[])[], liars: number): bigint | undefined {
+  const descending = (a: bigint, b: bigint): number => Number(b - a);
+  return peers.flatMap((each) => each.toSorted(descending).slice(-1)).sort(descending)[liars];
 }

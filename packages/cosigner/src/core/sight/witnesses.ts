@@ -3,6 +3,8 @@
  * (ADR 15). A reading is always a little old, and the chain may have gone on since.
  */
 
+import type { Coverage } from './look-back.js';
+
 /** The live endpoints of one chain. */
 export interface Testimony {
   /** `height`: the newest block; `ageMs`: when the chain was not known to be past it. */
@@ -11,8 +13,7 @@ export interface Testimony {
   readonly blockMs: number | undefined;
   /** The recent blocks that only this validator has missed, if the newest block is one of them. */
   readonly missed?: readonly bigint[];
-  /** For each endpoint: its commits below this height were not read (`look-back.ts`). */
-  readonly unreadBelow?: readonly bigint[];
+  readonly coverage?: Coverage;
 }
 
 export interface WitnessedHeights {
@@ -30,6 +31,9 @@ const LIVE_MS_MIN = 5000;
 
 /** An endpoint still counts as live when it is about a minute behind. */
 const LAG_MS_MAX = 90_000;
+/** Longer than the pause after a rate limit. */
+const COVERED_TIP_MS = 120_000;
+const NO_COVERAGE: Coverage = { unreadBelow: [], tip: undefined, hasSilent: false };
 export const FAR_HEIGHTS_MIN = 100;
 
 /** The newest block of the live endpoints, and the height above which a floor is a mistake. */
@@ -70,8 +74,12 @@ export class Witnesses {
     for (const [chainId, heard] of before.#heard) this.#heard.set(chainId, heard);
   }
 
-  unreadBelow(chainId: string): readonly bigint[] {
-    return this.#heard.get(chainId)?.testimony.unreadBelow ?? [];
+  /** An endpoint that has failed for good says nothing more, so its tip expires. */
+  coverage(chainId: string): Coverage {
+    const { testimony, atMs = 0 } = this.#heard.get(chainId) ?? {};
+    const { coverage = NO_COVERAGE, blockMs = 0 } = testimony ?? {};
+    const isOld = this.#nowMs() - atMs > Math.max(COVERED_TIP_MS, BLOCKS_LIVE * blockMs);
+    return isOld && coverage.tip !== undefined ? { ...coverage, tip: undefined } : coverage;
   }
 
   evidence(chainId: string): ReturnType<typeof chainEvidence> {
