@@ -81,7 +81,7 @@ async function checkNfs(cluster, work) {
   const home = ['--home', cluster.home('alpha')];
   const problems = [
     unlessSaid(await execute([...command, 'config', 'check', ...home]), 0, /warning: .* is on NFS/),
-    unlessSaid(await execute([...command, 'doctor', ...home]), 1, /ERROR +file system .* is on NFS/),
+    unlessSaid(await execute([...command, 'doctor', ...home]), 2, /ERROR +file system .* is on NFS/),
   ];
   cluster.programs.set('alpha', command);
   await cluster.startAll();
