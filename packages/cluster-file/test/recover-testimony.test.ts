@@ -1,6 +1,8 @@
 // One cluster goes through these tests in their order. Its chain has no RPC endpoint that could see another signer.
 
-import { cpSync, rmSync } from 'node:fs';
+import { appendFileSync, cpSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { ALL } from '../../cli/test/running-cluster.js';
 import { type WorstDay, worstDay } from './worst-day.js';
@@ -42,6 +44,16 @@ it('a recovery keeps a pause that only a backup knows', async () => {
   await day.recover('--floor=100', ...COPIES);
   expect(day.asked).toEqual([expect.stringMatching(/main-1 STAYS HELD: .*backups/)]);
   await expectHeld(100);
+});
+
+it('a backup that was fetched from a snapshot hides no pause', async () => {
+  await rollBack(() => day.lab.forward('pause', 'main-1'));
+  // The name of a backup has only whole seconds.
+  await sleep(1000);
+  for (const name of ALL) appendFileSync(join(day.lab.cluster.home(name), 'quorumsign.yaml'), '# edited\n');
+  await day.lab.forward('backup create');
+  await day.recover('--floor=150', ...COPIES);
+  await expectHeld(150);
 });
 
 it('a recovery without the passphrase is possible, and holds the chain', async () => {

@@ -1,6 +1,7 @@
 /** Finds and opens the backup of a lost home, in memory. */
 
 import { existsSync, statSync } from 'node:fs';
+import type { ChainStanding } from '@quorumsign/cosigner';
 import { configSchema, listBackups, type OpenedBackup, parseConfig } from '@quorumsign/home';
 import { backedUpHome, parseWritten } from '@quorumsign/home/apply';
 import type { HomeKey } from '@quorumsign/keystore';
@@ -95,12 +96,22 @@ export async function readTestimonies({ wanted, keyring }: Session, stored: read
   const testimonies: Testimony[] = [];
   for (const cosigner of new Set([...wanted.cosigners.map(({ name }) => name), ...leavers(wanted)])) {
     const own = stored.filter((each) => each.cosigner === cosigner);
-    // A name has only whole seconds, and a recovery from older shares goes on in a lower epoch.
-    for (const { file, content } of own.filter(({ madeAt }) => madeAt >= (own[0]?.madeAt ?? ''))) {
-      const opened = await keyring.openBackup(wanted, file).catch(() => undefined);
-      if (opened !== undefined && opened.content.config.cluster !== wanted.cluster) continue;
-      testimonies.push({ cosigner, file, content, standings: opened && (opened.content.standings ?? []) });
+    const later: ChainStanding[] = [];
+    for (const { file, content, madeAt, epoch } of own) {
+      // A name has only whole seconds, and a recovery from older shares goes on in a lower epoch.
+      const isNewest = madeAt >= (own[0]?.madeAt ?? '');
+      if (!isNewest && epoch !== own[0]?.epoch) continue;
+      const { content: opened } = (await keyring.openBackup(wanted, file).catch(() => undefined)) ?? {};
+      if (opened === undefined ? !isNewest : opened.config.cluster !== wanted.cluster) continue;
+      // The newest may have been fetched from a snapshot, and then an earlier one knows more.
+      const standings = opened && (opened.standings ?? []).filter((each) => isNewest || isAhead(each, later));
+      later.push(...(standings ?? []));
+      testimonies.push({ cosigner, file, content, standings });
     }
   }
   return testimonies;
+}
+
+function isAhead({ chainId, number, life }: ChainStanding, later: readonly ChainStanding[]): boolean {
+  return later.every((each) => each.chainId !== chainId || each.number < number || each.life < life);
 }

@@ -23,7 +23,7 @@ export interface Backup extends BackedUpHome {
   readonly config: Config;
 }
 
-/** One of the newest backups of a member. */
+/** One of the newest backups of a member, or what an earlier one knows beyond those. */
 export interface Testimony {
   readonly cosigner: string;
   readonly file: string;
