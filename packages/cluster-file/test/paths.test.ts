@@ -68,6 +68,20 @@ it('git add takes no secret, also in a clone', async () => {
   expect(added(join(folder, 'clone'), [...usual, 'keys/[hub] 1', 'usb/any'])).toEqual(open);
 });
 
+it('writes no secret that Git would take for want of a .gitignore', async () => {
+  const desk = join(folder, 'unwritable');
+  const file = join(desk, 'cluster.yaml');
+  // Root can write any file, but no directory.
+  mkdirSync(join(desk, '.gitignore'), { recursive: true });
+  await initFile(context, { file, version: '1.0.0', from: [] });
+  git(folder, 'init', '-q', desk);
+  await expect(applyFile(context, { file, approve: async () => {} })).rejects.toThrow(
+    /\.gitignore cannot be written.*Git would take.*\/offline \/backups/,
+  );
+  writeFileSync(file, readFileSync(file, 'utf8').replace(/: (offline|backups|priv_validator_key.json)/g, ': ../$1'));
+  await applyFile(context, { file, approve: async () => {} });
+});
+
 it('~ is the home directory', async () => {
   const file = join(folder, 'tilde.yaml');
   const fileWith = (here: string, there: string) => ({

@@ -2,9 +2,9 @@
 
 import { existsSync } from 'node:fs';
 import { appendFile, readFile } from 'node:fs/promises';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 import { fileProblem } from '@quorumsign/home';
-import type { ClusterContext } from '../context.js';
+import { type ClusterContext, refused } from '../context.js';
 
 /** Secrets by their usual names, wherever they are put. A store is none, but a checkout must never bring an old one back. */
 const ALWAYS: readonly string[] = [
@@ -13,10 +13,11 @@ const ALWAYS: readonly string[] = [
 ];
 
 /**
- * Adds the missing lines, and keeps the operator's own. A failure is only a warning.
+ * Adds the missing lines, and keeps the operator's own.
  *
  * @param paths - secret files and directories. Those outside the file's directory are left out
  * @param patterns - further lines
+ * @throws HomeError `REFUSED` if Git would take one of these, because its line cannot be written
  */
 export async function ignoreSecrets(
   { tell }: Pick<ClusterContext, 'tell'>,
@@ -29,13 +30,22 @@ export async function ignoreSecrets(
     .map((path) => (path === undefined ? '' : relative(dirname(file), path)))
     .filter((path) => path !== '' && path.split('/')[0] !== '..')
     .map((path) => `/${path.replace(/[\\*?[ ]/g, '\\$&')}`);
+  let lines: string[] = [];
   try {
-    const lines = (existsSync(target) ? await readFile(target, 'utf8') : '').split(/\r?\n/);
+    lines = (existsSync(target) ? await readFile(target, 'utf8') : '').split(/\r?\n/);
     const missing = [...new Set([...ALWAYS, ...patterns, ...inside])].filter((line) => !lines.includes(line));
     if (missing.length === 0) return;
     await appendFile(target, `${lines.at(-1) === '' ? '' : '\n'}${missing.join('\n')}\n`);
     tell(`Added keys and backups to ${target}. If you use Git, commit that file too`);
   } catch (error) {
-    tell(`!! Keep keys and backups out of Git yourself. ${target} cannot be written: ${fileProblem(error)}`);
+    const exposed = [...patterns, ...inside].filter((line) => !lines.includes(line));
+    if (exposed.length > 0 && isInGit(resolve(dirname(file))))
+      throw refused(
+        `${target} cannot be written (${fileProblem(error)}), so Git would take keys or backups. Make it writable, or add these lines: ${exposed.join(' ')}`,
+      );
   }
+}
+
+function isInGit(directory: string): boolean {
+  return existsSync(join(directory, '.git')) || (dirname(directory) !== directory && isInGit(dirname(directory)));
 }
