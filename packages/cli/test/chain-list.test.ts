@@ -47,7 +47,8 @@ it.each([
   ['keys split', '--key'],
   ['keys remove', '--address'],
   ['keys switch', '--height'],
-])('%s refuses %s twice, so that no key is passed over', async (command, flag) => {
+  ['state reset', '--reset-number'],
+])('%s refuses %s twice, so that no value is passed over', async (command, flag) => {
   expect(await quorumsign(...command.split(' '), flag, '1', flag, '2')).toMatchObject({
     code: 2,
     err: expect.stringContaining(`${flag} is given twice`),
@@ -76,6 +77,7 @@ describe('--chains', () => {
 [[providers.softsign]]\nchain_ids = ["hub-4"]\nkey_type = "account"\npath = "other.key"\n`,
     );
     const flags = [...CREATE, '--chains', at('tmkms.toml'), '--rpc', 'zone-1=http://127.0.0.1:3', '--plaintext-shares'];
+    flags.push('--tmkms-dir', folder);
     expect(JSON.parse(await must(...flags, '--out', at('c'), '-o', 'json')).chains).toMatchObject([
       { chainId: 'hub-4', address: ADDRESS, floor: { height: '71' } },
       { chainId: 'zone-1', address: ADDRESS, standBy: true },
@@ -94,6 +96,7 @@ describe('--chains', () => {
     await writeFile(at('kms.conf'), toml.replace('addr =', 'max_height = "90"\naddr ='));
     const yaml = await list('chainId: third, key: key.json, floor: "5"');
     const flags = ['--chains', at('kms.conf'), ...yaml, '--rpc', 'zone-1=http://127.0.0.1:3', '--plaintext-shares'];
+    flags.push('--tmkms-dir', folder);
     expect(await quorumsign(...CREATE, ...flags, '--out', at('both'))).toMatchObject({
       code: 2,
       err: expect.stringContaining('max_height 90'),
@@ -103,11 +106,24 @@ describe('--chains', () => {
     expect(JSON.parse(out).chains.map(({ chainId }) => chainId)).toEqual(['hub-4', 'zone-1', 'third']);
   });
 
-  it('takes an old state beside a tmkms.toml only if tmkms ran there', async () => {
-    await utimes(at('hub.json'), 1e9, 1e9);
+  it('takes a state beside a tmkms.toml only if tmkms ran there, however new it is', async () => {
     const flags = [...CREATE, '--chains', at('tmkms.toml'), '--rpc', 'zone-1=http://127.0.0.1:3', '--plaintext-shares'];
-    expect((await quorumsign(...flags, '--out', at('old'))).err).toMatch(/may be a stale copy.*--tmkms-dir/);
+    expect((await quorumsign(...flags, '--out', at('old'))).err).toMatch(/hub.json, is a relative path.*--tmkms-dir/);
+    await utimes(at('hub.json'), 1e9, 1e9);
     await must(...flags, '--out', at('old'), '--tmkms-dir', folder);
+  });
+
+  it('takes the state inside an old key file only if it is named as the state', async () => {
+    const key = JSON.parse(await readFile(at('key.json'), 'utf8'));
+    await writeFile(at('old.json'), JSON.stringify({ ...key, last_height: '5', last_round: '0', last_step: 3 }));
+    const create = async (entry: string) =>
+      quorumsign(...CREATE, ...(await list(entry)), '--plaintext-shares', '--out', at('inside'), '-o', 'json');
+    expect(await create('chainId: a, key: old.json')).toMatchObject({
+      code: 3,
+      err: expect.stringContaining('FLOOR_MISSING'),
+    });
+    const { out } = await create('chainId: a, key: old.json, state: old.json');
+    expect(JSON.parse(out).chains).toMatchObject([{ floor: { height: '5' } }]);
   });
 
   it('names the line of at most ten problems, and lets no escape code through', async () => {

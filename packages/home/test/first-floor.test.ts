@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { checkSign, encodeVoteSignBytes, parseSignBytes } from '@quorumsign/sign-state';
 import { afterAll, describe, expect, it } from 'vitest';
 import { chooseFloor } from '../src/state/first-floor.js';
+import { readStateFloor } from '../src/state/state-file.js';
 
 const folder = await mkdtemp(join(tmpdir(), 'quorumsign-floor-'));
 afterAll(() => rm(folder, { recursive: true }));
@@ -44,20 +45,20 @@ describe('the floor of an imported key', () => {
     },
   );
 
-  it('is that of the state in the file of the key, if no other is given', async () => {
-    const inside = { writtenBy: 'CometBFT', height: 5n, floor: 5n, last: undefined } as const;
-    const request = { chainId: 'one', keyFile: 'old.json', given: undefined, rpc: [], inKeyFile: inside };
-    const { mark, warning } = await chooseFloor(context, request);
-    expect(checkSign(mark, parseSignBytes(vote('precommit', 5n, 9))).kind).not.toBe('new');
-    expect(checkSign(mark, parseSignBytes(vote('precommit', 6n))).kind).toBe('new');
-    expect(warning).toMatch(/^old.json has its state inside: nothing up to height 5 is signed/);
-    expect((await chooseFloor(context, { ...request, given: { kind: 'height', height: 9n } })).mark?.height).toBe(9n);
-  });
-
   it('is not taken from a state of height 0, which a reset leaves behind', async () => {
     await writeFile(file, JSON.stringify({ height: '0', round: 0, step: 0 }));
     await expect(chooseFloor(context, withState)).rejects.toThrow(/height 0.*--floor HEIGHT.*--never-signed/);
   });
+
+  it.each([false, true])(
+    'is not read from such a state for a resume either, stopped cleanly: %s',
+    async (stoppedCleanly) => {
+      await writeFile(file, JSON.stringify({ height: '0', round: '0', step: 0, block_id: null }));
+      await expect(readStateFloor(context, { file, chainId: 'one', stoppedCleanly })).rejects.toThrow(
+        /height 0.*--floor HEIGHT.*--never-signed/,
+      );
+    },
+  );
 
   it('warns that a state is from tmkms, and says where the floor is', async () => {
     await writeFile(file, JSON.stringify({ height: '500', round: '2', step: 2, block_id: null }));

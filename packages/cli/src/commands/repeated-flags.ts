@@ -6,7 +6,7 @@ import { usageError } from '../errors.js';
 const HIGHEST = 'Give only the one with the highest height';
 const ONE = 'This command takes one';
 /**
- * Scripts override other flags on purpose. But a lost floor could make the validator sign twice, and a key that is
+ * Scripts override other flags on purpose. But a lost floor or reset number could make the validator sign twice, and a key that is
  * passed over could be destroyed in the belief that it was split.
  */
 const NEVER_TWICE: Readonly<Record<string, string>> = {
@@ -15,6 +15,7 @@ const NEVER_TWICE: Readonly<Record<string, string>> = {
   key: ONE,
   address: ONE,
   height: ONE,
+  'reset-number': ONE,
 };
 
 /** Call it on the finished tree. No message repeats a value, which may be a secret. */

@@ -113,7 +113,6 @@ async function givenClaim(
     chainId,
     stoppedCleanly,
   });
-  if (mark === undefined) throw usageError(warning ?? `${state} has no height`);
   if (warning !== undefined) context.stderr.write(`warning: ${warning}\n`);
   return { floor: mark, proof };
 }

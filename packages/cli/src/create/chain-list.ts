@@ -53,7 +53,9 @@ export async function readChainList(
     const text = await readTextFile(file, LIST_BYTES_MAX);
     const directory = (await stat(file)).isFile() && !file.startsWith('/dev/') ? dirname(file) : '.';
     const source = { file, directory, workingDirectory: flags.tmkmsDir, hasRpc };
-    listed.push(...(await (TOML_LINE.test(text) ? readTmkmsChains : readYamlChains)(text, source, context)));
+    listed.push(
+      ...(TOML_LINE.test(text) ? readTmkmsChains(text, source) : await readYamlChains(text, source, context)),
+    );
   }
   assertDistinct(listed, files.join(' with '));
   const endpoints = (flags.rpc ?? []).map((given) => endpointOf(given, listed));

@@ -16,10 +16,10 @@ type FloorFlags = Pick<CreateFlags, 'state' | 'floor' | 'neverSigned' | 'key' | 
 export async function grantedFloor(
   flags: FloorFlags,
   chainId: string,
-  { group, state }: Pick<DealtKey, 'group' | 'state'>,
+  { group }: Pick<DealtKey, 'group'>,
   context: CommandContext,
 ): Promise<Floor> {
-  const request = { ...floorRequestOf(flags, chainId), inKeyFile: state, publicKey: group.groupKey };
+  const request = { ...floorRequestOf(flags, chainId), publicKey: group.groupKey };
   const { floor, warnings } = await grantFloor(context, request);
   for (const warning of warnings) context.stderr.write(`warning: ${warning}\n`);
   return floor;

@@ -10,7 +10,7 @@ import { z } from 'zod';
 import { type CommandContext, warnOn } from '../context.js';
 import { usageError } from '../errors.js';
 import type { ListedChain } from './create-options.js';
-import { FRESH_MS, type TmkmsSource } from './tmkms-chains.js';
+import type { TmkmsSource } from './tmkms-chains.js';
 
 /** Go reads a missing value, null and an empty text alike. */
 const optional = z.string().nullish();
@@ -73,6 +73,9 @@ function findKey(chainId: string, keys: z.infer<typeof schema>['keys'], { file, 
   if ((key.algorithm || 'ed25519') !== 'ed25519') throw refuse(`the key of ${chainId} is not ed25519`);
   return resolve(directory, key.key_file);
 }
+
+/** A signer writes its state at every vote. An older file is hardly the one that it has used until now. */
+const FRESH_MS = 3_600_000;
 
 /** The directory may be an old copy of the home, and a stale state gives a floor that is too low. */
 async function findState(chainId: string, path: string, context: Context): Promise<string> {

@@ -1,10 +1,9 @@
 /** Reads the chains of a tmkms.toml: `[[chain]]`, `[[validator]]` and `[[providers.softsign]]`. */
 
-import { stat } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
 import { isAbsolute, resolve } from 'node:path';
 import { parse, TomlError } from 'smol-toml';
 import { z } from 'zod';
-import { type CommandContext, warnOn } from '../context.js';
 import { usageError } from '../errors.js';
 import type { ListedChain } from './create-options.js';
 
@@ -18,22 +17,17 @@ const schema = z.object({
   providers: z.object({ softsign: z.array(softsign).default([]) }).prefault({}),
 });
 
-/** A signer writes its state at every vote. An older file is hardly the one that it has used until now. */
-export const FRESH_MS = 3_600_000;
-
 export interface TmkmsSource {
   readonly file: string;
-  /** Stands in for `workingDirectory` if that is not given. */
+  /** Stands in for `workingDirectory` in the path of a key, if that is not given. */
   readonly directory: string;
   /** Where tmkms runs, and so where its relative paths start. */
   readonly workingDirectory: string | undefined;
   hasRpc(chainId: string): boolean;
 }
 
-type Context = Pick<CommandContext, 'stderr' | 'now'>;
-
 /** @throws CliError `USAGE` */
-export async function readTmkmsChains(text: string, source: TmkmsSource, context: Context): Promise<ListedChain[]> {
+export function readTmkmsChains(text: string, source: TmkmsSource): ListedChain[] {
   const { file, directory, workingDirectory = directory } = source;
   const found = schema.safeParse(parseToml(text, file));
   if (!found.success) {
@@ -46,7 +40,7 @@ export async function readTmkmsChains(text: string, source: TmkmsSource, context
     throw usageError(
       `${file} stops ${limited.chain_id} at max_height ${limited.max_height}, and Quorumsign would sign on. Set halt-height in the node's app.toml instead, and take max_height out of a copy of the file`,
     );
-  const listed = chains.map(async ({ id: chainId, state_file }) => {
+  return chains.map(({ id: chainId, state_file }) => {
     const keys = providers.softsign.filter((each) => each.chain_ids.includes(chainId) && each.key_type !== 'account');
     if (keys.length !== 1)
       throw usageError(
@@ -56,23 +50,21 @@ export async function readTmkmsChains(text: string, source: TmkmsSource, context
       chainId,
       key: resolve(workingDirectory, keys[0]?.path ?? ''),
       // With an endpoint the chain stands by, and tmkms goes on. So its state of now is no floor.
-      state: source.hasRpc(chainId) ? undefined : await findState(chainId, state_file, source, context),
+      state: source.hasRpc(chainId) ? undefined : findState(chainId, state_file, source),
       floor: undefined,
       neverSigned: false,
       node: validator.flatMap(({ chain_id, addr }) => (chain_id === chainId ? addr : [])),
       rpc: [],
     };
   });
-  return await Promise.all(listed);
 }
 
-/** A stale state gives a floor that is too low. So a path that is only guessed must look right. */
-async function findState(
+/** A stale state gives a floor that is too low. So its path is never guessed. */
+function findState(
   chainId: string,
   configured: string | undefined,
   { directory, workingDirectory }: TmkmsSource,
-  context: Context,
-): Promise<string> {
+): string {
   // The default of tmkms.
   const named = configured ?? `${chainId}_priv_validator_state.json`;
   const path = resolve(workingDirectory ?? directory, named);
@@ -80,16 +72,9 @@ async function findState(
     usageError(
       `${problem}. tmkms starts a relative path at its working directory: give that with --tmkms-dir DIR. Or give --rpc ${chainId}=URL, so that the chain stands by and needs no state`,
     );
-  const found = await stat(path).catch(() => undefined);
-  if (found === undefined) throw refuse(`The state of ${chainId} is not at ${path}`);
-  if (isAbsolute(named) || workingDirectory !== undefined) return path;
-  const here = await stat(named).catch(() => found);
-  if (here.ino !== found.ino) throw refuse(`The state of ${chainId} may be ${path} or ${resolve(named)}`);
-  if (context.now().getTime() - found.mtimeMs > FRESH_MS)
-    throw refuse(`${path} was last written at ${found.mtime.toISOString()}, so it may be a stale copy`);
-  warnOn(context)(
-    `the floor of ${chainId} is from ${path}. If tmkms ran in another directory, that file is stale: delete what is written now, and give --tmkms-dir DIR`,
-  );
+  if (!isAbsolute(named) && workingDirectory === undefined)
+    throw refuse(`The state of ${chainId}, ${named}, is a relative path`);
+  if (!existsSync(path)) throw refuse(`The state of ${chainId} is not at ${path}`);
   return path;
 }
 

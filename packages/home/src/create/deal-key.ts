@@ -6,7 +6,7 @@
  */
 
 import type { Frost } from '@quorumsign/frost';
-import { addressOf, importValidatorKey, sealSeed, type ValidatorState } from '@quorumsign/keystore';
+import { addressOf, importValidatorKey, sealSeed } from '@quorumsign/keystore';
 import type { HomeContext } from '../context.js';
 import { usageError } from '../errors.js';
 
@@ -14,8 +14,6 @@ const SEED_BYTES = 32;
 
 export interface DealtKey extends ReturnType<Frost['deal']> {
   readonly address: string;
-  /** What the file with the key says of its last signature, if it does. */
-  readonly state: ValidatorState | undefined;
   /** Every holder keeps it with its share. Undefined: the key has no seed. */
   readonly sealedSeed?: Uint8Array | undefined;
 }
@@ -52,7 +50,7 @@ export async function dealKey(
     throw usageError(
       `--key: the private key belongs to address ${address}, but the file has the public key of ${imported.address}; is it damaged? Nothing was written`,
     );
-  return { ...dealt, address, state: imported?.state, sealedSeed };
+  return { ...dealt, address, sealedSeed };
 }
 
 function newKey(frost: Frost, random: (length: number) => Uint8Array): { secret: Uint8Array; sealedSeed: Uint8Array } {

@@ -119,7 +119,7 @@ export async function dealAgain(
     const shares = made.map(({ share }) => inEpoch(share, epoch, frost));
     const seeds = await Promise.all(files.map(({ directory }) => findSealedSeed(directory, address)));
     const [sealedSeed] = seeds.flatMap(({ sealed }) => sealed ?? []);
-    return { group: { ...(made[0]?.group ?? group), epoch }, shares, address, state: undefined, sealedSeed };
+    return { group: { ...(made[0]?.group ?? group), epoch }, shares, address, sealedSeed };
   } finally {
     for (const share of opened) share.destroy();
   }

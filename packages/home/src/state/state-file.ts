@@ -24,32 +24,34 @@ export interface StateFileRequest {
   readonly stoppedCleanly?: boolean | undefined;
 }
 
-/** @throws HomeError `USAGE` for the state of another chain; KeystoreError */
+type StateFloor = Floor & { readonly mark: MarkRecord };
+
+/** @throws HomeError `USAGE` for the state of another chain, or of height 0; KeystoreError */
 export async function readStateFloor(
   context: Pick<HomeContext, 'now'>,
   { file, name = file, chainId, stoppedCleanly }: StateFileRequest,
-): Promise<Floor> {
+): Promise<StateFloor> {
   const now = context.now();
   const state = await importValidatorState(file);
   const { proof, exact } = state;
+  if (state.height === 0n)
+    throw usageError(
+      `${name} has height 0, as after a reset, or beside a node that uses a remote signer. In its place, give the state of the signer itself, or --floor HEIGHT. Give --never-signed only if this key has never signed on ${chainId}`,
+    );
   if (stoppedCleanly && exact !== undefined)
     return { mark: { ...exact, chainId, timeMs: now.getTime(), signBytes: proof?.message }, warning: undefined, proof };
   return { ...floorOfState(name, state, chainId, now), proof };
 }
 
 /** @throws HomeError `USAGE` for the state of another chain */
-export function floorOfState(
+function floorOfState(
   file: string,
   { writtenBy, height, floor, last }: ValidatorState,
   chainId: string,
   now: Date,
-): Floor {
+): StateFloor {
   if (last !== undefined && last.chainId !== chainId) {
     throw usageError(`--state: this is the sign state of chain ${last.chainId}, not of ${chainId}`);
-  }
-  if (height === 0n) {
-    const warning = `${file} says that nothing was ever signed (height 0); if it was reset, give --floor HEIGHT instead`;
-    return { mark: undefined, warning };
   }
   if (last === undefined)
     return { mark: floorMark(floor, chainId, now.getTime()), warning: wholeHeight(file, writtenBy, height) };
