@@ -189,7 +189,7 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
   verb(state, 'reset', 'forget what was signed of a chain that begins again under the same id; this cosigner stopped')
     .argument('<chain-id>', 'the chain')
     .option('--floor <height>', 'nothing at or below is ever signed')
-    .option('--reset-number <number>', '1 for the first reset, then 2, …; with it the command is safe to repeat')
+    .requiredOption('--reset-number <number>', '1 for the first reset, then 2, …; it makes the command safe to repeat')
     .option('--forget-up-to <height>', 'the height that a refusal names, if those votes are of a chain that has ended')
     .option('--accept-floor <height>', 'set this floor although the RPC endpoints speak against it')
     .action(async (chainId: string, flags: ResetFlags, command: Command) =>

@@ -30,12 +30,18 @@ it('restores and verifies a backup that was made beside an invalid chain entry',
 it('runs the commands of other chains beside an invalid entry, and warns of it', async () => {
   const { cluster } = await labWithSide('flor: 5,');
   const run = (line: string) => cluster.command('alpha', ...line.split(' '));
-  for (const line of ['keys show', 'audit verify', 'certs renew', 'backup list', 'state reset main-1 --yes'])
+  for (const line of [
+    'keys show',
+    'audit verify',
+    'certs renew',
+    'backup list',
+    'state reset main-1 --reset-number 1 --yes',
+  ])
     expect(await run(line), line).toMatchObject({
       code: 0,
       err: expect.stringContaining('entry of side-1 is invalid'),
     });
-  for (const line of ['state reset side-1 --yes', 'store init', 'members change --renew beta --out -'])
+  for (const line of ['state reset side-1 --reset-number 1 --yes', 'store init', 'members change --renew beta --out -'])
     expect(await run(line), line).toMatchObject({ code: 2, err: expect.stringMatching(/^[^!]*unknown key "flor"/) });
 });
 

@@ -24,7 +24,7 @@ describe('--chain-id', () => {
   it.each([
     'pause',
     'resume',
-    'state reset',
+    'state reset --reset-number 1',
     'state export --to tmkms',
     'state allow-jump --to 5',
     'status',
@@ -40,6 +40,6 @@ describe('--chain-id', () => {
     vi.stubEnv('QUORUMSIGN_CHAIN', 'b-1').stubEnv('QUORUMSIGN_CHAIN_ID', 'c-1');
     expect(await chainOf('explain 5 --chain-id a-1')).toBe('a-1');
     expect(await chainOf('explain 5')).not.toMatch(/-1$/);
-    await expect(chainOf('state reset')).rejects.toThrow("missing required argument 'chain-id'");
+    await expect(chainOf('state reset --reset-number 1')).rejects.toThrow("missing required argument 'chain-id'");
   });
 });

@@ -426,7 +426,7 @@ it
   .skipIf(!isRoot)
   .each([
     ['members recover --floor 77'],
-    ['state reset one'],
+    ['state reset one --reset-number 1'],
     ['store init'],
     ['keys rotate-passphrase'],
     ['keys import --from horcrux nowhere'],

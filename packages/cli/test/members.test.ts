@@ -248,7 +248,9 @@ describe('since a change of the members,', () => {
     const known = { change, authorised: true, dealt: [], holds: false, holders: undefined, agreements: [] };
     const changes = { changes: [known], givenUp: [], agreed: new Uint8Array(), start: undefined, left: 0, past: [] };
     await replaceStore(join(home, 'store'), identity, async () => [...newStoreRecords([]), changeRecord(changes)]);
-    expect(await run(['state', 'reset', 'one', '--yes', '--home', home], testContext(home))).toBe(0);
+    expect(
+      await run(['state', 'reset', 'one', '--reset-number', '1', '--yes', '--home', home], testContext(home)),
+    ).toBe(0);
     expect(foldRecords((await readStore(join(home, 'store'))).records).changes.changes).toHaveLength(1);
   });
 

@@ -22,7 +22,9 @@ it('a paused start leaves the store to other commands, and ends at SIGTERM', asy
   const code = run(['start', '--paused', '--home', home], context);
   await vi.waitUntil(() => context.err.includes('paused'), { timeout: 10_000 });
   const reset = testContext(folder);
-  expect(await run(['state', 'reset', 'one', '--yes', '--home', home], reset), reset.err).toBe(0);
+  expect(await run(['state', 'reset', 'one', '--reset-number', '1', '--yes', '--home', home], reset), reset.err).toBe(
+    0,
+  );
   expect(reset.out).toContain('alpha has reset number 1 for one');
   end('SIGTERM');
   expect(await code).toBe(0);

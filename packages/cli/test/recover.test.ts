@@ -167,7 +167,9 @@ describe('recover', () => {
 
 it('a reset prints the command for the others, and keeps its floor when it is repeated', async () => {
   await cluster.stop();
-  const reset = await cluster.must('alpha', 'state', 'reset', 'side-1', '--yes', '--floor', '3');
+  const reset = await cluster.must('alpha', 'state', 'reset', 'side-1', '--reset-number', '1', '--yes', '--floor', '3');
   expect(reset).toContain('quorumsign state reset side-1 --reset-number 1 --floor 3');
-  expect(await cluster.must('alpha', 'state', 'reset', 'side-1', '--yes')).toContain('mark is at height 3');
+  expect(await cluster.must('alpha', 'state', 'reset', 'side-1', '--reset-number', '1', '--yes')).toContain(
+    'mark is at height 3',
+  );
 });

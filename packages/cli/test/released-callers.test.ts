@@ -50,7 +50,7 @@ describe('run() with a context that lacks assertUnexposed and prompt', () => {
   });
 
   it('takes a question for one without a terminal', async () => {
-    expect(await quorumsign('state', 'reset', 'one')).toBe(2);
+    expect(await quorumsign('state', 'reset', 'one', '--reset-number', '1')).toBe(2);
     expect(err).toContain('no terminal to ask at');
   });
 });

@@ -52,9 +52,12 @@ const reset = (name: string, ...flags: string[]) => cluster.command(name, 'state
 
 it('state reset is refused beside new blocks, and passes just after the chain has halted', async () => {
   await voteAt('alpha', 10n, Date.now());
-  expect((await reset('alpha')).err).toMatch(/main-1 goes on.*--forget-up-to 10\./);
+  expect((await reset('alpha', '--reset-number', '1')).err).toMatch(/main-1 goes on.*--forget-up-to 10\./);
   inclusion = undefined;
-  expect(await reset('alpha')).toMatchObject({ code: 0, err: expect.stringContaining('Give --reset-number 1') });
+  expect(await reset('alpha', '--reset-number', '1')).toMatchObject({
+    code: 0,
+    err: expect.not.stringMatching(/nothing (has )?check/i),
+  });
   inclusion = 'signed';
 }, 60_000);
 
@@ -62,7 +65,7 @@ it('a further reset needs its number if the chain halts with its cosigners', asy
   const { power } = chain;
   [chain.power, inclusion] = [1000 * power, undefined];
   await voteAt('alpha', 10n, Date.now());
-  expect((await reset('alpha')).err).toContain('only waits for this validator');
+  expect((await reset('alpha')).err).toContain("required option '--reset-number");
   expect(await reset('alpha', '--reset-number', '2')).toMatchObject({ code: 0 });
   [chain.power, inclusion] = [power, 'signed'];
 }, 60_000);

@@ -40,6 +40,7 @@ afterEach(() => rm(directory, { recursive: true, force: true }));
 const home = () => join(directory, 'cluster', 'alpha');
 const store = () => join(home(), 'store');
 const state = (...args: string[]) => run(['state', ...args, '--home', home()], context);
+const reset = (...flags: string[]) => state('reset', 'one', '--reset-number', '1', ...flags);
 const restored = async () => foldRecords((await readStore(store())).records);
 const stores = async () => (await readdir(home())).filter((name) => name.startsWith('store')).sort();
 
@@ -52,10 +53,11 @@ async function signAt(height: bigint): Promise<void> {
 describe('state reset', () => {
   it('forgets the mark of one chain in the store that is there, and names the risk', async () => {
     const { storeId } = (await readStore(store())).position;
-    expect(await state('reset', 'one', '-o', 'json')).toBe(0);
+    expect(await reset('-o', 'json')).toBe(0);
     expect((await restored()).marks).toMatchObject([{ chainId: 'two', height: 77n }]);
     expect((await readStore(store())).position.storeId).toBe(storeId);
     expect(context.err).toContain('signs twice');
+    expect(context.err).toContain('It has no rpc, so nothing checks that.');
     expect(context.err).not.toContain('0.1.0');
     expect(JSON.parse(context.out.slice(context.out.lastIndexOf('{')))).toMatchObject({
       chainId: 'one',
@@ -66,12 +68,12 @@ describe('state reset', () => {
   });
 
   it('can be run again, and says so if a later run forgets new votes', async () => {
-    expect([await state('reset', 'one'), await state('reset', 'one')]).toEqual([0, 0]);
+    expect([await reset(), await reset()]).toEqual([0, 0]);
     expect(context.out).toMatch(/alpha keeps reset number 1 for one/);
     await signAt(12n);
     expect(await state('reset', 'one', '--reset-number', '0')).toBe(1);
     expect(context.err).toMatch(/one was signed up to height 12 under reset number 1/);
-    expect(await state('reset', 'one', '--yes')).toBe(0);
+    expect(await state('reset', 'one', '--reset-number', '2', '--yes')).toBe(0);
     expect(context.err).toMatch(/has been signed up to height 12 since. This is ANOTHER reset/);
     expect(context.out).toMatch(/has reset number 2 for one, and has forgotten its votes up to height 12/);
   });
@@ -81,21 +83,50 @@ describe('state reset', () => {
     // The missing password ends it before any connection.
     const redis = 'redis: { url: "redis://127.0.0.1:6379", passwordFile: gone }';
     await writeFile(file, (await readFile(file, 'utf8')).replace('redis: null', redis));
-    expect(await state('reset', 'one')).toBe(1);
-    expect(context.err).toMatch(/alpha has reset number 1 for one now.*Redis may still have.*--reset-number 1/);
+    expect(await reset()).toBe(1);
+    expect(context.err).toMatch(
+      /alpha has reset number 1 for one now.*Redis may still have.*run the same command again/,
+    );
     expect(context.err).not.toMatch(/nothing was changed/i);
   });
 
+  it('is refused if the endpoints that would judge it cannot be read', async () => {
+    const file = join(home(), 'quorumsign.yaml');
+    await writeFile(
+      file,
+      (await readFile(file, 'utf8')).replace(
+        '    nodes:',
+        '    rpc: [{ url: "http://127.0.0.1:1", headersFile: gone }]\n    nodes:',
+      ),
+    );
+    expect(await reset()).toBe(2);
+    expect(context.err).toContain('gone');
+    expect((await restored()).marks).toHaveLength(2);
+  });
+
   it('accepts a floor for the chain that begins again', async () => {
-    expect(await state('reset', 'one', '--floor', '3')).toBe(0);
+    expect(await reset('--floor', '3')).toBe(0);
     expect((await restored()).marks).toContainEqual(expect.objectContaining({ chainId: 'one', height: 3n }));
   });
 
   it.each([
-    ['the chain id is not typed', 'on', ['one'], 2, /you typed "on", not one; nothing was changed/],
+    [
+      'the chain id is not typed',
+      'on',
+      ['one', '--reset-number', '1'],
+      2,
+      /you typed "on", not one; nothing was changed/,
+    ],
+    ['the number is missing', 'one', ['one', '--yes'], 2, /required option '--reset-number/],
     ['the number is none', 'one', ['one', '--reset-number', 'x'], 2, /--reset-number: expected a number/],
     ['the number is too far', 'one', ['one', '--reset-number', '5'], 1, /members change --renew alpha/],
-    ['the chain is not there', 'three', ['three'], 2, /there is no chain three; quorumsign.yaml has one/],
+    [
+      'the chain is not there',
+      'three',
+      ['three', '--reset-number', '1'],
+      2,
+      /there is no chain three; quorumsign.yaml has one/,
+    ],
   ])('changes nothing if %s', async (_, answer, args, code, message) => {
     typed = answer;
     expect(await state('reset', ...args)).toBe(code);
@@ -108,13 +139,13 @@ describe('state reset', () => {
     const file = join(home(), 'quorumsign.yaml');
     const text = await readFile(file, 'utf8');
     await writeFile(file, text.replace('    nodes:', '    floor: "900"\n    nodes:'));
-    expect(await state('reset', 'one', '--floor', '3')).toBe(0);
+    expect(await reset('--floor', '3')).toBe(0);
     expect((await restored()).lives?.get('one')?.others.get(0)?.height).toBeGreaterThanOrEqual(900n);
   });
 
   it('is refused while the cosigner runs', async () => {
     const open = await openStore(store(), IDENTITY);
-    expect(await state('reset', 'one')).toBe(5);
+    expect(await reset()).toBe(5);
     await open.close();
   });
 });

@@ -42,7 +42,7 @@ it('a command beside the file means its cluster, unless there is a home', () => 
 
 it('a reset restarts one cosigner at a time, and none that another chain needs', async () => {
   const reset = () => lab.forward('state reset', 'test-1', '--reset-number=1', '--forget-up-to=9');
-  await expect(lab.forward('state reset', 'test-1')).rejects.toThrow('Give --reset-number');
+  await expect(lab.forward('state reset', 'test-1')).rejects.toThrow('resetNumber');
   lab.approve = async () => {
     expect(lab.told).toMatch(/alpha forgets its votes.*NOTHING checks/s);
     await lab.cluster.must('alpha', 'resume', 'test-1', '--floor=9', '--yes');

@@ -23,6 +23,5 @@ export type { DaemonOptions } from './options.js';
 export { type ReadHeight, readChainHeights } from './recovery/chain-heights.js';
 export { type Meeting, openMeeting } from './recovery/meeting.js';
 export { inputOf, type MeetingMessage, type Proposal, proposalOf, reasonOf } from './recovery/messages.js';
-export type { WatchedReset } from './recovery/watched-reset.js';
 export { checkRemoval } from './rotation/check-removal.js';
 export { runCosigner } from './run-cosigner.js';

@@ -2,7 +2,7 @@
 
 import { type ResetClaim, type ResetPlan, type ResetRefusal, refusalText } from '@quorumsign/cosigner';
 import { resetChain } from '@quorumsign/daemon';
-import { findResetTarget } from '@quorumsign/home';
+import { type Config, findResetTarget } from '@quorumsign/home';
 import { type CommandAnswer, type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
 import { parseHeight } from '../create/floor.js';
 import { CliError, usageError } from '../errors.js';
@@ -14,7 +14,7 @@ const NOT_RETIRED = null as string | null;
 
 export interface ResetFlags {
   readonly floor?: string;
-  readonly resetNumber?: string;
+  readonly resetNumber: string;
   readonly forgetUpTo?: string;
   readonly acceptFloor?: string;
 }
@@ -32,21 +32,16 @@ export async function stateReset(
   const claim = {
     chainId,
     floor: flags.floor === undefined ? undefined : parseFloor(flags.floor),
-    life: flags.resetNumber === undefined ? undefined : parseResetNumber(flags.resetNumber),
+    life: parseResetNumber(flags.resetNumber),
     forgets: flags.forgetUpTo === undefined ? undefined : parseHeight(flags.forgetUpTo, { flag: '--forget-up-to' }),
     accepts: flags.acceptFloor === undefined ? undefined : parseHeight(flags.acceptFloor, { flag: '--accept-floor' }),
   };
   const plan = await resetChain(context, {
     ...target,
     claim,
-    onUnchecked: (why) => context.stderr.write(`!! Nothing has checked that ${chainId} does not go on: ${why}.\n`),
     approve: async (verdict, notes) => {
-      if (claim.life === undefined)
-        context.stderr.write(
-          `!! Without a number, this command forgets the new chain's votes if it runs again. Give --reset-number ${verdict.life}.\n`,
-        );
       for (const note of notes) context.stderr.write(`!! ${note}.\n`);
-      await confirm(chainId, riskOf(verdict, chainId), options, context);
+      await confirm(chainId, riskOf(verdict, target.chain), options, context);
     },
   });
   if (plan.kind === 'refused') throw refusalError(plan.refusal, chainId, cosigner);
@@ -73,7 +68,7 @@ function parseResetNumber(text: string): number {
   throw usageError(`--reset-number: expected a number, such as 1 for the first reset, found ${JSON.stringify(text)}`);
 }
 
-function riskOf({ from, life, earlierMs, forgets }: ResetPlan, chainId: string): string {
+function riskOf({ from, life, earlierMs, forgets }: ResetPlan, { chainId, rpc }: Config['chains'][number]): string {
   if (life === from)
     return `${chainId} has reset number ${life} here already, and keeps it. No vote is forgotten. Only its floor can change.`;
   if (life < from)
@@ -86,7 +81,7 @@ function riskOf({ from, life, earlierMs, forgets }: ResetPlan, chainId: string):
   return (
     `${again}This cosigner forgets everything that it has signed for ${chainId}. If that chain goes on, or ever went on, from where it was, the ` +
     'validator signs twice and loses its stake. It is right only when the chain has begun again from its genesis, under the same id, and ' +
-    'its nodes are stopped.'
+    `its nodes are stopped.${rpc?.length ? '' : ' It has no rpc, so nothing checks that.'}`
   );
 }
 
@@ -111,7 +106,6 @@ function resultOf(
     };
   const others = {
     text: `Start ${cosigner}. They sign ${chainId} together only with the same number, so run exactly this on every other cosigner`,
-    // With the number, the command does no harm on a cosigner that was reset already.
     command: [
       'state',
       'reset',
@@ -137,7 +131,7 @@ function refusalError(refusal: ResetRefusal, chainId: string, cosigner: string):
     case 'CHAIN_GOES_ON':
       return new CliError({
         code: 'REFUSED',
-        problem: `${chainId} goes on, or only waits for this validator: an RPC endpoint shows its vote at height ${refusal.shown}. After a reset, the votes up to height ${refusal.height} could be signed twice. ${cosigner} has reset number ${refusal.from}: if that is the number of the chain that runs, just start it. Only if those votes are of a chain that has ended, give the new --reset-number and --forget-up-to ${refusal.height}. Nothing was changed`,
+        problem: `${chainId} goes on: an RPC endpoint shows its vote at height ${refusal.shown}. After a reset, the votes up to height ${refusal.height} could be signed twice. ${cosigner} has reset number ${refusal.from}: if that is the number of the chain that runs, just start it. Only if those votes are of a chain that has ended, add --forget-up-to ${refusal.height}. Nothing was changed`,
       });
     case 'HIDDEN_VOTES':
       return new CliError({

@@ -62,7 +62,7 @@ const COMMANDS = {
   'state show': 3,
   'config check': 2,
   'keys show': 3,
-  'state reset main-1 --yes': 3,
+  'state reset main-1 --reset-number 1 --yes': 3,
   'state export main-1 --to cometbft': 3,
   'members recover --floor 100 --yes': 2,
 };

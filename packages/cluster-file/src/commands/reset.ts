@@ -10,7 +10,7 @@ import { SERVICE } from '../machines/service.js';
 import { statusesOf } from '../plan/quorum.js';
 import { type Answer, type ForwardRequest, runOn } from './request.js';
 
-/** The first refusal ends it. With its number, a second run forgets no vote. @throws HomeError `REFUSED`; MachineError */
+/** The first refusal ends it. A second run forgets no vote. @throws HomeError `REFUSED`; MachineError */
 export async function reset(session: Session, request: ForwardRequest<'state reset'>): Promise<Answer[]> {
   const { operation, output } = request;
   assertNodesStopped(session, operation);
@@ -64,7 +64,10 @@ function assertNodesStopped({ wanted, observed }: Session, { chainId, resetNumbe
 }
 
 /** What each cosigner would say before its own question. */
-function factsOf({ observed: { seen } }: Session, { chainId, resetNumber }: OperationOf<'state reset'>): string[] {
+function factsOf(
+  { wanted, observed: { seen } }: Session,
+  { chainId, resetNumber }: OperationOf<'state reset'>,
+): string[] {
   const isIt = (each: { readonly chainId: string }): boolean => each.chainId === chainId;
   const facts = seen.flatMap(({ name, status, resets }) => {
     const from = (status?.chains ?? resets)?.find(isIt)?.resetNumber ?? 0;
@@ -75,9 +78,10 @@ function factsOf({ observed: { seen } }: Session, { chainId, resetNumber }: Oper
     const again = from === 0 ? '' : ` It has reset number ${from}, so this is ANOTHER reset.`;
     return `${name} forgets its votes${height ? ` up to height ${height}` : ''}.${again}`;
   });
-  return facts.length === 0
-    ? []
-    : [...facts, `Unless an RPC endpoint shows its new blocks, NOTHING checks that ${chainId} does not go on.`];
+  const rpc = wanted.chains.find(isIt)?.rpc;
+  return facts.length === 0 || (Array.isArray(rpc) && rpc.length > 0)
+    ? facts
+    : [...facts, `Without an RPC endpoint, NOTHING checks that ${chainId} does not go on.`];
 }
 
 /** The chain that begins again has no votes to lose. */

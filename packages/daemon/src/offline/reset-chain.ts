@@ -15,10 +15,7 @@ import { silentLogger } from '@quorumsign/runtime';
 import { DaemonError } from '../errors.js';
 import { watchReset } from '../recovery/watched-reset.js';
 
-export interface ChainResetRequest extends Omit<ResetRequest, 'refute'> {
-  /** Nothing could show whether the chain goes on. This comes before `approve`. */
-  onUnchecked(why: string): void;
-}
+export type ChainResetRequest = Omit<ResetRequest, 'refute'>;
 
 /** @throws as `resetState`; DaemonError `REFUSED` if the store is reset, but Redis has failed */
 export async function resetChain(context: HomeContext, request: ChainResetRequest): Promise<ResetVerdict> {
@@ -29,28 +26,18 @@ export async function resetChain(context: HomeContext, request: ChainResetReques
   return verdict;
 }
 
-/** Evidence that cannot be had is named, and does not block. */
+/** An endpoint that shows nothing does not block, because the cosigners judge the reset again at the first request. */
 async function refute(
-  { home, config, chain, claim, onUnchecked }: ChainResetRequest,
+  { home, config, chain }: ChainResetRequest,
   plan: (shown: ResetEvidence) => ResetVerdict,
   context: HomeContext,
 ): Promise<ResetVerdict | undefined> {
   const { chainId } = chain;
-  const unchecked = (why: string): undefined => void onUnchecked(why);
-  if (!chain.rpc?.length) return unchecked('its entry has no rpc');
-  const read = await Promise.all([readEndpoints(home, chain), publicKeysOf(home, config, chainId)]).catch(
-    (error: Error) => unchecked(error.message),
-  );
-  if (read === undefined) return undefined;
-  const [endpoints, publicKeys] = read;
-  const { refused, isChecked } = await watchReset(
-    { chainId, endpoints, publicKeys, isNumbered: claim.life !== undefined },
-    plan,
-    context,
-  );
-  if (refused?.kind === 'refused') return refused;
-  if (!isChecked) unchecked('no RPC endpoint shows its blocks');
-  return undefined;
+  if (!chain.rpc?.length) return undefined;
+  const endpoints = await readEndpoints(home, chain);
+  // A home may lack the share of this chain, and must still take the number of the others.
+  const publicKeys = await publicKeysOf(home, config, chainId).catch(() => undefined);
+  return publicKeys && (await watchReset({ chainId, endpoints, publicKeys }, plan, context));
 }
 
 /** The key, and then the next one. A newcomer has none. */
@@ -85,7 +72,7 @@ async function forgetInRedisOf(
     await forgetInRedis(thread, chainId, groupKey, isUsed ? [life - 1] : [life - 1, life], nextKey);
   } catch (error) {
     const reason = error instanceof Error ? error.message.replace(/^REFUSED: /, '') : String(error);
-    const problem = `${config.cosigner} has reset number ${life} for ${chainId} now, and can be started. But Redis may still have the last signature of the old chain (${reason}). When Redis works, run the same command again, with --reset-number ${life}`;
+    const problem = `${config.cosigner} has reset number ${life} for ${chainId} now, and can be started. But Redis may still have the last signature of the old chain (${reason}). When Redis works, run the same command again`;
     throw new DaemonError({ code: 'REFUSED', problem }, { cause: error });
   }
 }

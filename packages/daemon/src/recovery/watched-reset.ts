@@ -1,9 +1,6 @@
 /**
  * Plans a reset against what the chain's endpoints show. At one look, a chain that has just halted is
  * like one that goes on. So an endpoint's word against a reset counts only once it shows a new block.
- *
- * A chain that needs this validator halts whenever the cosigners are stopped for a reset. That halt is
- * no evidence, so there a further reset needs its number.
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -22,19 +19,15 @@ const POLL_MS = 500;
 /** An endpoint shows its last 20 commits. Votes further from its tip are another endpoint's. */
 const NEAR_HEIGHTS = 32n;
 
-export interface WatchedReset {
-  /** Undefined: no endpoint speaks against the reset. */
-  readonly refused: ResetVerdict | undefined;
-  /** An endpoint has shown blocks of the chain. */
-  readonly isChecked: boolean;
-}
-
-/** @param plan - `planReset` with the store and the claim */
+/**
+ * @param plan - `planReset` with the store and the claim
+ * @returns the refusal, if an endpoint speaks against the reset
+ */
 export async function watchReset(
-  { isNumbered, ...chain }: WatchedChain & { readonly isNumbered: boolean },
+  chain: WatchedChain,
   plan: (shown: ResetEvidence) => ResetVerdict,
   context: Pick<DaemonContext, 'environment'>,
-): Promise<WatchedReset> {
+): Promise<ResetVerdict | undefined> {
   const { chainId } = chain;
   const seen: DatedHeight[] = [];
   const events = { precommit: (each: SeenPrecommit): void => void seen.push(datedVote(each)) };
@@ -57,15 +50,10 @@ export async function watchReset(
           const header = await watch.readCommit(chainId, name, refusal.height - 1n);
           if ('height' in header && plan({ tip, farAbove, votes, header }).kind === 'plan') return undefined;
         }
-        if (await advances(watch, { chainId, name, tip })) return verdict;
-        const mayBeRepeated = refusal.code === 'CHAIN_GOES_ON' && refusal.from > 0 && !isNumbered;
-        return mayBeRepeated && watch.view(chainId)?.isNeeded ? verdict : undefined;
+        return (await advances(watch, { chainId, name, tip })) ? verdict : undefined;
       }),
     );
-    return {
-      refused: verdicts.find((each) => each !== undefined),
-      isChecked: usable.some(({ unread }) => unread === undefined),
-    };
+    return verdicts.find((each) => each !== undefined);
   } finally {
     await watch.stop();
     names.close();

@@ -47,7 +47,7 @@ export const operationSchema = z.discriminatedUnion('do', [
   operation('state reset', {
     chainId: text,
     floor: optional,
-    resetNumber: optional,
+    resetNumber: text,
     forgetUpTo: optional,
     acceptFloor: optional,
   }),

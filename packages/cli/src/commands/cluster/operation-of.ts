@@ -42,8 +42,6 @@ export async function operationOf(
   if (given.state !== undefined) given.state = await readState(given.state);
   // The seed is sealed here, so that the key file stays on this computer.
   if (name === 'keys add-seed') given.sealed = await sealedSeedText(given);
-  if (name === 'state reset' && given.resetNumber === undefined)
-    throw usageError('Give --reset-number: 1 for the first reset of this chain, then 2. It makes a second run safe');
   const fields = Object.entries(given).filter(([key, value]) => fieldsOf(name).includes(key) && value !== undefined);
   const operation = operationSchema.parse({ ...Object.fromEntries(fields), do: name }) as OperationOf<Forwarded>;
   if (operation.do !== 'keys next' || given.key === undefined) return { operation };
