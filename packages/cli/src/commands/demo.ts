@@ -3,10 +3,8 @@
  * It leaves no process and no file behind, however it ends, unless it gets SIGKILL.
  */
 
-import { randomBytes } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { fileProblem, parseDurationMs, platformProblem } from '@quorumsign/home';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
@@ -96,10 +94,7 @@ async function run(stage: Stage): Promise<Played> {
   cluster.tell = view.say;
   const nodes = (await validator.start()).flatMap((address) => ['--node', address]);
   view.say(`making a 2-of-3 cluster in ${cluster.directory}: CA, certificates, key shares, one home each`);
-  // The temporary directory may be in memory, where `cluster create` makes no key. This one is worth nothing.
-  const keyFile = join(cluster.directory, 'demo.key');
-  writeFileSync(keyFile, randomBytes(32).toString('base64'), { mode: 0o600 });
-  const key = ['--key', keyFile, '--never-signed'];
+  const key = cluster.worthlessKey();
   await cluster.createHomes(['--chain-id', CHAIN_ID, '--threshold', '2', '--plaintext-shares', ...key, ...nodes]);
   signal.throwIfAborted();
   await cluster.startAll();

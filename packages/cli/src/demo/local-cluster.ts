@@ -5,8 +5,9 @@
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -56,6 +57,13 @@ export class LocalCluster {
     this.#options = options;
     this.names = [...options.names];
     [this.program = '', ...this.firstArgs] = options.command;
+  }
+
+  /** The directory may be in memory, where `cluster create` makes no key. @returns the flags that give it one */
+  worthlessKey(): string[] {
+    const file = join(this.directory, 'demo.key');
+    writeFileSync(file, randomBytes(32).toString('base64'), { mode: 0o600 });
+    return ['--key', file, '--never-signed'];
   }
 
   /** Runs `cluster create` with free ports. @param flags - all but the cosigners and `--out` */
