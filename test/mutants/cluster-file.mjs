@@ -225,7 +225,7 @@ const CLUSTER_FILE = [
     ['no key leaves without a pause', 'await pausedMark(session, chainId)', 'undefined'],
   ],
   ['cluster-file/src/commands/reset', 'commands', ['a reset stops no needed cosigner', 'verdict.may ?', 'true ?']],
-  ['cluster-file/src/file/git-ignore', 'paths', ['secrets stay out of Git', ', ...inside]', ']']],
+  ['cluster-file/src/file/git-ignore', 'paths', ['secrets stay out of Git', ', ...inside])]', '])]']],
   [
     'home/src/channel/serve',
     'channel',

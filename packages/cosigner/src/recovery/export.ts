@@ -1,7 +1,7 @@
 /**
  * Which chain ids an export writes. Pure.
  *
- * One key can have several ids, each with a sign state of its own. The export destroys the shares of
+ * One key can have several ids, each with a sign state of its own. The export retires the home for
  * all of them. The next signer would begin from nothing for an id whose state it did not get, and
  * could sign twice there. So an id is left out only if everything known says that its chain is over.
  * A refusal costs nothing: all ids can be exported.

@@ -15,7 +15,7 @@ import { silentLogger } from '@quorumsign/runtime';
 import { DaemonError } from '../errors.js';
 import { watchReset } from '../recovery/watched-reset.js';
 
-export type ChainResetRequest = Omit<ResetRequest, 'refute'>;
+type ChainResetRequest = Omit<ResetRequest, 'refute'>;
 
 /** @throws as `resetState`; DaemonError `REFUSED` if the store is reset, but Redis has failed */
 export async function resetChain(context: HomeContext, request: ChainResetRequest): Promise<ResetVerdict> {
