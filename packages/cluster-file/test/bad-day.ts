@@ -163,6 +163,7 @@ export class BadDay {
       if (existsSync(join(this.lab.desk, `${address}.json`))) this.#addresses.delete(address);
     for (const name of names) await this.#empty(name);
     rmSync(join(this.lab.desk, 'lab.ca.pem'));
+    rmSync(join(this.lab.desk, 'backups'), { recursive: true, force: true });
   }
 
   async #recover(words: string): Promise<void> {
