@@ -96,7 +96,10 @@ it('a first apply without a good passphrase changes nothing', async () => {
 
 it('a copy of the directory opens no share and no CA key', async () => {
   typing(OFFLINE_PASSPHRASE, OFFLINE_PASSPHRASE);
-  expect(await lab.apply()).toMatchObject(DONE);
+  const done = await lab.apply();
+  expect(done).toMatchObject(DONE);
+  // A key that was written in the clear would be sealed by a later step of the same run.
+  expect(done.steps.map(({ kind }) => kind)).not.toContain('seal');
   expect(asked).toHaveLength(2);
   expect(epochs()).toEqual(ofEpoch(1));
   const copy = join(lab.cluster.folder, 'copy');
