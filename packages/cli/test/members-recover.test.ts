@@ -72,7 +72,7 @@ describe('members recover', () => {
     const signBytes = parseSignBytes(encodeVoteSignBytes(vote));
     const mark = { ...signBytes, signBytes, timeMs: 0 };
     expect(await recover('--floor', '7777')).toBe(0);
-    expect(await recover('--floor', '77')).toBe(0);
+    expect(await recover('--floor', '77', '--accept-floor', '77')).toBe(0);
     expect((await marks()).marks).toMatchObject([{ height: 77n }]);
     await replaceStore(store(), ALPHA, async () => newStoreRecords([mark]));
     expect(await recover('--floor', '88')).toBe(1);
@@ -91,7 +91,11 @@ describe('members recover', () => {
     await replaceStore(store(), ALPHA, async () => newStoreRecords([mark]));
     expect(await recover('--floor', '95')).toBe(0);
     expect(context.err).not.toContain('LOWERS');
-    expect(await recover('--floor', '90')).toBe(0);
+    expect(await recover('--floor', '90')).toBe(1);
+    expect(context.err).toMatch(/one has the floor 95.*--floor one=90 --accept-floor 90/);
+    expect(await recover('--floor', '90', '--accept-floor', '95')).toBe(1);
+    expect((await marks()).marks).toMatchObject([{ height: 95n }]);
+    expect(await recover('--floor', '90', '--accept-floor', '90')).toBe(0);
     expect(context.err).toContain('!! This LOWERS the floor of one from 95 to 90.');
     expect(await recover('--floor', '88')).toBe(1);
     expect(context.err).toMatch(/has signed at 90\..* That is in .*store\.retired-2/);
@@ -249,7 +253,7 @@ describe('members recover', () => {
     if (!isPossible) return; // This system does not have this mount point.
     await rename(store(), join(directory, 'away'));
     await symlink(target, store());
-    expect(await recover('--floor', '77', '--restored', 'alpha')).toBe(2);
+    expect(await recover('--floor', '77', '--restored', 'alpha'), context.err).toBe(2);
     expect(context.err).toMatch(`is ${found}, so it cannot be renamed; nothing was changed`);
     expect(await readlink(store())).toBe(target);
     expect((await readdir(home())).filter((name) => name.startsWith('store'))).toEqual(['store']);
@@ -364,7 +368,7 @@ describe('members recover', () => {
     expect((await marks()).epoch).not.toEqual(epoch);
     expect(await recover('--floor', '77'), 'by way of another height').toBe(1);
     expect(context.err).toContain('keep the height, and add --attempt 2 on every machine');
-    expect(await recover('--floor', '77', '--attempt', '2')).toBe(0);
+    expect(await recover('--floor', '77', '--attempt', '2', '--accept-floor', '77')).toBe(0);
     const { epoch: second } = await marks();
     expect(second).not.toEqual(epoch);
     await replaceStore(store(), ALPHA, async () => [epochRecord(second)]);

@@ -13,6 +13,7 @@ export {
   answerText,
   draftText,
   HEIGHT_ADVICE,
+  loweredFloors,
   planJson,
   termsOf,
   uncheckedText,

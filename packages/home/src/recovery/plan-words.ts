@@ -109,6 +109,18 @@ export function termsOf(plan: RecoveryPlan): string[] {
   return [createHash('sha256').update(JSON.stringify(lines.sort())).digest('hex'), ...doubted];
 }
 
+/** A floor may stand for votes of another signer, which no home knows. @returns a refusal for each that is lowered unasked */
+export function loweredFloors({ chains, warnings }: RecoveryPlan, { accepted = [] }: RecoveryAnswers): string[] {
+  return chains.flatMap(({ chainId, height }) => {
+    const floors = warnings.flatMap((each) =>
+      each.kind === 'lowers-floor' && each.chainId === chainId ? each.from : [],
+    );
+    if (floors.length === 0 || accepted.includes(height)) return [];
+    const floor = floors.reduce((a, b) => (a > b ? a : b));
+    return `${chainId} has the floor ${floor}, so votes above ${height} could be signed twice. Give at least ${floor} with --floor. Only if that floor was a typing mistake, give --floor ${shellWord(chainId)}=${height} --accept-floor ${height}`;
+  });
+}
+
 /** The flags that answer a question. */
 export function answerText(question: RecoveryQuestion): string {
   if (question.kind === 'height') return `--floor ${shellWord(question.chainId)}=HEIGHT`;
@@ -129,7 +141,7 @@ function warningText(warning: RecoveryWarning, { from }: RecoveryDraft): string 
       return `THE VALIDATOR MAY HAVE SIGNED AT THE NEXT HEIGHT: ${chainId} ${height}, round ${round}, ${step}.${isServed ? ' It gives that same vote again.' : ''} If the chain goes on, read the height again. If it stands still, nobody can rule out a second signature there: ask the other validators first.`;
     }
     case 'lowers-floor':
-      return `This LOWERS the floor of ${warning.chainId} from ${warning.from} to ${warning.to}. Go on only if ${warning.from} was a typing mistake.`;
+      return `This LOWERS the floor of ${warning.chainId} from ${warning.from} to ${warning.to}.`;
     case 'height-far-ahead': {
       const { chainId, height, known, knownMs, reachable } = warning;
       return `${height} IS PROBABLY A TYPING MISTAKE, or of another chain. ${chainId} was at ${known} on ${new Date(knownMs).toISOString()}, and is hardly above ${reachable} yet. The validator misses every vote up to ${height}.`;

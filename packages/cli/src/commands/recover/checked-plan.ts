@@ -3,9 +3,11 @@
 import { planRecovery, type RecoveryInput, type RecoveryOutcome } from '@quorumsign/cosigner';
 import { lookAtChains } from '@quorumsign/daemon';
 import type { RecoveringHome } from '@quorumsign/home';
-import { plannerDeps, uncheckedText } from '@quorumsign/home/internal';
+import { loweredFloors, plannerDeps, uncheckedText } from '@quorumsign/home/internal';
 import type { CommandContext } from '../../context.js';
+import { CliError } from '../../errors.js';
 
+/** @throws CliError `REFUSED` if the plan lowers a floor without `--accept-floor` */
 export async function checkedPlan(
   input: RecoveryInput,
   home: RecoveringHome,
@@ -17,5 +19,9 @@ export async function checkedPlan(
   const shown = await lookAtChains(home, { chainIds, homes: input.homes }, context);
   const unchecked = chainIds.filter((chainId) => shown.get(chainId)?.tip === undefined);
   if (unchecked.length > 0) home.reading.warn(uncheckedText(unchecked));
-  return shown.size === 0 ? outcome : planRecovery({ ...input, shown }, plannerDeps(context));
+  const checked = shown.size === 0 ? outcome : planRecovery({ ...input, shown }, plannerDeps(context));
+  const lowered = checked.kind === 'plan' ? loweredFloors(checked.plan, input.answers) : [];
+  if (lowered.length > 0)
+    throw new CliError({ code: 'REFUSED', problem: `${lowered.join('. ')}. Nothing was changed` });
+  return checked;
 }

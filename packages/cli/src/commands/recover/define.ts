@@ -43,7 +43,10 @@ function withAnswers(command: Command): Command {
     .addOption(listOption('--held <chain>', 'it stays paused, although no home knows of its pause; repeatable'))
     .addOption(listOption('--reset-number <chain=number>', 'if every home is older than that state reset; repeatable'))
     .addOption(
-      listOption('--accept-floor <height>', 'take this height although the RPC endpoints are far below; repeatable'),
+      listOption(
+        '--accept-floor <height>',
+        'take this height although the RPC endpoints are far below, or it lowers a floor; repeatable',
+      ),
     )
     .option('--epoch <name>', 'whose key shares to use, if there are several')
     .option('--older-shares', 'the key shares are older than a store, and no later epoch can sign any more')

@@ -19,6 +19,7 @@ import {
   HEIGHT_ADVICE,
   halfRemovedTexts,
   heightsOf,
+  loweredFloors,
   refusalText,
   termsOf,
   uncheckedText,
@@ -66,6 +67,7 @@ export function forecastOf(
     (each) => each.kind === 'key-left-behind' || !('chainId' in each) || given.has(each.chainId),
   );
   const plan = { ...outcome.plan, warnings };
+  found.refusals.push(...loweredFloors(plan, answers));
   const configs = [
     ...restores.map(({ config }) => config),
     ...keptHomes(survey).map(({ settings }) => ({ chains: configSchema.safeParse(settings).data?.chains ?? [] })),
