@@ -74,3 +74,12 @@ it('a recovery takes a reset number that only a backup knows, and holds no chain
   expect(status?.result).toMatchObject({ chains: [{ resetNumber: 1 }] });
   await day.expectFloor({ old: 300, next: 301 });
 });
+
+it('a recovery that lowers a floor is refused before the question, unless the height is accepted', async () => {
+  expect(await day.lab.forward('resume', 'main-1', '--floor=450')).toMatchObject([{ code: 0 }]);
+  await rollBack(async () => {});
+  await expect(day.recover('--floor=400', ...COPIES)).rejects.toThrow(/has the floor 450.*--accept-floor 400/);
+  expect(day.asked).toEqual([]);
+  await day.recover('--floor=400', '--accept-floor=400', ...COPIES);
+  expect(day.asked).toEqual([expect.stringContaining('LOWERS the floor of main-1 from 450 to 400')]);
+});
