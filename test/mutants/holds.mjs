@@ -17,6 +17,7 @@ export const HOLD_MUTANTS = [
   old('a new epoch knows what is unread', 'sight/sight', 'this.witnesses.inherit(before.witnesses);', ''),
   old('a reset is judged again', 'permission/permission', ' ?? this.sight.resetCheck.refusal(message)', ''),
   old("a reset's floor excuses old votes", 'sight/reset-check', ' || !isAbove(vote, mark(chainId))', ''),
+  old('an old vote dates a reset', 'permission/context', '{ atMs, height }', '{ atMs: resetMs, height }'),
   old('a pause names the votes that were seen', 'permission/commands', "order.kind === 'pause' ? seen : []", '[]'),
   old('a stopped home knows them too', 'sight/second-signer', 'this.#keep(precommit);', ';'),
   behind('a vote clears no height', 'sight/look-back', "if (shown === 'signed') return undefined;", ''),

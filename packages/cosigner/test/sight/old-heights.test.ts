@@ -1,3 +1,4 @@
+import { parseSignBytes } from '@quorumsign/sign-state';
 import { describe, expect, it } from 'vitest';
 import { storedHandOver } from '../../src/core/permission/hand-over.js';
 import { foldRecords } from '../../src/core/storage/replay.js';
@@ -76,13 +77,14 @@ describe('a vote at a height that the chain has left behind', () => {
 });
 
 describe('a reset that no endpoint has checked', () => {
-  function reset(floor?: bigint) {
+  function reset(floor?: bigint, behindMs = 0) {
     const signed = signing();
     const { cluster } = signed;
+    if (behindMs > 0) cluster.own('a', 6n, 2000);
     for (const name of NAMES) {
       cluster.kill(name);
       const { disk } = cluster.member(name);
-      const claim = { chainId: CHAIN, floor, life: 1, nowMs: START_MS + cluster.nowMs };
+      const claim = { chainId: CHAIN, floor, life: 1, nowMs: START_MS + cluster.nowMs - behindMs };
       disk.push(...planReset(foldRecords(disk), claim).records);
     }
     for (const name of NAMES) cluster.start(name);
@@ -127,6 +129,15 @@ describe('a reset that no endpoint has checked', () => {
     testify(4n, 1n);
     cluster.show(votes[3]);
     expect(kinds(first, first + 1n, first + 2n)).toEqual(['signed', 'signed', 'signed']);
+  });
+
+  it('takes no state of the old chain, also if its clock was behind', () => {
+    const { cluster, votes } = reset(undefined, 60_000);
+    const message = parseSignBytes(votes[3].signBytes);
+    const floor = { ...message, timeMs: 1, signBytes: message };
+    const claim = { floor, proof: { message, signature: votes[3].signature } };
+    const outcome = cluster.order('a', { kind: 'resume', chainId: CHAIN, hold: undefined, claim });
+    expect(outcome).toMatchObject({ code: 'BEFORE_RESET' });
   });
 
   it('signs a chain that is rolled back to its floor', () => {

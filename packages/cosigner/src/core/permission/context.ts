@@ -5,6 +5,7 @@ import type { ClusterView } from '../cluster/cluster-view.js';
 import type { OwnLives } from '../lives/own-lives.js';
 import type { ReplicatedState } from '../replication/replicated-state.js';
 import type { Sight } from '../sight/sight.js';
+import { signedMs } from '../sight/sightings.js';
 import type { Signer } from '../signer/signer.js';
 import type { Batches } from '../storage/batches.js';
 import type { Connection, CoreChain, CoreDeps, CoreOptions } from '../types.js';
@@ -34,12 +35,15 @@ export interface PermissionContext {
 export function ownEvidence(context: PermissionContext, chainId: string): Evidence {
   const { permits, sight, signer, lives, liars, verify } = context;
   const { life = 0, resetMs = 0, others = [] } = lives.all?.get(chainId) ?? {};
-  const height = [...others].reduce((max, [of, mark]) => (of < life && mark.height > max ? mark.height : max), 0n);
+  const earlier = [...others].flatMap(([of, mark]) => (of < life ? mark : []));
+  const height = earlier.reduce((max, mark) => (mark.height > max ? mark.height : max), 0n);
+  // This machine's clock may be behind. A vote from before the reset is dated by the same clocks as a state.
+  const atMs = Math.max(resetMs, ...earlier.map(({ signBytes }) => (signBytes ? signedMs(signBytes) : 0)));
   return {
     own: permits.mark(chainId),
     liars,
     chain: sight.witnesses.evidence(chainId),
-    reset: life === 0 ? undefined : { atMs: resetMs, height },
+    reset: life === 0 ? undefined : { atMs, height },
     withdrawn: permits.record(chainId).withdrawn,
     isOfKey: (signBytes, signature) => verify(chainId, signBytes, signature),
     canBeAt: (floor) => signer.heights.canBeAt(floor),
