@@ -248,7 +248,7 @@ describe('members recover', () => {
 
   it.each([
     ['a volume that is not mounted', 'nowhere', 'a link that leads nowhere', true],
-    ['a mount point', '/dev/shm', 'a mount point', existsSync('/dev/shm')],
+    ['a mount point', '/dev/pts', 'a mount point', existsSync('/dev/pts')],
   ])('refuses a link to %s, and changes nothing', async (_name, target, found, isPossible) => {
     if (!isPossible) return; // This system does not have this mount point.
     await rename(store(), join(directory, 'away'));
