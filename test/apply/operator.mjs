@@ -35,12 +35,13 @@ export class Operator {
   constructor(desk) {
     this.desk = desk;
     mkdirSync(desk);
-    this.env = { ...process.env, QUORUMSIGN_OFFLINE_PASSPHRASE_FILE: `${desk}.pass` };
     writeFileSync(`${desk}.pass`, 'the offline passphrase\n', { mode: 0o600 });
   }
 
   start(args) {
-    const started = launch(this.program, args, { cwd: this.desk, env: this.env });
+    const started = launch(this.program, [...args, '--offline-passphrase-file', `${this.desk}.pass`], {
+      cwd: this.desk,
+    });
     this.screen = started.printed;
     return started;
   }

@@ -86,9 +86,8 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
     .addOption(
       withVariable('--log-format <format>', 'form of log lines; default as in quorumsign.yaml').choices(LOG_FORMATS),
     )
-    .addOption(
-      withVariable('--offline-passphrase-file <file>', 'passphrase of the backup keys and the CA; - asks for it'),
-    )
+    // It has no variable, because a leftover one would choose the passphrase of a new cluster.
+    .option('--offline-passphrase-file <file>', 'passphrase of the backup keys and the CA; - asks for it')
     .option('-y, --yes', 'ask no questions; a passphrase is still needed');
   const configure = (command: Command): Command =>
     command

@@ -1,6 +1,15 @@
 /** What `cluster apply` does to the keys that earlier releases wrote in the clear. Both wrote the same files. */
 
-import { chmodSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 
@@ -116,6 +125,21 @@ it('a key stays in the clear if its sealed file does not read back', async () =>
   hooks.before = (call, path) => call === 'written' && writeFileSync(path, 'a disk that lies');
   await expect(apply()).rejects.toThrow('does not read back');
   for (const [path, text] of clear) expect(readFileSync(join(lab.desk, path), 'utf8')).toBe(text);
+});
+
+it('a linked key is sealed where it lies, and a copy under another name is not passed over', async () => {
+  await asReleased();
+  const [path, text] = clear.find(([each]) => each.endsWith('.key'));
+  const [stick, copy] = [join(lab.desk, 'stick.key'), join(lab.desk, `${path}.bak`)];
+  renameSync(join(lab.desk, path), stick);
+  symlinkSync(stick, join(lab.desk, path));
+  await apply();
+  expect(readFileSync(stick, 'utf8')).not.toContain('AGE-SECRET-KEY');
+  expect(await keysOnDisk()).toEqual(new Set(clear.map(([, each]) => each)));
+  const named = async () => (await planFile(lab.context, { file })).later.filter((line) => line.includes('clear'));
+  expect(await named()).toEqual([]);
+  writeFileSync(copy, text);
+  expect(await named()).toEqual([expect.stringContaining(`${copy} has a private key`)]);
 });
 
 it('a key that others can read is sealed too', async () => {

@@ -1,6 +1,7 @@
 /** The secrets that belong on no cosigner: the cluster's CA and the backup keys. None is written in the clear. */
 
 import { existsSync } from 'node:fs';
+import { lstat, realpath, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { writeFreshFolder } from '@quorumsign/home';
 import { readPemText } from '@quorumsign/home/internal';
@@ -51,9 +52,11 @@ export async function sealKeys({ wanted, keyring }: Session): Promise<void> {
     const text = await keyring.text(key);
     const { name = '', recipient } = wanted.backupKeys.find(({ file }) => file === key.file) ?? {};
     const file = recipient === undefined ? key.file : backupKeyFile(wanted.offline, name, recipient);
-    await replaceOfflineKey(file, text, seal);
+    // A link may lead to a stick. The key is sealed there, and gets no copy on this computer.
+    const isLink = (await lstat(key.file)).isSymbolicLink();
+    await replaceOfflineKey(isLink ? await realpath(key.file) : file, text, seal);
     keyring.remember(file, text);
-    if (file !== key.file) await removePrivate([key.file]);
+    if (file !== key.file) await (isLink ? rename(key.file, file) : removePrivate([key.file]));
   }
 }
 

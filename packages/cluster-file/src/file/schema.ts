@@ -157,6 +157,8 @@ export interface Wanted extends ClusterFile {
   readonly backupKeys: readonly (OfflineFile & { readonly name: string; readonly recipient: string | undefined })[];
   /** What is wrong with the files in `offline` that are named like a key, and are none. */
   readonly unusable: readonly string[];
+  /** Other files in `offline` that have a private key of age in the clear, such as copies. */
+  readonly clearCopies?: readonly string[];
   /** The whole backups in `backups`. */
   readonly fetched: readonly Pick<StoredBackup, 'cosigner' | 'content' | 'file' | 'epoch' | 'otherEpochs'>[];
   /** What the files of `notify` hold. */

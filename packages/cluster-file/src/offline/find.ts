@@ -9,6 +9,8 @@ import type { OfflineFile, Wanted } from '../file/schema.js';
 
 /** It begins with the name of a cosigner, and so never with the dot of a Mac's `._` file. */
 const BACKUP_KEY = /^([A-Za-z0-9][\w.-]*)-backup(?:-(\w+))?\.key$/;
+/** `offline` may name a whole stick. */
+const FILES_MAX = 1000;
 
 export const NO_PASSPHRASE = { passphrase: async (): Promise<undefined> => undefined };
 
@@ -22,7 +24,9 @@ export function backupKeyFile(offline: string, cosigner: string, recipient: stri
 }
 
 /** Never rejects. */
-export async function findOfflineKeys(offline: string): Promise<Pick<Wanted, 'caKey' | 'backupKeys' | 'unusable'>> {
+export async function findOfflineKeys(
+  offline: string,
+): Promise<Pick<Wanted, 'caKey' | 'backupKeys' | 'unusable' | 'clearCopies'>> {
   const unusable: string[] = [];
   const passOver = (error: unknown): undefined => {
     if (!(error instanceof Error && 'code' in error && error.code === 'ENOENT')) unusable.push(messageOf(error));
@@ -40,7 +44,20 @@ export async function findOfflineKeys(offline: string): Promise<Pick<Wanted, 'ca
       if (clear !== undefined) backupKeys.push({ ...key, name, recipient: clear.recipient });
     }
   }
-  return { caKey: await look(caKeyFile(offline)).catch(passOver), backupKeys, unusable };
+  const clearCopies = (await filesWithClearKeys(offline)).filter(
+    (file) => !backupKeys.some((key) => key.file === file),
+  );
+  return { caKey: await look(caKeyFile(offline)).catch(passOver), backupKeys, unusable, clearCopies };
+}
+
+async function filesWithClearKeys(offline: string): Promise<string[]> {
+  const found: string[] = [];
+  for (const name of (await readdir(offline, { recursive: true }).catch(() => [])).sort().slice(0, FILES_MAX)) {
+    const file = join(offline, name);
+    const isFile = (await stat(file).catch(() => undefined))?.isFile();
+    if (isFile && (await readKeyText(file).catch(() => '')).includes('AGE-SECRET-KEY-1')) found.push(file);
+  }
+  return found;
 }
 
 /** Whatever its mode is: a sealed key needs none, and a clear one that others can read must be sealed all the more. */

@@ -17,9 +17,18 @@ export function opens({ caKey, cosigners }: Wanted, step: Step): boolean {
   return issues && !isPod && caKey?.isSealed === true;
 }
 
+/** Nobody knows what else reads such a file, so it is not sealed. */
+export function clearCopyTexts({ clearCopies = [] }: Wanted): string[] {
+  return clearCopies.map(
+    (file) =>
+      `${file} has a private key in the clear. Delete it if it is a copy, or name it NAME-backup.key in the top directory to have it sealed`,
+  );
+}
+
 /** It comes last, so that a stick which is read-only keeps no machine waiting. */
 export function planSeal({ wanted, options, steps, later, notes }: Draft): void {
   notes.push(...wanted.unusable.map((problem) => `This is not used: ${problem}`));
+  if (!options.leavesKeys) later.push(...clearCopyTexts(wanted));
   const clear = offlineKeys(wanted).flatMap(({ file, isSealed }) => (isSealed ? [] : file));
   if (clear.length === 0 || options.leavesKeys) return;
   const text = clear.map((file) => `seal ${file} with the offline passphrase`).join('\n');

@@ -69,7 +69,9 @@ async function open({ wanted, keyring }: Session, entry: CosignerEntry, file: st
   const { name } = entry;
   const unlocked = await keyring.openBackup(wanted, file);
   if (unlocked === undefined)
-    throw new Error(`no key in ${wanted.offline} opens it. Put the backup key of ${name} there, as ${name}-backup.key`);
+    throw new Error(
+      `no key in ${wanted.offline} opens it. ${keyring.problems.length > 0 ? 'Its key may be one that this passphrase does not open' : `Put the backup key of ${name} there, as ${name}-backup.key`}`,
+    );
   const { content, key } = unlocked;
   const textOf = (path: string): string => String(Buffer.from(content.files.get(path) ?? []));
   // The name of a file proves nothing, and no machine may get the key share of another.
