@@ -39,9 +39,9 @@ export class Operator {
   }
 
   start(args) {
-    const started = launch(this.program, [...args, '--offline-passphrase-file', `${this.desk}.pass`], {
-      cwd: this.desk,
-    });
+    // The previous release seals nothing, and has no such flag.
+    const passphrase = this.program === program ? ['--offline-passphrase-file', `${this.desk}.pass`] : [];
+    const started = launch(this.program, [...args, ...passphrase], { cwd: this.desk });
     this.screen = started.printed;
     return started;
   }
