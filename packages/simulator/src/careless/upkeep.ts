@@ -14,6 +14,8 @@ import { assertSigns, mend } from './way-out.js';
 export function* routine(scene: Scene): Script {
   const { stage, fleet, ledger } = scene;
   yield* mend(scene);
+  // Until a member has stored the cluster's first vote, `standBy` rightly holds it.
+  yield BLOCK_MS;
   // Without a fresh endpoint, nothing could refute such a reset.
   const isWatched =
     fleet.hosts.every(({ rpc }) => rpc.isConfigured) &&
