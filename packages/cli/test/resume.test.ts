@@ -164,7 +164,7 @@ it('pause prints the state for another signer, and a mistyped floor is refused o
   await everywhere({ cause: undefined, height: floor });
 });
 
-it('an old state that the chain has left behind gets its floor from the blocks', async () => {
+it('an old state is the floor as it is, because its later heights are read when a node asks for one', async () => {
   const height = Number(JSON.parse(await cluster.must('beta', 'pause', 'main-1', '-o', 'json')).height) + 1;
   const vote = { height: BigInt(height), round: 0, timestamp: { seconds: 1n, nanos: 0 }, chainId: 'main-1' };
   const bytes = Buffer.from(encodeVoteSignBytes({ type: 'prevote', ...vote }));
@@ -176,8 +176,7 @@ it('an old state that the chain has left behind gets its floor from the blocks',
     expect(Number(onChain.endpoints[0].height)).toBeGreaterThan(height + 22);
   }, PATIENCE);
   const said = JSON.parse(await cluster.must('beta', 'resume', 'main-1', '--state', state, '--yes', '-o', 'json'));
-  expect(Number(said.floor)).toBeGreaterThan(height + 22);
-  expect(said.warnings.join()).toContain('The chain has gone on');
+  expect([Number(said.floor), said.warnings]).toEqual([height, []]);
 });
 
 it('recover reads its height from the chain', async () => {
