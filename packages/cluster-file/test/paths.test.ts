@@ -68,6 +68,18 @@ it('git add takes no secret, also in a clone', async () => {
   expect(added(join(folder, 'clone'), [...usual, 'keys/[hub] 1', 'usb/any'])).toEqual(open);
 });
 
+it('refuses a key file that Git has', async () => {
+  const desk = join(folder, 'tracked');
+  const file = join(desk, 'cluster.yaml');
+  git(folder, 'init', '-q', desk);
+  writeFileSync(join(desk, 'priv_validator_key.json'), Buffer.alloc(32, 7).toString('base64'), { mode: 0o600 });
+  git(desk, 'add', '.');
+  await initFile(context, { file, version: '1.0.0', from: [] });
+  await expect(applyFile(context, { file, approve: async () => {} })).rejects.toThrow('Git has the key file');
+  git(desk, 'rm', '-q', '--cached', 'priv_validator_key.json');
+  await applyFile(context, { file, approve: async () => {} });
+});
+
 it('writes no secret that Git would take for want of a .gitignore', async () => {
   const desk = join(folder, 'unwritable');
   const file = join(desk, 'cluster.yaml');

@@ -5,7 +5,7 @@ import { dirname, resolve } from 'node:path';
 import { shellWord } from '@quorumsign/home';
 import { receiverEntries } from '@quorumsign/home/internal';
 import { type ClusterContext, refused } from '../context.js';
-import { ignoreSecrets } from '../file/git-ignore.js';
+import { assertNotInGit, ignoreSecrets } from '../file/git-ignore.js';
 import { loadFile, withAddresses, withTokens } from '../file/load.js';
 import type { Keyring } from '../offline/keyring.js';
 import { opens, seals } from '../plan/offline.js';
@@ -49,6 +49,7 @@ export async function applyFile(context: ClusterContext, request: ApplyRequest):
   const { session, relays, look, planNow } = await begin(context, request);
   const { offline, backups, chains, notify } = session.wanted;
   const files = [...chains.map(({ keyFile }) => keyFile), ...receiverEntries(notify).map(({ file }) => file)];
+  for (const { keyFile } of chains) assertNotInGit(keyFile);
   await ignoreSecrets(context, request.file, [offline, backups, ...files]);
   const approved = new Set<string>();
   const done: Step[] = [];

@@ -7,7 +7,7 @@ import { approveOn, assertNothingOwed, settingsText } from '../apply/deliveries.
 import type { Session } from '../apply/session.js';
 import { LOOK_MS, WAIT_MS_MAX } from '../apply/starts.js';
 import { refused } from '../context.js';
-import { ignoreSecrets } from '../file/git-ignore.js';
+import { assertNotInGit, ignoreSecrets } from '../file/git-ignore.js';
 import { serviceOf } from '../file/schema.js';
 import { NO_ANSWER } from '../machines/machine.js';
 import { isWantedChange } from '../plan/members.js';
@@ -31,6 +31,7 @@ export async function makeNextKey(session: Session, request: ForwardRequest<'key
   const { operation, output, nextKey } = request;
   if (nextKey === undefined) await permitNextKey(session, operation.chainId, 'generate');
   else {
+    assertNotInGit(nextKey.keyFile);
     await ignoreSecrets(session.context, request.file, [nextKey.keyFile]);
     await giveNextKey(session, { chainId: operation.chainId, ...nextKey });
   }

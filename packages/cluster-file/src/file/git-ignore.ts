@@ -1,11 +1,13 @@
 /** The `.gitignore` beside cluster.yaml. It goes into Git itself, so it guards each clone too. */
 
+import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { appendFile, readFile } from 'node:fs/promises';
-import { dirname, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { fileProblem } from '@quorumsign/home';
 import { type ClusterContext, refused } from '../context.js';
 
+const GIT_MS_MAX = 10_000;
 /** Secrets by their usual names, wherever they are put. A store is none, but a checkout must never bring an old one back. */
 const ALWAYS: readonly string[] = [
   ...['priv_validator_key*', '*.key', '*key.pem*', '*.tar.age'],
@@ -44,6 +46,16 @@ export async function ignoreSecrets(
         `${target} cannot be written (${fileProblem(error)}), so Git would take keys or backups. Make it writable, or add these lines: ${exposed.join(' ')}`,
       );
   }
+}
+
+/** No line of `.gitignore` holds back a file that Git has already. @throws HomeError `REFUSED` */
+export function assertNotInGit(keyFile: string | undefined): void {
+  if (keyFile === undefined || !existsSync(keyFile) || !isInGit(resolve(dirname(keyFile)))) return;
+  const args = ['--literal-pathspecs', 'ls-files', '--error-unmatch', '--', basename(keyFile)];
+  if (spawnSync('git', args, { cwd: dirname(keyFile), stdio: 'ignore', timeout: GIT_MS_MAX }).status === 0)
+    throw refused(
+      `Git has the key file ${keyFile}. Take it out with git rm --cached, and out of every commit. If one was pushed, treat the key as stolen`,
+    );
 }
 
 function isInGit(directory: string): boolean {
