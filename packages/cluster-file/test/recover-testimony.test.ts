@@ -76,10 +76,10 @@ it('a recovery takes a reset number that only a backup knows, and holds no chain
 });
 
 it('a recovery that lowers a floor is refused before the question, unless the height is accepted', async () => {
-  expect(await day.lab.forward('resume', 'main-1', '--floor=450')).toMatchObject([{ code: 0 }]);
+  expect(await day.lab.forward('resume', 'main-1', '--floor=320')).toMatchObject([{ code: 0 }]);
   await rollBack(async () => {});
-  await expect(day.recover('--floor=400', ...COPIES)).rejects.toThrow(/has the floor 450.*--accept-floor 400/);
+  await expect(day.recover('--floor=310', ...COPIES)).rejects.toThrow(/has the floor 320.*--accept-floor 310/);
   expect(day.asked).toEqual([]);
-  await day.recover('--floor=400', '--accept-floor=400', ...COPIES);
-  expect(day.asked).toEqual([expect.stringContaining('LOWERS the floor of main-1 from 450 to 400')]);
+  await day.recover('--floor=310', '--accept-floor=310', ...COPIES);
+  expect(day.asked).toEqual([expect.stringContaining('LOWERS the floor of main-1 from 320 to 310')]);
 });
