@@ -55,7 +55,9 @@ async function expectShown(cluster: WatchedCluster, cause: string, reason: RegEx
       const page = await (await fetch(`http://${http.address}/`)).text();
       for (const shown of [text.out, page, doctor.out]) expect(shown, name).toMatch(reason);
       expect(text.out).toMatch(/^Cluster my-validator {2}(NO VOTES for one|CANNOT SIGN)/);
-      expect(text.out).toMatch(/^one {2}.*\n {2}blocks {2}NOT WATCHED.*\n {2}NO VOTES {2}No new signature for \d+ s\./m);
+      expect(text.out).toMatch(
+        /^one {2}.*\n {2}blocks {2}NOT WATCHED.*\n {2}NO VOTES {2}No new signature for \d+ s\./m,
+      );
       expect(page).toMatch(/<h2>one<\/h2>.*<b>NO VOTES<\/b><span class="bad">/);
       expect(doctor.out).toMatch(/^ERROR +one +NO VOTES for one: .*No new signature/m);
       expect(JSON.parse(json.out).chains[0].silence).toMatchObject({ chainId: CHAIN, cause });
