@@ -54,7 +54,7 @@ export function assertNotInGit(keyFile: string | undefined): void {
   const args = ['--literal-pathspecs', 'ls-files', '--error-unmatch', '--', basename(keyFile)];
   if (spawnSync('git', args, { cwd: dirname(keyFile), stdio: 'ignore', timeout: GIT_MS_MAX }).status === 0)
     throw refused(
-      `Git has the key file ${keyFile}. Take it out with git rm --cached, and out of every commit. If one was pushed, treat the key as stolen`,
+      `Git has the key file ${keyFile}. Take it out of the index, and out of every commit. If one was pushed, treat the key as stolen`,
     );
 }
 
