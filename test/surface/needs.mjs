@@ -1,5 +1,5 @@
-// A caller also breaks when something new is demanded of it: a mandatory flag, a setting without a
-// default, a member of an interface that it implements. A "needs" line lists what is demanded.
+// A caller also breaks when something new is demanded of it: a mandatory flag, or a setting without a
+// default. A "needs" line lists what is demanded.
 
 const NEEDS = ' needs: ';
 const NOTHING = 'nothing';

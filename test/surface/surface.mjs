@@ -11,7 +11,6 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { Checkout } from './checkout.mjs';
 import { commandLines } from './command-lines.mjs';
-import { exportLines } from './exports.mjs';
 import { jsonLines } from './json-fields.mjs';
 import { monitoringLines } from './monitoring.mjs';
 import { settingLines } from './settings.mjs';
@@ -27,13 +26,12 @@ const found = [
   ...commands,
   ...(await settingLines(checkout)),
   ...(await monitoringLines(checkout)),
-  ...withTypes(checkout, (project) => [...jsonLines(checkout, project, actions), ...exportLines(checkout, project)]),
+  ...withTypes(checkout, (project) => jsonLines(checkout, project, actions)),
 ];
 if (values.print) process.stdout.write(textOf(found));
 else {
   const before = existsSync(SNAPSHOT) ? readFileSync(SNAPSHOT, 'utf8').split('\n').filter(Boolean) : [];
-  // No user can install a private package. Its names up to 0.3.0 stay, and later ones promise nothing.
-  const after = [...before, ...found.filter((line) => !line.startsWith('private '))];
+  const after = [...before, ...found];
   writeFileSync(SNAPSHOT, textOf(after));
   console.log(`${new Set(after).size - new Set(before).size} lines added to ${SNAPSHOT}`);
 }

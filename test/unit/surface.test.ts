@@ -26,7 +26,7 @@ describe('the built tree', () => {
 
   it('the snapshot has everything public that is there today', () => {
     const known = new Set(snapshot);
-    const added = today.filter((line) => !known.has(line) && !line.startsWith('private '));
+    const added = today.filter((line) => !known.has(line));
     expect(added, 'run: npm run build && npm run surface').toEqual([]);
   });
 
@@ -35,10 +35,6 @@ describe('the built tree', () => {
       today.some((line) => covers(entry, line)) || !snapshot.some((line) => covers(entry, line));
     expect(removed.filter(isUntrue)).toEqual([]);
   });
-});
-
-it('the snapshot has no private name beyond those of 0.3.0', () => {
-  expect(snapshot.filter((line) => line.startsWith('private ')).length).toBe(3842);
 });
 
 describe('a line of the snapshot', () => {

@@ -19,6 +19,7 @@ async function rollBack(meanwhile: () => Promise<unknown>): Promise<void> {
     cpSync(cluster.home(name), snapshot(name), { recursive: true, filter: (path) => !path.endsWith('.sock') });
     cluster.launch(name, ['--passphrase-file', day.lab.passphraseFile(name)]);
   }
+  for (const name of ALL) await cluster.logs(name, '"msg":"ready"');
   await day.lab.apply();
   await meanwhile();
   for (const name of ALL) await day.lab.empty(name);
