@@ -65,7 +65,7 @@ async function measureRequests() {
     await addWatched(cluster, mock);
     for (const name of cluster.names) setRpc(cluster, name, mock);
     await cluster.startAll();
-    // Each cosigner takes its first look itself.
+    // The first look does not count.
     await sleep(5000);
     const [height, calls] = [mock.chain.height, mock.calls.length];
     await sleep(blocks * blockMs);
@@ -75,7 +75,7 @@ async function measureRequests() {
     pause();
   }
   const rows = [{ what: `to one endpoint, with blocks of ${blockMs} ms`, unit: 'for a block', found }];
-  show({ title: 'Requests (goal: about 3)', columns: ['3 cosigners', '5 cosigners'], rows });
+  show({ title: 'Requests (goal: at most 3 for each cosigner)', columns: ['3 cosigners', '5 cosigners'], rows });
 }
 
 /** Three clusters are asked in turn. The two without `rpc` show the noise. */

@@ -1,6 +1,7 @@
 /** One watched chain: its endpoints, its verdicts, and the news about both. */
 
 import { isDeepStrictEqual } from 'node:util';
+import type { Logger } from '@quorumsign/runtime';
 import type { EndpointView, WatchedChain } from './chain-watch.js';
 import { Ledger, speakers } from './ledger.js';
 import type { News } from './news.js';
@@ -14,7 +15,8 @@ import { VotingPower } from './voting-power.js';
 
 const TOLD_MAX = 512;
 
-export interface ChainReaderDeps extends Omit<SourceDeps, 'isProven' | 'found' | 'changed'> {
+export interface ChainReaderDeps extends Omit<SourceDeps, 'found' | 'changed'> {
+  readonly logger: Logger;
   tell(news: News): void;
 }
 
@@ -65,7 +67,6 @@ export class ChainReader {
     }
     const deps: SourceDeps = {
       ...this.#deps,
-      isProven: (height) => this.#ledger.isProven(height),
       found: (finding, endpoint) => this.#found(finding, endpoint),
       changed: () => this.tick(),
     };
@@ -74,7 +75,7 @@ export class ChainReader {
         (endpoint, index) =>
           kept[index] ?? [
             new Source(endpoint, this.#keys, deps),
-            new ProblemLog(deps, { chainId: this.#chainId, endpoint: endpoint.name }),
+            new ProblemLog(this.#deps, { chainId: this.#chainId, endpoint: endpoint.name }),
           ],
       ),
     );
@@ -86,21 +87,18 @@ export class ChainReader {
   tick(): void {
     const { sources } = this;
     const nowMs = this.#deps.clock.nowMs();
-    for (const source of sources) source.tick();
     this.#ledger.settle(sources, this.hasKeys);
     const shown = [...this.#logs].map(([source, log]) => {
       const reading = this.#judged(source);
       log.take(reading);
       const { state, height, problem, askedMs } = reading;
-      const { endpoint, readBy } = source;
       const unread = unreadOf(reading);
       const isStill = state === 'stale' && problem?.cause === 'stale';
       return {
-        name: endpoint.name,
+        name: source.endpoint.name,
         state,
         height,
         problem: problem?.text,
-        readBy,
         askedMs,
         ...(isStill && { isStill }),
         ...(unread && { unread }),

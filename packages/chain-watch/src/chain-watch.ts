@@ -1,8 +1,8 @@
 /**
  * What a cosigner knows of its chains from their RPC endpoints.
  *
- * No endpoint is trusted, and no cosigner that reports of one. Only a {@link SeenPrecommit} is
- * proven, by its signature. Everything else is somebody's word.
+ * No endpoint is trusted. Only a {@link SeenPrecommit} is proven, by its signature. Everything else is
+ * an endpoint's word.
  */
 
 /** An endpoint, with its files already read. */
@@ -60,15 +60,10 @@ export interface EndpointView {
    * in that commit was reported before this number rose. It is kept while the endpoint is down.
    */
   readonly height: bigint | undefined;
-  /**
-   * The chain was not known to be past `height` this long ago. Counts from the start of the request,
-   * and includes the way through another cosigner.
-   */
+  /** The chain was not known to be past `height` this long ago. Counts from the start of the request. */
   readonly ageMs: number;
   /** For the operator: what is wrong with it. */
   readonly problem: string | undefined;
-  /** The cosigner that polls it for the cluster; undefined: this one. */
-  readonly readBy: string | undefined;
   /** It is stale because its height stays the same, and not because it lags. */
   readonly isStill?: boolean | undefined;
   /** How many commits below `height` it still owes. While it does, their signatures may be unseen. */
@@ -148,7 +143,7 @@ export interface ChainWatch {
   request(chainId: string, method: string, params: RpcParams): Promise<RpcAnswer>;
   /** Asks for the newest block right now, in the same way. */
   readTip(chainId: string): Promise<Tip>;
-  /** Asks the endpoint of this name, whoever polls it. Without `height`: its newest commit. It never rejects. */
+  /** Asks the endpoint of this name. Without `height`: its newest commit. It never rejects. */
   readCommit(chainId: string, endpoint: string, height?: bigint): Promise<CommitAnswer>;
   /** Leaves no thread, timer or socket behind. */
   stop(): Promise<void>;

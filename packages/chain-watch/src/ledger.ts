@@ -72,10 +72,6 @@ export class Ledger {
     return Math.max(0, Number((this.#middle?.height ?? 0n) - height));
   }
 
-  isProven(height: bigint): boolean {
-    return this.#proven.has(height);
-  }
-
   take({ height, isCanonical, precommits }: Finding): void {
     const [first] = precommits;
     if (first === undefined) return;

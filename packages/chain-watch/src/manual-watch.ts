@@ -15,7 +15,7 @@ import type {
   WatchedChain,
 } from './chain-watch.js';
 
-const UNKNOWN = { state: 'unknown', height: undefined, ageMs: 0, problem: undefined, readBy: undefined } as const;
+const UNKNOWN = { state: 'unknown', height: undefined, ageMs: 0, problem: undefined } as const;
 
 export class ManualChainWatch implements ChainWatch {
   /** What was last given to {@link set}. */

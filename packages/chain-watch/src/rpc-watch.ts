@@ -15,22 +15,17 @@ import type {
   Tip,
   WatchedChain,
 } from './chain-watch.js';
-import { decodeQuestion, encodeEmptyAnswer } from './sharing/messages.js';
 import type { Call } from './thread/messages.js';
 import { WatchThread, type WatchThreadDeps } from './thread/watch-thread.js';
 import { Views } from './views.js';
 
 const CALL_MS_MAX = 10_000;
 const RECHECK_MS_MAX = 3000;
-/** A peer waits for a second, and has only two questions open. */
-const ANSWER_MS_MAX = 900;
 const AGAIN_MS_MIN = 1000;
 const AGAIN_MS_MAX = 30_000;
 
 export interface RpcWatchDeps extends Pick<WatchThreadDeps, 'clock' | 'logger' | 'addressBook' | 'started'> {
   readonly events: Partial<ChainWatchEvents>;
-  /** Without it, this watch polls every endpoint itself. */
-  readonly cluster?: Pick<WatchThreadDeps, 'self' | 'askPeer'> | undefined;
 }
 
 export class RpcWatch implements ChainWatch {
@@ -38,7 +33,6 @@ export class RpcWatch implements ChainWatch {
   readonly #views: Views;
   readonly #lookers = new Set<() => void>();
   #chains: readonly WatchedChain[] = [];
-  #peers: readonly string[] = [];
   #thread: WatchThread | undefined;
   #stopping: Promise<unknown> = Promise.resolve();
   /** Undefined if no further start is planned. */
@@ -58,28 +52,6 @@ export class RpcWatch implements ChainWatch {
     this.#chains = chains;
     this.#apply();
     for (const { chainId } of dropped) this.#deps.events.changed?.(chainId);
-  }
-
-  /** @param peers - the other cosigners that are connected */
-  setPeers(peers: readonly string[]): void {
-    if (isDeepStrictEqual(peers, this.#peers)) return;
-    this.#peers = peers;
-    this.#thread?.tell({ kind: 'peers', peers });
-  }
-
-  /**
-   * Answers another cosigner that asks for readings. It rejects while the thread is busy or dead.
-   *
-   * @returns undefined for any other question
-   */
-  answer(question: Uint8Array): Promise<Uint8Array> | undefined {
-    const since = decodeQuestion(question);
-    if (since === undefined) return undefined;
-    if (this.#chains.length === 0) return Promise.resolve(encodeEmptyAnswer());
-    return Promise.resolve(this.#thread?.call<Uint8Array>({ name: 'answer', since }, ANSWER_MS_MAX)).then((answer) => {
-      if (answer === undefined) throw new Error('the thread that reads the RPC endpoints does not answer');
-      return answer;
-    });
   }
 
   view(chainId: string): ChainView | undefined {
@@ -125,10 +97,7 @@ export class RpcWatch implements ChainWatch {
     await this.#stopping;
   }
 
-  async #call<T>(
-    call: Extract<Call, { chainId: string }>,
-    msMax: number = CALL_MS_MAX,
-  ): Promise<T | { readonly problem: string }> {
+  async #call<T>(call: Call, msMax: number = CALL_MS_MAX): Promise<T | { readonly problem: string }> {
     if (this.view(call.chainId) === undefined) return { problem: `${call.chainId} has no rpc in quorumsign.yaml` };
     return (await this.#thread?.call<T>(call, msMax)) ?? { problem: 'the RPC endpoints do not answer in time' };
   }
@@ -146,15 +115,16 @@ export class RpcWatch implements ChainWatch {
     }
     this.#thread ??= this.#start();
     this.#thread.tell({ kind: 'set', chains, serial });
-    this.#thread.tell({ kind: 'peers', peers: this.#peers });
   }
 
   #start(): WatchThread {
-    const { clock, logger, addressBook, started, cluster } = this.#deps;
+    const { clock, logger, addressBook, started } = this.#deps;
     const startedMs = clock.nowMs();
     return new WatchThread({
-      ...(cluster ?? { self: '', askPeer: async () => undefined }),
-      ...{ clock, logger, addressBook, started },
+      clock,
+      logger,
+      addressBook,
+      started,
       news: (news, waitedMs) => {
         this.#views.take(news, waitedMs);
         this.#wakeLookers();

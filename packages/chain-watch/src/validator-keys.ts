@@ -1,4 +1,4 @@
-/** The keys of the validator on one chain. Every precommit passes here, from an endpoint or a peer. */
+/** The keys of the validator on one chain. Every precommit passes here. */
 
 import { createHash, createPublicKey, type KeyObject, verify } from 'node:crypto';
 import { equalBytes, tryParseSignBytes } from '@quorumsign/sign-state';

@@ -10,7 +10,7 @@ import { CATCH_UP_MAX } from './reading.js';
 import { Recent } from './recent.js';
 
 const TOLD_MAX = 128;
-const UNKNOWN = { state: 'unknown', height: undefined, ageMs: 0, problem: undefined, readBy: undefined } as const;
+const UNKNOWN = { state: 'unknown', height: undefined, ageMs: 0, problem: undefined } as const;
 
 interface Chain {
   endpoints: readonly EndpointView[];
@@ -106,7 +106,7 @@ export class Views {
       this.#show(
         chainId,
         chain,
-        endpoints.map((each) => ({ ...each, state: 'failing', problem, readBy: undefined })),
+        endpoints.map((each) => ({ ...each, state: 'failing', problem })),
         0,
       );
     }

@@ -1,7 +1,7 @@
 /** Endpoints as providers run them: with a rate limit, or behind a balancer. */
 
 import { expect, it } from 'vitest';
-import { EndpointError } from '../src/problem.js';
+import { type Cause, EndpointError } from '../src/problem.js';
 import { World } from './world.js';
 
 /** Runs `front` before each call of the endpoint. */
@@ -14,19 +14,53 @@ function before(world: World, front: (params) => void) {
   };
 }
 
-it.each([
-  [3, 3, 'rate-limit'],
-  [10, 1, 'unavailable'],
-  [1, 1, 'rate-limit'],
-] as const)('one that allows %d requests a second, %d at once, gives every verdict', async (rate, burst, cause) => {
-  const world = new World({ blockMs: 6000 });
-  const bucket = { left: Number(burst), atMs: 0, refused: 0 };
+/** Lets `rate` calls a second through, `burst` of them at once, and counts the others. */
+function limit(world: World, rate: number, burst: number, cause: Cause): { readonly refused: number } {
+  const bucket = { left: burst, atMs: 0, refused: 0 };
   before(world, () => {
     bucket.left = Math.min(burst, bucket.left + ((world.clock.nowMs() - bucket.atMs) * rate) / 1000);
     bucket.atMs = world.clock.nowMs();
     if (bucket.left < 1 && ++bucket.refused) throw new EndpointError(cause, 'it limits');
     bucket.left--;
   });
+  return bucket;
+}
+
+it.each([1000, 6000, 100])('a cosigner makes at most 3 requests for a block of %d ms', async (blockMs) => {
+  const world = new World({ blockMs });
+  const alpha = await world.start();
+  await world.run(10);
+  world.endpoint().calls = [];
+  await world.run(25);
+  await world.run(1, 'missed');
+  await world.run(24);
+  expect(world.endpoint().calls.length / 50).toBeLessThanOrEqual(3);
+  expect(alpha.verdicts(0).filter((verdict) => !verdict.endsWith('signed'))).toEqual(['66 missed']);
+});
+
+it.each([
+  { count: 3, rate: 3, burst: 3, seeing: 3 },
+  { count: 5, rate: 3, burst: 3, seeing: 5 },
+  { count: 5, rate: 10, burst: 1, seeing: 5 },
+  { count: 3, rate: 1, burst: 1, seeing: 3 },
+  { count: 5, rate: 1, burst: 1, seeing: 3 },
+])('of $count cosigners that share $rate requests a second, $seeing see a signature at once', async (row) => {
+  const world = new World({ blockMs: 6000, inclusion: 'missed' });
+  limit(world, row.rate, row.burst, 'rate-limit');
+  await world.start(['a'], ['alpha', 'beta', 'gamma', 'delta', 'epsilon'].slice(0, row.count));
+  await world.run(30, 'missed');
+  await world.run(1, 'signed');
+  const seeing = [...world.cosigners.values()].filter(({ precommits }) => precommits.length > 0);
+  expect(seeing.length).toBeGreaterThanOrEqual(row.seeing);
+});
+
+it.each([
+  [3, 3, 'rate-limit'],
+  [10, 1, 'unavailable'],
+  [1, 1, 'rate-limit'],
+] as const)('one that allows %d requests a second, %d at once, gives every verdict', async (rate, burst, cause) => {
+  const world = new World({ blockMs: 6000 });
+  const bucket = limit(world, rate, burst, cause);
   const alpha = await world.start();
   await world.run(2);
   for (let left = 30; left > 0; left--) {

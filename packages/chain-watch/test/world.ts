@@ -4,15 +4,14 @@ import { createPrivateKey } from 'node:crypto';
 import type { Clock } from '@quorumsign/runtime';
 import { MockChain, MockEndpoint, type MockInclusion } from '../../../test/support/mock-rpc.mjs';
 import type { Block, ChainView, EndpointView, SeenPrecommit } from '../src/chain-watch.js';
-import { EndpointError } from '../src/problem.js';
+import type { EndpointError } from '../src/problem.js';
 import { resultOf } from '../src/rpc/response.js';
-import { decodeQuestion } from '../src/sharing/messages.js';
 import { Views } from '../src/views.js';
 import { Watcher } from '../src/watcher.js';
 
 const START_MS = Date.parse('2030-01-01T00:00:00Z');
 const WAY_MS = 5;
-/** PKCS #8. The key decides who polls, so every run has the same one. */
+/** PKCS #8. Every run has the same key. */
 const KEY = Buffer.concat([Buffer.from('302e020100300506032b657004220420', 'hex'), Buffer.alloc(32, 7)]);
 
 export class TestClock implements Clock {
@@ -79,17 +78,11 @@ export class World {
     return endpoint;
   }
 
-  /** Starts cosigners with these endpoints, connects all, and lets them take their first look. */
+  /** Starts cosigners with these endpoints, and lets them take their first look. */
   async start(endpoints = ['a'], names = ['alpha']): Promise<TestCosigner> {
     for (const name of names) this.cosigners.set(name, new TestCosigner(name, this).watch(endpoints));
-    this.connect();
     await this.clock.advance(90);
     return this.cosigner(names[0] ?? '');
-  }
-
-  connect(): void {
-    const names = [...this.cosigners.keys()];
-    for (const [name, { watcher }] of this.cosigners) watcher.setPeers(names.filter((each) => each !== name));
   }
 
   cosigner(name: string): TestCosigner {
@@ -108,27 +101,16 @@ export class World {
 }
 
 export class TestCosigner {
-  /** By how much its wall clock is wrong. */
-  aheadMs = 0;
   readonly name: string;
   readonly watcher: Watcher;
   readonly views: Views;
   readonly blocks: (Block & { readonly isOld: boolean })[] = [];
   readonly precommits: (SeenPrecommit & { readonly chainHeight: number })[] = [];
   readonly warnings: string[] = [];
-  /** By peer: how often this cosigner has asked it. */
-  readonly asked = new Map<string, number>();
-  /** Endpoints that this one cannot reach. */
-  unreachable: string[] = [];
-  /** How much longer its calls take. */
-  extraMs = 0;
-  /** Changes its answers to peers; undefined: it gives none. */
-  tamper: (answer: string) => string | undefined = (answer) => answer;
   readonly #world: World;
 
   constructor(name: string, world: World) {
-    const { clock } = world;
-    const wallMs = (): number => world.wallMs() + this.aheadMs;
+    const { clock, wallMs } = world;
     const quiet = (): void => {};
     const warn = (fields: object, text: string): void => void this.warnings.push(`${text} ${JSON.stringify(fields)}`);
     this.name = name;
@@ -138,13 +120,11 @@ export class TestCosigner {
       precommit: (seen) => this.precommits.push({ ...seen, chainHeight: world.chain.height }),
     });
     this.watcher = new Watcher({
-      self: name,
       clock,
       wallMs,
       logger: { debug: quiet, info: quiet, warn, error: warn },
       tell: (news) => this.views.take(news),
       connect: ({ name }) => ({ call: (method, params) => this.#call(name, method, params), close: quiet }),
-      askPeer: (peer, question) => this.#ask(peer, question),
     });
   }
 
@@ -170,22 +150,10 @@ export class TestCosigner {
 
   async #call(name: string, method: string, params: Record<string, unknown>): Promise<unknown> {
     const world = this.#world;
-    await world.clock.sleep(this.extraMs + (world.delaysMs.get(name) ?? WAY_MS));
-    if (this.unreachable.includes(name)) throw new EndpointError('down', 'it cannot be reached');
+    await world.clock.sleep(world.delaysMs.get(name) ?? WAY_MS);
     const answer = world.endpoint(name).answer(method, params);
     const error = world.errors.get(name);
     if (error !== undefined) throw error;
     return resultOf(method, 200, Buffer.from(JSON.stringify(answer)));
-  }
-
-  async #ask(name: string, question: Uint8Array): Promise<Uint8Array | undefined> {
-    const { clock, cosigners } = this.#world;
-    this.asked.set(name, (this.asked.get(name) ?? 0) + 1);
-    await clock.sleep(WAY_MS);
-    const peer = cosigners.get(name);
-    const since = decodeQuestion(question);
-    const answer = since && peer?.tamper(Buffer.from(peer.watcher.answer(since)).toString());
-    await clock.sleep(answer === undefined ? 1000 : WAY_MS);
-    return answer === undefined ? undefined : Buffer.from(answer);
   }
 }

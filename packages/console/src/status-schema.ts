@@ -113,6 +113,7 @@ export const endpoint = z.object({
   height: height.nullable(),
   problem: text.optional(),
   /** The cosigner that polls it for the cluster. Absent: this one. */
+  /** Only a peer of release 0.4.0 sends it. Without it, the cosigner polls the endpoint itself. */
   readBy: text.optional(),
   /** How many commits below `height` it still owes. */
   unread: count.optional(),

@@ -16,8 +16,7 @@ async function wait(
   turn: () => unknown = () => world.chain.add('missed'),
   deps: Partial<QuietDeps> = {},
 ): Promise<bigint | NoQuiet | undefined> {
-  const { views, watcher } =
-    [...world.cosigners.values()].find((each) => each.endpoint()?.readBy) ?? world.cosigner('alpha');
+  const { views, watcher } = world.cosigner('alpha');
   const last = { height: 60n, timeMs: world.wallMs() };
   let found: bigint | NoQuiet | undefined;
   void awaitQuiet(world.chain.chainId, {
@@ -38,11 +37,10 @@ async function wait(
 
 const refusal = (text: RegExp): object => ({ problem: expect.stringMatching(text) });
 
-it('takes a floor after two quiet blocks, at a cosigner that does not poll', async () => {
+it('takes a floor after two quiet blocks', async () => {
   const world = new World({ past: 50 });
-  await world.start(['a'], ['alpha', 'beta']);
+  await world.start();
   await world.run(10);
-  expect([...world.cosigners.values()].some((each) => each.endpoint()?.readBy)).toBe(true);
   expect(await wait(world)).toBe(63n);
 });
 

@@ -8,7 +8,7 @@ it('reads the modules of many chains in turns, and tries a new endpoint at once'
   let name = 'old';
   const view = (chainId: string): ChainView => ({
     chainId,
-    endpoints: [{ name, state: 'live', height: 5n, ageMs: 0, problem: undefined, readBy: undefined }],
+    endpoints: [{ name, state: 'live', height: 5n, ageMs: 0, problem: undefined }],
     blockMs: 1000,
     blocks: [],
     isActive: true,

@@ -12,10 +12,10 @@ const SAMPLES_MAX = 10;
 const SAMPLES_MIN = 4;
 const UNSURE_BLOCK_MS_MAX = 500;
 const BLOCK_MS_MIN = 50;
-/** On a halted chain. So its next block is seen within 2 s, also through another cosigner. */
+/** On a halted chain. So its next block is seen within 2 s. */
 const RETRY_MS_MAX = 1500;
 /** A slow chain may become fast at any time. */
-export const SLEEP_MS_MAX = 15_000;
+const SLEEP_MS_MAX = 15_000;
 
 interface Sample {
   readonly height: bigint;

@@ -51,7 +51,7 @@ export class Poller {
   #anchor: { readonly height: bigint; readonly timeMs: number } | undefined;
   #lack: { readonly problem: Problem; readonly atMs: number } | undefined;
 
-  /** @param from - what is known already, perhaps from another cosigner */
+  /** @param from - what is known already */
   constructor(from: Reading, deps: PollerDeps) {
     this.#deps = deps;
     this.#reading = from;

@@ -4,7 +4,6 @@ import type { Finding } from '@quorumsign/dial';
 import type { LogLevel } from '@quorumsign/runtime';
 import type { RpcParams, WatchedChain } from '../chain-watch.js';
 import type { News } from '../news.js';
-import type { Cursor } from '../sharing/messages.js';
 
 export type Call =
   | { readonly name: 'request'; readonly chainId: string; readonly method: string; readonly params: RpcParams }
@@ -15,14 +14,11 @@ export type Call =
       readonly chainId: string;
       readonly endpoint: string;
       readonly height: bigint | undefined;
-    }
-  | { readonly name: 'answer'; readonly since: Cursor };
+    };
 
 export type ToThread =
   | { readonly kind: 'set'; readonly chains: readonly WatchedChain[]; readonly serial: number }
-  | { readonly kind: 'peers'; readonly peers: readonly string[] }
   | { readonly kind: 'call'; readonly id: number; readonly call: Call }
-  | { readonly kind: 'peer-answered'; readonly id: number; readonly answer: Uint8Array | undefined }
   | { readonly kind: 'found'; readonly id: number; readonly finding: Finding; readonly trouble: string | undefined };
 
 export type FromThread =
@@ -30,6 +26,5 @@ export type FromThread =
   | { readonly kind: 'news'; readonly news: readonly News[]; readonly sentNs: bigint }
   | { readonly kind: 'log'; readonly level: LogLevel; readonly fields: Record<string, unknown>; readonly text: string }
   | { readonly kind: 'returned'; readonly id: number; readonly value: unknown }
-  | { readonly kind: 'ask-peer'; readonly id: number; readonly peer: string; readonly question: Uint8Array }
   | { readonly kind: 'find'; readonly id: number; readonly host: string }
   | { readonly kind: 'end-find'; readonly id: number };

@@ -1,6 +1,6 @@
 /** Runs in a thread of its own: HTTP, JSON and signatures for all chains. See `watch-thread.ts`. */
 
-import { parentPort, workerData } from 'node:worker_threads';
+import { parentPort } from 'node:worker_threads';
 import type { AddressBook, Finding } from '@quorumsign/dial';
 import { systemClock as clock, type Logger, type LogLevel } from '@quorumsign/runtime';
 import type { News } from '../news.js';
@@ -11,7 +11,6 @@ import type { Call, FromThread, ToThread } from './messages.js';
 const port = parentPort;
 if (port === null) throw new Error('expected to run in a thread');
 const post = (message: FromThread): void => port.postMessage(message);
-const peerAnswers = new Map<number, (answer: Uint8Array | undefined) => void>();
 const searches = new Map<number, (finding: Finding, trouble: string | undefined) => void>();
 const troubles = new Map<string, string | undefined>();
 let lastId = 0;
@@ -40,7 +39,6 @@ const log =
     post({ kind: 'log', level, fields, text });
 
 const watcher = new Watcher({
-  self: String(workerData),
   clock,
   wallMs: Date.now,
   logger: { debug: log('debug'), info: log('info'), warn: log('warn'), error: log('error') },
@@ -54,24 +52,14 @@ const watcher = new Watcher({
       unsent = [];
     });
   },
-  askPeer: (peer, question) =>
-    new Promise((resolve) => {
-      peerAnswers.set(++lastId, resolve);
-      post({ kind: 'ask-peer', id: lastId, peer, question });
-    }),
 });
 
 port.on('message', (message: ToThread) => {
   switch (message.kind) {
     case 'set':
       return watcher.set(message.chains, message.serial);
-    case 'peers':
-      return watcher.setPeers(message.peers);
     case 'call':
       return void perform(message.call).then((value) => post({ kind: 'returned', id: message.id, value }));
-    case 'peer-answered':
-      peerAnswers.get(message.id)?.(message.answer);
-      return void peerAnswers.delete(message.id);
     case 'found':
       return searches.get(message.id)?.(message.finding, message.trouble);
   }
@@ -87,7 +75,5 @@ async function perform(call: Call): Promise<unknown> {
       return await watcher.readBlock(call.chainId, call.height);
     case 'read-commit':
       return await watcher.readCommit(call.chainId, call.endpoint, call.height);
-    case 'answer':
-      return watcher.answer(call.since);
   }
 }

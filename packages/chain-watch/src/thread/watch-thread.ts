@@ -11,12 +11,9 @@ const HEAP_MB_MAX = 256;
 const CALLS_MAX = 256;
 
 export interface WatchThreadDeps {
-  /** This cosigner's name. */
-  readonly self: string;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly addressBook: AddressBook;
-  askPeer(peer: string, question: Uint8Array): Promise<Uint8Array | undefined>;
   news(news: News, waitedMs: number): void;
   /** It has ended by itself. */
   died(reason: string): void;
@@ -36,7 +33,6 @@ export class WatchThread {
     this.#deps = deps;
     // By way of the package's root, so that the sources find the built file too.
     this.#worker = new Worker(new URL('../../dist/thread/thread-main.js', import.meta.url), {
-      workerData: deps.self,
       // The flags of a test runner would make it load sources.
       execArgv: [],
       resourceLimits: { maxOldGenerationSizeMb: HEAP_MB_MAX, maxYoungGenerationSizeMb: 8 },
@@ -100,11 +96,6 @@ export class WatchThread {
       case 'returned':
         this.#calls.get(message.id)?.(message.value);
         return;
-      case 'ask-peer': {
-        const answered = (answer?: Uint8Array): void => this.tell({ kind: 'peer-answered', id: message.id, answer });
-        this.#deps.askPeer(message.peer, message.question).then(answered, () => answered());
-        return;
-      }
       case 'find':
         this.#find(message.id, message.host);
         return;

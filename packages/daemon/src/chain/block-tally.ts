@@ -78,13 +78,12 @@ export function haltOf({ endpoints, isNeeded }: ChainView): OnChain['halt'] {
   return still.length === 0 ? undefined : { height: String(tip), needsUs: isNeeded ?? null };
 }
 
-function endpointJson({ name, state, height, problem, readBy, unread }: EndpointView): EndpointJson {
+function endpointJson({ name, state, height, problem, unread }: EndpointView): EndpointJson {
   return {
     name,
     state,
     height: height?.toString() ?? null,
     ...(problem === undefined ? {} : { problem: problem.slice(0, PROBLEM_CHARACTERS_MAX) }),
-    ...(readBy === undefined ? {} : { readBy }),
     ...(unread === undefined ? {} : { unread }),
   };
 }

@@ -19,12 +19,11 @@ import { chainOfKeyId } from '@quorumsign/sign-state';
 import type { DaemonContext } from '../context.js';
 
 const KEYS_POLL_MS = 500;
-const ANSWER_MS_MAX = 1000;
 
 export interface OpenWatchOptions {
   readonly home: string;
   readonly config: Config;
-  readonly cosigner: Pick<Cosigner, 'status' | 'askOthers'>;
+  readonly cosigner: Pick<Cosigner, 'status'>;
   /** Each gets every event. Add them before `start`. */
   readonly listeners: readonly Partial<ChainWatchEvents>[];
   readonly addressBook: AddressBook;
@@ -34,8 +33,6 @@ export interface OpenWatchOptions {
 export interface OpenWatch extends ChainWatch {
   /** Begins to read the endpoints. */
   start(): void;
-  /** Answers a cosigner that asks for this one's readings. Undefined for any other question. */
-  answer(question: Uint8Array): Promise<Uint8Array> | undefined;
   /** Takes the cosigner's keys at once, and not at the next look. */
   refreshKeys(): void;
   /** Also watches chains that the cosigner does not have yet. @returns ends that, from the next look on */
@@ -59,14 +56,10 @@ export async function openChainWatch(
   let endpoints = await readAll(home, config);
   let ahead: readonly WatchedChain[] = [];
   let cancelLooks: (() => void) | undefined;
-  const askPeer = async (peer: string, question: Uint8Array): Promise<Uint8Array | undefined> =>
-    (await cosigner.askOthers(question, ANSWER_MS_MAX, peer))[0]?.answer;
-  const cluster = { self: config.cosigner, askPeer };
-  const watch = new RpcWatch({ clock: systemClock, logger, addressBook, cluster, events: toAll(listeners, logger) });
+  const watch = new RpcWatch({ clock: systemClock, logger, addressBook, events: toAll(listeners, logger) });
   const refreshKeys = (): void => {
     if (cancelLooks === undefined) return;
-    const { chains, peers } = endpoints.size === 0 ? { chains: [], peers: [] } : cosigner.status();
-    watch.setPeers(peers.flatMap(({ name, connected }) => (connected ? name : [])));
+    const chains = endpoints.size === 0 ? [] : cosigner.status().chains;
     watch.set([
       ...ahead,
       ...chains
@@ -86,7 +79,6 @@ export async function openChainWatch(
     request: (chainId, method, params) => watch.request(chainId, method, params),
     readTip: (chainId) => watch.readTip(chainId),
     readCommit: (chainId, endpoint, height) => watch.readCommit(chainId, endpoint, height),
-    answer: (question) => watch.answer(question),
     refreshKeys,
     watchAhead: (chains) => {
       ahead = chains;

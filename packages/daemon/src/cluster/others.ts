@@ -54,7 +54,7 @@ export interface Heard extends Other {
 }
 
 /** A question has one of these keys, which is its kind. */
-const KINDS = ['status', 'history', 'block', 'readings', 'nextKeys'] as const;
+const KINDS = ['status', 'history', 'block', 'nextKeys'] as const;
 
 /** Undefined: the question is malformed, or nothing here answers its kind. */
 type Answer = Promise<Uint8Array> | Uint8Array | undefined;
@@ -66,7 +66,6 @@ interface Answerers {
   readonly history: string;
   readonly now: () => Date;
   readonly block?: (question: Height) => Promise<BlockReport>;
-  readonly readings?: (question: Uint8Array) => Answer;
   readonly nextKeys?: (question: Uint8Array) => Answer;
 }
 
@@ -88,7 +87,6 @@ export async function answerOther(question: Uint8Array, own: Answerers): Promise
     status: () => answerStatus(statusQuestionSchema.parse(asked), own),
     history: () => answerQuestion(own.history, asked),
     block: () => own.block?.(blockQuestionSchema.parse(asked).block).then(encodeMessage),
-    readings: () => own.readings?.(question),
     nextKeys: () => own.nextKeys?.(question),
   };
   const kind = KINDS.find((each) => typeof asked === 'object' && asked !== null && each in asked);

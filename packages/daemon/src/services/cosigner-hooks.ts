@@ -60,7 +60,6 @@ function answer(question: Uint8Array, parts: Answering): Promise<Uint8Array> | U
     now,
     notify: () => parts.notify.report(),
     block: (asked) => readBlock(asked, blockDeps),
-    readings: (asked) => watch.answer(asked),
     nextKeys: (asked) => rotation.heights.answer(asked),
   });
 }
