@@ -118,3 +118,18 @@ it('pauses a cluster whose cosigners are all stopped', async () => {
   expect(lab.cluster.cosigner('beta')?.status().chains[0]?.pause?.cause).toBe('operator');
   expect(await lab.forward('pause', 'main-1')).toMatchObject(paused);
 });
+
+it('confirms a pause of cosigners that have started since the look at their machines', async () => {
+  await lab.cluster.stop();
+  let started: Promise<void> | undefined;
+  const start = async () => {
+    for (const name of ALL) lab.cluster.launch(name, ['--passphrase-file', lab.passphraseFile(name)]);
+    for (const name of ALL) await lab.cluster.logs(name, '"msg":"ready"');
+  };
+  lab.between = async ({ what }, pass) => {
+    if (what === 'pause main-1') started ??= start();
+    await started;
+    return pass();
+  };
+  expect(await lab.forward('pause', 'main-1')).toMatchObject([{ code: 0, result: { chainId: 'main-1' } }]);
+});

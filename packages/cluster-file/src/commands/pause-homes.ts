@@ -32,8 +32,8 @@ export async function pauseHomes(session: Session, { operation, output }: Asking
       runOn(session, name, operation, { output: status ? output : 'json' }),
     ),
   );
-  // A cosigner may reach others that this computer does not.
-  const confirmed = answers.find(({ name, code }) => code === 0 && session.seen(name)?.status);
+  // A cosigner may reach others that this computer does not, or have started since the look.
+  const confirmed = answers.find(({ code, result }) => code === 0 && !stoppedSchema.safeParse(result).success);
   if (confirmed !== undefined) return confirmed;
   const before = session.observed.seen;
   await session.look();
