@@ -233,32 +233,11 @@ export const MUTANTS = [
     tests: ['packages/frost/test/rfc9591.test.ts'],
   },
   {
-    rule: 'a joint configuration commits by both majorities',
-    file: 'packages/raft-ts/src/quorum.ts',
-    from: 'return votersOutgoing.length === 0 ? incoming',
-    to: 'return votersOutgoing.length < 99 ? incoming',
-    tests: ['packages/raft-ts/test/membership.test.ts'],
-  },
-  {
-    rule: 'who has a committed config entry to apply does not campaign',
-    file: 'packages/raft-ts/src/roles.ts',
-    from: 'return unapplied === undefined || unapplied > state.commit;',
-    to: 'return unapplied !== 0n;',
-    tests: ['packages/raft-ts/test/membership.test.ts'],
-  },
-  {
     rule: 'a leader commits by counting only what is of its own term',
     file: 'packages/raft-ts/src/replication.ts',
     from: 'if (index <= state.commit || journal.log.termAt(index) !== state.term) return;',
     to: 'if (index <= state.commit) return;',
     tests: ['packages/raft-ts/test/commitment.test.ts'],
-  },
-  {
-    rule: 'a read waits for an entry of the own term',
-    file: 'packages/raft-ts/src/read-index.ts',
-    from: 'if (state.journal.log.termAt(state.commit) === state.term) begin',
-    to: 'if (state.term >= 0n) begin',
-    tests: ['packages/raft-ts/test/read-index.test.ts'],
   },
   {
     rule: 'the trace checker sees a quorum that is not on disks',

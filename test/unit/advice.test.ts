@@ -21,8 +21,6 @@ const FOREIGN = [
   'shareProcessNamespace',
   // Horcrux and tmkms
   ...['signMode', 'thresholdMode', 'keyDir', 'providers.softsign'],
-  // A method of raft-ts, in an error for the programmer who calls it.
-  'applyConfigChange',
 ];
 /** Texts that nobody reads as advice. */
 const NO_ADVICE = [

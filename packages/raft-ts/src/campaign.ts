@@ -6,7 +6,6 @@
  * of pre-votes, the member enters the next term and votes for itself. Its vote requests wait until
  * this vote is on disk. Only then does its own vote count.
  */
-import { commitUpTo } from './commitment.js';
 import { assertInvariant, RaftError } from './errors.js';
 import type { VoteReply } from './message.js';
 import { VoteTally } from './quorum.js';
@@ -14,7 +13,6 @@ import { startLeading } from './replication.js';
 import {
   becomeFollower,
   enterTerm,
-  mayCampaign,
   RETRY_TICKS_MIN,
   requestVote,
   restartElectionTimer,
@@ -31,18 +29,17 @@ export function startCampaign(state: RaftState): void {
   else startVote(state, false);
 }
 
-/** Asks the other voters whether this member could win an election. This disturbs nobody (§9.6). */
+/** Asks the other members whether this member could win an election. This disturbs nobody (§9.6). */
 function startPreVote(state: RaftState): void {
   assertInvariant(state.role !== 'leader', 'a leader does not campaign');
-  assertInvariant(mayCampaign(state), 'who campaigns has a vote, in the newest configuration it knows');
   state.role = 'pre-candidate';
   state.leader = undefined;
-  state.tally = new VoteTally(state.membership.configuration);
+  state.tally = new VoteTally(state.options.members);
   restartElectionTimer(state);
   traceRole(state);
   record(state, state.options.name, true);
   if (state.role !== 'pre-candidate') return;
-  for (const peer of state.membership.voterPeers) requestVote(state, peer);
+  for (const peer of state.options.peers) requestVote(state, peer);
   answerDeferred(state);
 }
 
@@ -53,14 +50,13 @@ function startPreVote(state: RaftState): void {
  */
 export function startVote(state: RaftState, force: boolean): void {
   assertInvariant(state.role !== 'leader', 'a leader does not campaign');
-  assertInvariant(mayCampaign(state), 'who campaigns has a vote, in the newest configuration it knows');
   enterTerm(state, successor(state.term, 'term'), state.options.name);
   state.role = 'candidate';
   state.leader = undefined;
-  state.tally = new VoteTally(state.membership.configuration);
+  state.tally = new VoteTally(state.options.members);
   restartElectionTimer(state);
   traceRole(state);
-  for (const peer of state.membership.voterPeers) requestVote(state, peer, force);
+  for (const peer of state.options.peers) requestVote(state, peer, force);
 }
 
 /** Called when a write is done. Counts this member's own vote if term and vote are now on disk. */
@@ -72,12 +68,11 @@ export function countOwnVote(state: RaftState): void {
 
 /** Asks `peer` for its vote again, if a campaign is under way and `peer` has not granted yet. */
 export function askAgain(state: RaftState, peer: string): void {
-  if (state.membership.voterPeers.includes(peer) && state.tally?.hasGranted(peer) === false) requestVote(state, peer);
+  if (state.options.peers.includes(peer) && state.tally?.hasGranted(peer) === false) requestVote(state, peer);
 }
 
 /** Counts an answer to the current campaign. Late answers to other campaigns have no effect. */
 export function handleVoteReply(state: RaftState, message: VoteReply): void {
-  if (!message.granted && learnCommit(state, message)) return;
   if (message.type === 'pre-vote-reply') {
     if (state.role !== 'pre-candidate') return;
     if (message.granted && message.term !== state.term + 1n) return;
@@ -123,27 +118,4 @@ function lead(state: RaftState): void {
   state.electionElapsed = 0;
   traceRole(state);
   startLeading(state);
-}
-
-/**
- * Learns the commit index from a refused vote.
- *
- * Without this, there may be nobody who can win an election. For example, a configuration change
- * leaves one voter. This voter has the config entry in its log but does not know that it is
- * committed. So it still asks the removed members for votes. They refuse, because their logs are
- * longer. And they never campaign themselves.
- *
- * Any member may report the commit index. If both logs have the same index and term there, they are
- * equal up to that entry.
- *
- * @returns true if the campaign is over, because this member must first apply a config entry
- */
-function learnCommit(state: RaftState, { commit = 0n, commitTerm = 0n }: VoteReply): boolean {
-  if (commit <= state.commit || state.leading !== undefined || state.journal.log.termAt(commit) !== commitTerm)
-    return false;
-  commitUpTo(state, commit);
-  if (mayCampaign(state)) return false;
-  becomeFollower(state, state.term, undefined);
-  retrySoon(state);
-  return true;
 }

@@ -18,14 +18,9 @@ export type RaftErrorDetail =
   | { readonly code: 'RESTORED_INVALID'; readonly expected: string; readonly found: string }
   /** `persisted` was called with a ticket that no Ready carried. */
   | { readonly code: 'TICKET_UNKNOWN'; readonly ticket: bigint; readonly newest: bigint }
-  /**
-   * `compact` was called for entries that were not yet handed out as committed, or for a config
-   * entry that is not applied.
-   */
+  /** `compact` was called for entries that were not yet handed out as committed. */
   | { readonly code: 'COMPACT_UNAPPLIED'; readonly index: bigint; readonly applied: bigint }
-  /** `applyConfigChange` was called with an entry that is not the next committed config entry. */
-  | { readonly code: 'CONFIG_CHANGE_UNEXPECTED'; readonly expected: string; readonly found: string }
-  /** A method was called with an invalid ticket, index or context. */
+  /** A method was called with an invalid ticket or index. */
   | { readonly code: 'ARGUMENT_INVALID'; readonly argument: string; readonly expected: string; readonly found: string }
   /**
    * The caller does not take Readys, or does not acknowledge them with `persisted`, and work piles
@@ -89,8 +84,6 @@ function describe(detail: RaftErrorDetail): string {
       return `persisted(${detail.ticket}): expected a ticket up to ${detail.newest}, the newest handed out`;
     case 'COMPACT_UNAPPLIED':
       return `compact(${detail.index}): expected an index up to ${detail.applied}, which is as far as this member has applied`;
-    case 'CONFIG_CHANGE_UNEXPECTED':
-      return `applyConfigChange: expected ${detail.expected}, found ${detail.found}; apply committed entries in order`;
     case 'ARGUMENT_INVALID':
       return `${detail.argument}: expected ${detail.expected}, found ${detail.found}`;
     case 'READY_BACKLOG':

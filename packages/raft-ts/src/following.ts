@@ -7,11 +7,9 @@
  * honest leader never sends a different entry there (§3.6.3). A caller that expects dishonest
  * members may call `startOver`.
  */
-import { commitUpTo } from './commitment.js';
 import type { Entry, Snapshot } from './entry.js';
 import { assertInvariant, RaftError } from './errors.js';
 import type { AppendMessage, HeartbeatMessage, SnapshotMessage } from './message.js';
-import { adoptSnapshot } from './reconfiguration.js';
 import { becomeFollower } from './roles.js';
 import { head, type RaftState, send } from './state.js';
 import { traceEntries } from './trace.js';
@@ -55,9 +53,7 @@ export function handleHeartbeat(state: RaftState, message: HeartbeatMessage): vo
     throw new RaftError({ code: 'ENTRIES_FORGOTTEN', acknowledged: message.commit, lastIndex });
   }
   commitUpTo(state, message.commit);
-  const { readSequence } = message;
-  const body = { type: 'heartbeat-reply', ...head(state, message.from) } as const;
-  send(state, readSequence === undefined ? body : { ...body, readSequence }, 'term-durable');
+  send(state, { type: 'heartbeat-reply', ...head(state, message.from) }, 'term-durable');
 }
 
 /** Installs the leader's snapshot, unless the log already has all of it. */
@@ -68,12 +64,7 @@ export function handleSnapshot(state: RaftState, message: SnapshotMessage): void
     acknowledge(state, message.from, state.commit);
     return;
   }
-  if (state.journal.log.termAt(snapshot.index) !== snapshot.term) {
-    // The snapshot replaces the log. Unwritten entries and unsent acknowledgements go with it.
-    state.outbox.dropAcknowledgements(0n);
-    state.journal.restore(snapshot);
-    adoptSnapshot(state, snapshot);
-  }
+  if (state.journal.log.termAt(snapshot.index) !== snapshot.term) replaceLog(state, snapshot);
   commitUpTo(state, snapshot.index);
   acknowledge(state, message.from, snapshot.index);
 }
@@ -84,10 +75,8 @@ export function handleSnapshot(state: RaftState, message: SnapshotMessage): void
  * In the dissertation, committed entries are never given up.
  */
 export function startOver(state: RaftState): void {
-  state.outbox.dropAcknowledgements(0n);
-  state.journal.restore(EMPTY_LOG);
+  replaceLog(state, EMPTY_LOG);
   state.commit = 0n;
-  adoptSnapshot(state, EMPTY_LOG);
   becomeFollower(state, successor(state.term, 'term'), undefined);
 }
 
@@ -106,6 +95,13 @@ function assertMatchesCommitted(
   const known = log.termAt(index);
   if (known === undefined ? term <= log.snapshot.term : term === known) return;
   throw new RaftError({ code: 'COMMITTED_CONTRADICTED', leader, index, term });
+}
+
+/** Unwritten entries and unsent acknowledgements go with the old log. */
+function replaceLog(state: RaftState, snapshot: Snapshot): void {
+  state.outbox.dropAcknowledgements(0n);
+  state.journal.restore(snapshot);
+  state.trace?.({ type: 'restore', index: snapshot.index, term: snapshot.term });
 }
 
 function replaceTail(state: RaftState, entries: readonly Entry[]): void {
@@ -151,4 +147,13 @@ function refuse(state: RaftState, message: AppendMessage): void {
     accepted: false,
   } as const;
   send(state, { ...body, hintIndex, hintTerm }, 'term-durable');
+}
+
+/** Raises the commit index to `index`, which must be in this log. A lower index changes nothing. */
+function commitUpTo(state: RaftState, index: bigint): void {
+  if (index <= state.commit) return;
+  const term = state.journal.log.termAt(index);
+  assertInvariant(term !== undefined, () => `entry ${index}, which commits, is in the log`);
+  state.commit = index;
+  state.trace?.({ type: 'commit', index, term });
 }

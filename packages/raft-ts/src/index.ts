@@ -1,8 +1,4 @@
-export { type ConfigChange, type ConfigChangeProblem, type MemberChange, nextConfiguration } from './confchange.js';
-export { decodeConfigChange, encodeConfigChange } from './config-codec.js';
-export type { Configuration } from './configuration.js';
-export { MEMBERS_MAX } from './configuration.js';
-export type { Entry, EntryKind, Snapshot } from './entry.js';
+export type { Entry, Snapshot } from './entry.js';
 export { RaftError, type RaftErrorCode, type RaftErrorDetail } from './errors.js';
 export type {
   AppendMessage,
@@ -11,13 +7,11 @@ export type {
   HeartbeatReply,
   Message,
   MessageType,
-  ReadIndexMessage,
-  ReadIndexReply,
   SnapshotMessage,
   VoteReply,
   VoteRequest,
 } from './message.js';
-export type { RaftOptions } from './options.js';
+export { MEMBERS_MAX, type RaftOptions } from './options.js';
 export { createRaft } from './raft.js';
 export type { Raft } from './raft-interface.js';
 export { formatTraceEvent, type TraceEntry, type TraceEvent, type TraceMessage } from './trace.js';
@@ -26,7 +20,6 @@ export type {
   MemberProgress,
   ProposeResult,
   RaftStatus,
-  ReadState,
   Ready,
   RestoredState,
   Role,

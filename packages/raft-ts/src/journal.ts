@@ -12,7 +12,6 @@
  * has the same index and term, but the disk is cut in between. The term kept with each ticket
  * checks this once more.
  */
-import type { Configuration } from './configuration.js';
 import type { Entry, Snapshot } from './entry.js';
 import { assertInvariant, RaftError } from './errors.js';
 import type { RaftLog } from './log.js';
@@ -118,12 +117,12 @@ export class Journal {
   }
 
   /** Forgets durable entries up to `index`. The caller decides what to keep of them on disk. */
-  compact(index: bigint, data: Uint8Array, configuration: Configuration): void {
+  compact(index: bigint, data: Uint8Array): void {
     assertInvariant(
       index <= this.#durableIndex,
       () => `compaction at ${index} is not above the durable ${this.#durableIndex}`,
     );
-    this.log.compact(index, data, configuration);
+    this.log.compact(index, data);
   }
 
   hasWork(): boolean {

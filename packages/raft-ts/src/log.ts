@@ -5,7 +5,6 @@
  * Nothing at or below the snapshot is kept. The log knows nothing about disks. {@link Journal} owns
  * it, is the only one to change it, and records which part is durable.
  */
-import type { Configuration } from './configuration.js';
 import type { Entry, Snapshot } from './entry.js';
 import { assertInvariant } from './errors.js';
 
@@ -17,11 +16,6 @@ export class RaftLog {
   #entries: Entry[];
   #lastIndex: bigint;
   #lastTerm: bigint;
-  /**
-   * Indexes of the config entries, ascending. There are few, and every campaign and every config
-   * change needs them.
-   */
-  #configIndexes: bigint[] = [];
 
   /** @param entries - must follow the snapshot without a gap */
   constructor(snapshot: Snapshot | undefined, entries: readonly Entry[]) {
@@ -48,16 +42,6 @@ export class RaftLog {
 
   get lastTerm(): bigint {
     return this.#lastTerm;
-  }
-
-  /** The index of the last config entry after the snapshot. 0 if there is none. */
-  get lastConfigIndex(): bigint {
-    return this.#configIndexes.at(-1) ?? 0n;
-  }
-
-  /** The index of the first config entry after `index`. Undefined if there is none. */
-  configIndexAfter(index: bigint): bigint | undefined {
-    return this.#configIndexes.find((each) => each > index);
   }
 
   entryAt(index: bigint): Entry | undefined {
@@ -141,7 +125,6 @@ export class RaftLog {
         () => `term ${entry.term} at ${entry.index} is not below ${this.#lastTerm}`,
       );
       this.#entries.push(entry);
-      if (entry.kind === 'config') this.#configIndexes.push(entry.index);
       this.#lastIndex = entry.index;
       this.#lastTerm = entry.term;
     }
@@ -153,7 +136,6 @@ export class RaftLog {
       from >= this.firstIndex && from <= this.#lastIndex,
       () => `truncation at ${from} is inside the log`,
     );
-    this.#configIndexes = this.#configIndexes.filter((index) => index < from);
     this.#entries.length = Number(from - this.firstIndex);
     this.#setLast();
   }
@@ -162,12 +144,11 @@ export class RaftLog {
    * Forgets the entries up to `index`, which must be in the log. `data` is the caller's state at
    * `index` and replaces them.
    */
-  compact(index: bigint, data: Uint8Array, configuration: Configuration): void {
+  compact(index: bigint, data: Uint8Array): void {
     const term = this.termAt(index);
     assertInvariant(term !== undefined && index >= this.firstIndex, () => `compaction at ${index} is inside the log`);
     this.#entries = this.#entries.slice(Number(index - this.#snapshot.index));
-    this.#configIndexes = this.#configIndexes.filter((each) => each > index);
-    this.#snapshot = { index, term, data, configuration };
+    this.#snapshot = { index, term, data };
     this.#setLast();
   }
 
@@ -175,7 +156,6 @@ export class RaftLog {
   restore(snapshot: Snapshot): void {
     this.#snapshot = snapshot;
     this.#entries = [];
-    this.#configIndexes = [];
     this.#setLast();
   }
 

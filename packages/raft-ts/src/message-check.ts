@@ -6,14 +6,9 @@
  * An inconsistent message is ignored and counted. It does not throw, because a peer must not be
  * able to stop this member with nonsense.
  */
-import { decodeConfigChange } from './config-codec.js';
-import { configurationProblem } from './configuration.js';
 import type { Snapshot } from './entry.js';
 import type { AppendMessage, Message } from './message.js';
 import { isUint63 } from './uint63.js';
-
-/** Maximum length of a read's context, in characters. */
-export const READ_CONTEXT_LENGTH_MAX = 1024;
 
 /** Whether the message's fields are consistent. */
 export function isPlausible(message: Message): boolean {
@@ -27,35 +22,19 @@ export function isPlausible(message: Message): boolean {
     case 'append-reply':
       return isUint63(message.index) && isUint63(message.hintIndex) && isUint63(message.hintTerm);
     case 'heartbeat':
-      return isUint63(message.commit) && isReadSequence(message.readSequence);
-    case 'heartbeat-reply':
-      return isReadSequence(message.readSequence);
+      return isUint63(message.commit);
     case 'snapshot':
       return message.snapshot.term <= message.term && isSnapshotPlausible(message.snapshot);
-    case 'read-index':
-      return isReadContext(message.context);
-    case 'read-index-reply':
-      return isReadContext(message.context) && isUint63(message.index);
+    case 'heartbeat-reply':
     case 'pre-vote-reply':
     case 'vote-reply':
-      return isUint63(message.commit ?? 0n) && isUint63(message.commitTerm ?? 0n);
     case 'timeout-now':
       return true;
   }
 }
 
-/** Whether a read's context is a string that is not too long. */
-export function isReadContext(context: unknown): context is string {
-  return typeof context === 'string' && context.length <= READ_CONTEXT_LENGTH_MAX;
-}
-
-function isReadSequence(sequence: bigint | undefined): boolean {
-  return sequence === undefined || isUint63(sequence);
-}
-
-function isSnapshotPlausible({ index, term, configuration }: Snapshot): boolean {
-  if (!isUint63(index) || !isUint63(term) || index === 0n || term === 0n) return false;
-  return configuration === undefined || configurationProblem(configuration) === undefined;
+function isSnapshotPlausible({ index, term }: Snapshot): boolean {
+  return isUint63(index) && isUint63(term) && index > 0n && term > 0n;
 }
 
 function isAppendPlausible(message: AppendMessage): boolean {
@@ -65,13 +44,9 @@ function isAppendPlausible(message: AppendMessage): boolean {
   if ((previousIndex === 0n) !== (previousTerm === 0n)) return false;
   let lastIndex = previousIndex;
   let lastTerm = previousTerm;
-  for (const { index, term, kind, data } of entries) {
+  for (const { index, term } of entries) {
     if (!isUint63(index) || index !== lastIndex + 1n) return false;
     if (!isUint63(term) || term < lastTerm || term === 0n) return false;
-    // Every member computes the configuration from the log. So it must not accept a config entry
-    // that it cannot read.
-    if (kind === 'config' && decodeConfigChange(data) === undefined) return false;
-    if (kind !== undefined && kind !== 'config' && kind !== 'normal') return false;
     lastIndex = index;
     lastTerm = term;
   }

@@ -25,16 +25,7 @@ export type Message =
        */
       readonly force: boolean;
     })
-  | (Addressed & {
-      readonly type: 'pre-vote-reply' | 'vote-reply';
-      readonly granted: boolean;
-      /**
-       * Only in refusals: the sender's commit index, and the term there. A candidate may learn from
-       * it that the configuration has changed.
-       */
-      readonly commit?: bigint;
-      readonly commitTerm?: bigint;
-    })
+  | (Addressed & { readonly type: 'pre-vote-reply' | 'vote-reply'; readonly granted: boolean })
   | (Addressed & {
       readonly type: 'append';
       readonly previousIndex: bigint;
@@ -57,22 +48,10 @@ export type Message =
       readonly hintIndex: bigint;
       readonly hintTerm: bigint;
     })
-  | (Addressed & {
-      readonly type: 'heartbeat';
-      readonly commit: bigint;
-      /** The newest read that a reply confirms (§6.4). Absent if no read waits. */
-      readonly readSequence?: bigint;
-    })
-  | (Addressed & {
-      readonly type: 'heartbeat-reply';
-      /** The same value as in the heartbeat. */
-      readonly readSequence?: bigint;
-    })
+  | (Addressed & { readonly type: 'heartbeat'; readonly commit: bigint })
+  | (Addressed & { readonly type: 'heartbeat-reply' })
   | (Addressed & { readonly type: 'snapshot'; readonly snapshot: Snapshot })
-  | (Addressed & { readonly type: 'timeout-now' })
-  /** A follower asks its leader for a read index. The reply has the same `context`. */
-  | (Addressed & { readonly type: 'read-index'; readonly context: string })
-  | (Addressed & { readonly type: 'read-index-reply'; readonly context: string; readonly index: bigint });
+  | (Addressed & { readonly type: 'timeout-now' });
 
 export type MessageType = Message['type'];
 
@@ -83,5 +62,3 @@ export type AppendReply = Extract<Message, { readonly type: 'append-reply' }>;
 export type HeartbeatMessage = Extract<Message, { readonly type: 'heartbeat' }>;
 export type SnapshotMessage = Extract<Message, { readonly type: 'snapshot' }>;
 export type HeartbeatReply = Extract<Message, { readonly type: 'heartbeat-reply' }>;
-export type ReadIndexMessage = Extract<Message, { readonly type: 'read-index' }>;
-export type ReadIndexReply = Extract<Message, { readonly type: 'read-index-reply' }>;

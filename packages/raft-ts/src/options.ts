@@ -1,7 +1,9 @@
 /** Checks the options once. After that, no option is missing or out of range. */
-import { type Configuration, MEMBERS_MAX, votersOnly } from './configuration.js';
 import { RaftError } from './errors.js';
 import type { TraceEvent } from './trace.js';
+
+/** With more members, a quorum costs more than it protects. */
+export const MEMBERS_MAX = 15;
 
 /** Longest timeout, in ticks. It keeps tick arithmetic far from the limits of numbers. */
 export const TICKS_MAX = 1_000_000;
@@ -15,11 +17,7 @@ const INFLIGHT_MAX = 4096;
 export interface RaftOptions {
   /** This member's own name. */
   readonly name: string;
-  /**
-   * The voters at the beginning of the log, including this member: 1 to 15 names. Ignored if
-   * {@link RestoredState} has a configuration, because a member that joins later is not in the
-   * first one.
-   */
+  /** All members, including this one: 1 to 15 names. They are the same on every member, and never change. */
   readonly members: readonly string[];
   /**
    * Ticks without a message of a leader before this member campaigns. At least 3 ×
@@ -62,6 +60,9 @@ export interface RaftOptions {
 /** {@link RaftOptions} with every default filled in. */
 export interface CheckedOptions {
   readonly name: string;
+  readonly members: readonly string[];
+  /** The members without this one. */
+  readonly peers: readonly string[];
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
   readonly preVote: boolean;
@@ -79,8 +80,9 @@ export interface CheckedOptions {
  *   `RANDOM_INVALID` later
  */
 export function checkOptions(options: RaftOptions): CheckedOptions {
-  const { name, heartbeatTicks, electionTicks } = options;
+  const { name, members, heartbeatTicks, electionTicks } = options;
   if (name === '') refuse('name', 'a name that is not empty', 'an empty one');
+  checkMembers(name, members);
   checkInteger('heartbeatTicks', heartbeatTicks, 1, TICKS_MAX / 3);
   // A follower must be able to miss two heartbeats in a row before it suspects the leader.
   checkInteger('electionTicks', electionTicks, 3 * heartbeatTicks, TICKS_MAX);
@@ -94,6 +96,8 @@ export function checkOptions(options: RaftOptions): CheckedOptions {
   checkInteger('committedBytesMax', committedBytesMax, 1, Number.MAX_SAFE_INTEGER);
   return {
     name,
+    members,
+    peers: members.filter((member) => member !== name),
     electionTicks,
     heartbeatTicks,
     preVote: options.preVote ?? true,
@@ -112,15 +116,13 @@ export function checkOptions(options: RaftOptions): CheckedOptions {
   };
 }
 
-/** The configuration in which all `members` are voters. */
-export function configurationOfOptions({ name, members }: RaftOptions): Configuration {
+function checkMembers(name: string, members: readonly string[]): void {
   if (members.length < 1 || members.length > MEMBERS_MAX) {
     refuse('members', `1 to ${MEMBERS_MAX} names`, `${members.length}`);
   }
   if (members.some((member) => member === '')) refuse('members', 'names that are not empty', 'an empty name');
   if (new Set(members).size !== members.length) refuse('members', 'each name once', members.join(', '));
   if (!members.includes(name)) refuse('name', `one of the members ${members.join(', ')}`, JSON.stringify(name));
-  return votersOnly(members);
 }
 
 function checkInteger(option: string, value: number, min: number, max: number): void {

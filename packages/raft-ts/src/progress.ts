@@ -39,8 +39,6 @@ export class Progress {
   probeDue = false;
   /** The highest commit index that the leader has sent to it in an append. */
   commitSent = 0n;
-  /** The newest read for which the follower has confirmed that this leader still leads. */
-  readConfirmed = 0n;
 
   /** @param next - first index to send */
   constructor(name: string, next: bigint, inflightMax: number) {

@@ -1,13 +1,7 @@
 /**
- * Majority arithmetic (dissertation §3.3, §3.4, and §4.3 for joint configurations): what a quorum
- * has reached, and the state of an election. Pure. In a joint configuration, a quorum is a majority
- * of the new voters and a majority of the old ones.
+ * Majority arithmetic (dissertation §3.3, §3.4): what a quorum has reached, and the state of an
+ * election. Pure.
  */
-import type { Configuration } from './configuration.js';
-import { lesser } from './uint63.js';
-
-/** The two sets of voters; `votersOutgoing` is empty unless the configuration is joint. */
-export type Voters = Pick<Configuration, 'voters' | 'votersOutgoing'>;
 
 /** Size of the smallest majority of `members`. Any two majorities share a member. */
 export function quorumSize(members: number): number {
@@ -32,34 +26,24 @@ export function quorumIndex(matches: bigint[]): bigint {
   return matches[quorumSize(matches.length) - 1] ?? 0n;
 }
 
-/** The highest index that a quorum has reached. `reached` returns the index of one voter. */
-export function jointQuorumIndex({ voters, votersOutgoing }: Voters, reached: (name: string) => bigint): bigint {
-  const incoming = quorumIndex(voters.map(reached));
-  return votersOutgoing.length === 0 ? incoming : lesser(incoming, quorumIndex(votersOutgoing.map(reached)));
-}
-
-/** Whether the voters for whom `holds` is true are a quorum. */
-export function isQuorum({ voters, votersOutgoing }: Voters, holds: (name: string) => boolean): boolean {
-  return isMajority(voters, holds) && (votersOutgoing.length === 0 || isMajority(votersOutgoing, holds));
-}
-
-function isMajority(voters: readonly string[], holds: (name: string) => boolean): boolean {
-  return voters.filter(holds).length >= quorumSize(voters.length);
+/** Whether the members for whom `holds` is true are a majority. */
+export function isQuorum(members: readonly string[], holds: (name: string) => boolean): boolean {
+  return members.filter(holds).length >= quorumSize(members.length);
 }
 
 /**
  * The state of an election. `lost` means that no quorum is possible, even with the votes of all
- * silent voters.
+ * silent members.
  */
 export type ElectionResult = 'won' | 'lost' | 'pending';
 
-/** The votes of one campaign. Answers from members without a vote are stored but do not count. */
+/** The votes of one campaign. */
 export class VoteTally {
-  readonly #voters: Voters;
+  readonly #members: readonly string[];
   readonly #votes = new Map<string, boolean>();
 
-  constructor(voters: Voters) {
-    this.#voters = voters;
+  constructor(members: readonly string[]) {
+    this.#members = members;
   }
 
   /**
@@ -75,7 +59,7 @@ export class VoteTally {
   }
 
   result(): ElectionResult {
-    if (isQuorum(this.#voters, (name) => this.#votes.get(name) === true)) return 'won';
-    return isQuorum(this.#voters, (name) => this.#votes.get(name) !== false) ? 'pending' : 'lost';
+    if (isQuorum(this.#members, (name) => this.#votes.get(name) === true)) return 'won';
+    return isQuorum(this.#members, (name) => this.#votes.get(name) !== false) ? 'pending' : 'lost';
   }
 }

@@ -1,6 +1,4 @@
 /** The interface of the core for its caller. */
-import type { ConfigChange } from './confchange.js';
-import type { Configuration } from './configuration.js';
 import type { Entry, Snapshot } from './entry.js';
 import type { Message } from './message.js';
 import type { ProposeResult, RaftStatus, Ready } from './types.js';
@@ -26,8 +24,8 @@ export interface Raft {
    */
   readonly quietTicks: number;
   /**
-   * Handles one message from a peer. A message for another member, or from a sender that cannot be
-   * a member, is ignored and counted.
+   * Handles one message from a peer. A message for another member, or from a sender that is no
+   * member, is ignored and counted.
    */
   step(message: Message): void;
   /**
@@ -36,42 +34,12 @@ export interface Raft {
    */
   propose(data: Uint8Array): ProposeResult;
   /**
-   * Proposes a change of the configuration, if this member leads (§4.1, §4.3). Only one change at a
-   * time: the previous one must be applied on this member. An empty list of changes leaves a joint
-   * configuration. The change takes effect on each member when that member's caller calls
-   * {@link Raft.applyConfigChange}.
-   */
-  proposeConfigChange(change: ConfigChange): ProposeResult;
-  /**
-   * Puts a committed config entry into effect. Call it when you apply the entry, in log order. A
-   * leader that is no longer a voter steps down. An entry that a snapshot already covers changes
-   * nothing.
-   *
-   * @returns the configuration now in effect
-   * @throws RaftError `CONFIG_CHANGE_UNEXPECTED` if the entry was not handed out as committed, is
-   *   not a config entry, or is not the next one
-   */
-  applyConfigChange(entry: Entry): Configuration;
-  /**
-   * Asks for an index at which a read is linearizable (§6.4). The answer is a `ReadState` with the
-   * same `context` in a later Ready. A follower asks its leader. The answer may be lost with a
-   * message or with the leader. Then ask again after a while.
-   *
-   * @param context - up to 1,024 characters, returned unchanged. It must be unique among all reads
-   *   of this member, including those before a restart. Otherwise a late answer to an earlier read
-   *   could be taken for the answer to this one
-   * @returns false if no leader is known, or too many reads wait
-   * @throws RaftError `ARGUMENT_INVALID`
-   */
-  readIndex(context: string): boolean;
-  /**
    * Campaigns at once, without waiting for the election timeout. The campaign begins with a
    * pre-vote, unless the option `preVote` is false. This member forgets its leader. The other
    * members do not: each one may still refuse because of the leader, until it forgets the leader by
    * {@link Raft.leaderLost}.
    *
-   * Does nothing on a leader, on a member without a vote, and on a member that must still apply
-   * committed config entries. Without `force`, a candidate does nothing, and a pre-candidate asks
+   * Does nothing on a leader. Without `force`, a candidate does nothing, and a pre-candidate asks
    * those members again that have not granted yet.
    *
    * @param force - campaigns even against a leader that is alive, if the caller decides so. There
@@ -120,7 +88,7 @@ export interface Raft {
   /**
    * Hands leadership over to `to` (§3.10). The attempt ends after one election timeout.
    *
-   * @returns false if this member does not lead, or if `to` is not another voter
+   * @returns false if this member does not lead, or if `to` is not another member
    */
   transferLeadership(to: string): boolean;
   /** Whether the next Ready would contain anything. */
@@ -142,8 +110,7 @@ export interface Raft {
    * `index` and replaces them. If `index` is already compacted, nothing changes. The caller decides
    * whether and when to compact its own disk.
    *
-   * @returns the snapshot at which the log now begins, with the configuration in effect there.
-   *   Store this snapshot
+   * @returns the snapshot at which the log now begins. Store this snapshot
    * @throws RaftError `COMPACT_UNAPPLIED`, `ARGUMENT_INVALID`
    */
   compact(index: bigint, data: Uint8Array): Snapshot;

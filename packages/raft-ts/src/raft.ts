@@ -1,21 +1,16 @@
 /** Implements the {@link Raft} interface with the functions of the other files. */
 
 import { askAgain, countOwnVote, startCampaign, startVote } from './campaign.js';
-import type { ConfigChange } from './confchange.js';
-import type { Configuration } from './configuration.js';
 import type { Entry, Snapshot } from './entry.js';
 import { RaftError } from './errors.js';
 import { startOver } from './following.js';
 import type { Message } from './message.js';
-import { isReadContext, READ_CONTEXT_LENGTH_MAX } from './message-check.js';
 import type { RaftOptions } from './options.js';
 import type { Raft } from './raft-interface.js';
-import { readIndex } from './read-index.js';
 import { ReadyBuilder } from './ready-builder.js';
-import { applyConfigChange, leaveJointIfDue, proposeConfigChange } from './reconfiguration.js';
 import { propose, takeQuorumActive, tickLeader, transferLeadership, updateCommit } from './replication.js';
 import { restoreState } from './restored.js';
-import { becomeFollower, mayCampaign, quietTicks } from './roles.js';
+import { becomeFollower, quietTicks } from './roles.js';
 import type { RaftState } from './state.js';
 import { statusOf } from './status.js';
 import { step } from './step.js';
@@ -56,7 +51,7 @@ class RaftMember implements Raft {
     const elapsed = state.electionElapsed - (state.leader === undefined ? 0 : graceTicks);
     if (state.leading === undefined) {
       if (!campaigns) return;
-      if (elapsed >= state.electionTimeout && mayCampaign(state)) startCampaign(state);
+      if (elapsed >= state.electionTimeout) startCampaign(state);
       else answerDeferred(state);
       return;
     }
@@ -68,7 +63,6 @@ class RaftMember implements Raft {
       }
     }
     tickLeader(state, state.leading);
-    leaveJointIfDue(state, state.leading);
   }
 
   get quietTicks(): number {
@@ -83,35 +77,14 @@ class RaftMember implements Raft {
     return propose(this.#state, data);
   }
 
-  proposeConfigChange(change: ConfigChange): ProposeResult {
-    return proposeConfigChange(this.#state, change);
-  }
-
-  applyConfigChange(entry: Entry): Configuration {
-    return applyConfigChange(this.#state, entry);
-  }
-
-  readIndex(context: string): boolean {
-    if (!isReadContext(context)) {
-      const expected = `a string of at most ${READ_CONTEXT_LENGTH_MAX} characters`;
-      throw new RaftError({
-        code: 'ARGUMENT_INVALID',
-        argument: 'context',
-        expected,
-        found: `${context}`.slice(0, 80),
-      });
-    }
-    return readIndex(this.#state, context);
-  }
-
   campaign(force = false): void {
     const state = this.#state;
     if (force) {
-      if (state.role !== 'leader' && mayCampaign(state)) startVote(state, true);
+      if (state.role !== 'leader') startVote(state, true);
     } else if (state.role === 'follower') {
-      if (mayCampaign(state)) startCampaign(state);
+      startCampaign(state);
     } else if (state.role === 'pre-candidate') {
-      for (const peer of state.membership.voterPeers) askAgain(state, peer);
+      for (const peer of state.options.peers) askAgain(state, peer);
     }
   }
 
@@ -180,16 +153,11 @@ class RaftMember implements Raft {
 
   compact(index: bigint, data: Uint8Array): Snapshot {
     checkCounter('index', index);
-    const { applied, journal, configurations } = this.#state;
+    const { applied, journal } = this.#state;
     const { log } = journal;
-    // The core does not see how far the caller has applied. But if a config entry is not in effect,
-    // at most the entries before it are applied.
-    const nextConfig = log.configIndexAfter(configurations.index);
-    const limit = nextConfig !== undefined && nextConfig <= applied ? nextConfig - 1n : applied;
-    if (index > limit) throw new RaftError({ code: 'COMPACT_UNAPPLIED', index, applied: limit });
+    if (index > applied) throw new RaftError({ code: 'COMPACT_UNAPPLIED', index, applied });
     if (index < log.firstIndex) return log.snapshot;
-    journal.compact(index, data, configurations.at(index));
-    configurations.compact(index);
+    journal.compact(index, data);
     this.#state.trace?.({ type: 'compact', index, term: log.snapshot.term });
     return log.snapshot;
   }

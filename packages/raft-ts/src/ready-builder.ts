@@ -7,11 +7,10 @@ import type { Entry } from './entry.js';
 import { assertInvariant } from './errors.js';
 import { sendDue } from './replication.js';
 import type { RaftState } from './state.js';
-import type { HardState, ReadState, Ready, SoftState } from './types.js';
+import type { HardState, Ready, SoftState } from './types.js';
 import { lesser } from './uint63.js';
 
 const NO_ENTRIES: readonly Entry[] = [];
-const NO_READS: readonly ReadState[] = [];
 
 export class ReadyBuilder {
   readonly #state: RaftState;
@@ -32,13 +31,11 @@ export class ReadyBuilder {
   }
 
   hasReady(): boolean {
-    const { outbox, journal, leading, applied, readStates } = this.#state;
+    const { outbox, journal, leading, applied } = this.#state;
     return (
       !outbox.isEmpty ||
       journal.hasWork() ||
       leading?.replicationDue === true ||
-      leading?.readRoundDue === true ||
-      readStates.length > 0 ||
       this.#lastDeliverable() > applied ||
       this.#hardStateMoved() ||
       this.#softStateMoved()
@@ -67,7 +64,6 @@ export class ReadyBuilder {
       messages,
       messagesAfterPersist,
       committed: this.#takeCommitted(),
-      readStates: this.#takeReadStates(),
       softState: this.#takeSoftState(),
     };
   }
@@ -90,21 +86,13 @@ export class ReadyBuilder {
     return entries;
   }
 
-  #takeReadStates(): readonly ReadState[] {
-    const { readStates } = this.#state;
-    if (readStates.length === 0) return NO_READS;
-    this.#state.readStates = [];
-    return readStates;
-  }
-
   #hardStateMoved(): boolean {
     return this.#state.term !== this.#hardReported.term || this.#state.vote !== this.#hardReported.vote;
   }
 
   /**
    * The hard state, if it must be written. A new commit index alone is not worth a write. It waits
-   * for the next entries, and must be part of that write: a config entry on disk means that the
-   * previous one is committed (docs/adr/0008).
+   * for the next entries.
    */
   #takeHardState(writes: boolean): HardState | undefined {
     const { term, vote, commit } = this.#state;

@@ -11,12 +11,11 @@
  * commits by counting.
  */
 
-import type { Entry, EntryKind } from './entry.js';
+import type { Entry } from './entry.js';
 import { assertInvariant } from './errors.js';
 import type { AppendReply, HeartbeatReply } from './message.js';
 import { Progress } from './progress.js';
-import { isQuorum, jointQuorumIndex } from './quorum.js';
-import { startHeldReads } from './read-index.js';
+import { isQuorum, quorumIndex } from './quorum.js';
 import { head, type Leadership, type RaftState, send } from './state.js';
 import { traceEntries } from './trace.js';
 import type { ProposeResult } from './types.js';
@@ -40,19 +39,15 @@ const NO_DATA = new Uint8Array(0);
  * earlier terms commit (§6.4).
  */
 export function startLeading(state: RaftState): void {
-  const { inflightMax } = state.options;
+  const { peers, inflightMax } = state.options;
   const next = successor(state.journal.log.lastIndex, 'index');
   state.leading = {
-    progress: new Map(state.membership.peers.map((peer) => [peer, new Progress(peer, next, inflightMax)])),
+    progress: new Map(peers.map((peer) => [peer, new Progress(peer, next, inflightMax)])),
     heartbeatElapsed: 0,
     uncommittedBytes: state.journal.log.bytesAfter(state.commit),
     transferTarget: undefined,
     transferElapsed: 0,
     replicationDue: true,
-    readRoundDue: false,
-    heldReads: [],
-    pendingReads: [],
-    readSequence: 0n,
   };
   appendOwn(state, NO_DATA);
 }
@@ -65,24 +60,16 @@ export function propose(state: RaftState, data: Uint8Array): ProposeResult {
   if (leading.uncommittedBytes + data.length > state.options.uncommittedBytesMax) {
     return { kind: 'dropped', reason: 'uncommitted-limit' };
   }
-  const { index, term } = appendAsLeader(state, leading, data);
-  return { kind: 'proposed', index, term };
-}
-
-/** Appends an entry to the leader's own log, without checking any limit. */
-export function appendAsLeader(state: RaftState, leading: Leadership, data: Uint8Array, kind?: EntryKind): Entry {
-  const entry = appendOwn(state, data, kind);
+  const { index, term } = appendOwn(state, data);
   leading.uncommittedBytes += data.length;
   leading.replicationDue = true;
-  return entry;
+  return { kind: 'proposed', index, term };
 }
 
 /** Sends every follower the entries that it lacks, as far as its window allows. */
 export function sendDue(state: RaftState): void {
   const { leading } = state;
-  if (leading === undefined) return;
-  if (leading.readRoundDue) sendHeartbeats(state, leading);
-  if (!leading.replicationDue) return;
+  if (!leading?.replicationDue) return;
   leading.replicationDue = false;
   for (const progress of leading.progress.values()) sendAppends(state, progress);
 }
@@ -109,9 +96,9 @@ export function tickLeader(state: RaftState, leading: Leadership): void {
 
 /** Whether a quorum has replied since the last call (§6.2). */
 export function takeQuorumActive(state: RaftState, leading: Leadership): boolean {
-  const { name } = state.options;
-  const isActive = (voter: string) => voter === name || leading.progress.get(voter)?.recentlyActive === true;
-  const result = isQuorum(state.membership.configuration, isActive);
+  const { name, members } = state.options;
+  const isActive = (member: string) => member === name || leading.progress.get(member)?.recentlyActive === true;
+  const result = isQuorum(members, isActive);
   for (const progress of leading.progress.values()) progress.recentlyActive = false;
   return result;
 }
@@ -152,8 +139,6 @@ export function transferLeadership(state: RaftState, target: string): boolean {
   const { leading } = state;
   const progress = leading?.progress.get(target);
   if (leading === undefined || progress === undefined) return false;
-  // Neither a learner nor an outgoing voter may become the leader.
-  if (!state.membership.configuration.voters.includes(target)) return false;
   if (leading.transferTarget === target) return true;
   leading.transferTarget = target;
   leading.transferElapsed = 0;
@@ -163,11 +148,11 @@ export function transferLeadership(state: RaftState, target: string): boolean {
 
 /** Commits what a quorum has on disk. This member counts only up to its own durable index. */
 export function updateCommit(state: RaftState): void {
-  const { leading, journal, options } = state;
+  const { leading, journal } = state;
   if (leading === undefined) return;
-  const index = jointQuorumIndex(state.membership.configuration, (name) =>
-    name === options.name ? journal.durableIndex : (leading.progress.get(name)?.match ?? 0n),
-  );
+  const matches = [journal.durableIndex];
+  for (const { match } of leading.progress.values()) matches.push(match);
+  const index = quorumIndex(matches);
   // An entry of an older term commits only together with a later one of this term (§3.6.2, figure
   // 3.7). To be on a majority of disks does not protect it.
   if (index <= state.commit || journal.log.termAt(index) !== state.term) return;
@@ -178,26 +163,21 @@ export function updateCommit(state: RaftState): void {
   // Trace the entry's own term, not this leader's. The rule above says that they are equal. If they
   // are not, the trace must show it.
   state.trace?.({ type: 'commit', index, term: journal.log.termAt(index) ?? 0n });
-  startHeldReads(state, leading);
 }
 
-function appendOwn(state: RaftState, data: Uint8Array, kind?: EntryKind): Entry {
-  const plain: Entry = { index: successor(state.journal.log.lastIndex, 'index'), term: state.term, data };
-  const entry = kind === undefined ? plain : { ...plain, kind };
+function appendOwn(state: RaftState, data: Uint8Array): Entry {
+  const entry: Entry = { index: successor(state.journal.log.lastIndex, 'index'), term: state.term, data };
   state.journal.append([entry]);
   state.trace?.({ type: 'append', entries: traceEntries([entry]) });
   return entry;
 }
 
 function sendHeartbeats(state: RaftState, leading: Leadership): void {
-  leading.readRoundDue = false;
-  const { readSequence, pendingReads } = leading;
   for (const progress of leading.progress.values()) {
     // Never name a commit index beyond the last matching entry. After it, the follower's log may
     // differ.
     const commit = lesser(progress.match, state.commit);
-    const body = { type: 'heartbeat', ...head(state, progress.name), commit } as const;
-    send(state, pendingReads.length === 0 ? body : { ...body, readSequence }, 'term-durable');
+    send(state, { type: 'heartbeat', ...head(state, progress.name), commit }, 'term-durable');
   }
 }
 

@@ -5,15 +5,11 @@
  */
 
 import { AcceptanceWindow } from './acceptance-window.js';
-import { decodeConfigChange } from './config-codec.js';
-import { type Configuration, configurationProblem } from './configuration.js';
-import { ConfigurationHistory } from './configuration-history.js';
 import { RaftError } from './errors.js';
 import { Journal } from './journal.js';
 import { RaftLog } from './log.js';
-import { membershipOf } from './membership.js';
 import type { RaftOptions } from './options.js';
-import { checkOptions, configurationOfOptions } from './options.js';
+import { checkOptions } from './options.js';
 import { Outbox } from './outbox.js';
 import { becomeFollower } from './roles.js';
 import type { RaftState } from './state.js';
@@ -27,23 +23,15 @@ import { greater, isUint63 } from './uint63.js';
  */
 export function restoreState(given: RaftOptions, restored: RestoredState): RaftState {
   const options = checkOptions(given);
-  const configuration = restoredConfiguration(restored, given);
   checkRestored(restored);
   const { hardState, snapshot, entries } = restored;
-  const { name, trace } = options;
-  // Followers receive the snapshot with its configuration, even if the configuration was stored
-  // separately.
-  const log = new RaftLog(
-    snapshot === undefined || snapshot.index === 0n ? snapshot : { ...snapshot, configuration },
-    entries,
-  );
+  const { name, members, trace } = options;
+  const log = new RaftLog(snapshot, entries);
   const state: RaftState = {
     options,
     journal: new Journal(log, hardState),
     outbox: new Outbox(),
     trace: trace === undefined ? undefined : (event) => trace({ member: name, ...event }),
-    configurations: new ConfigurationHistory(log.snapshot.index, configuration),
-    membership: membershipOf(name, configuration),
     term: hardState.term,
     vote: hardState.vote,
     role: 'follower',
@@ -56,36 +44,21 @@ export function restoreState(given: RaftOptions, restored: RestoredState): RaftS
     tally: undefined,
     leading: undefined,
     deferred: new Map(),
-    readStates: [],
     acceptanceWindow: new AcceptanceWindow(options.electionTicks, hardState.term, log.lastIndex),
     ignored: 0,
   };
   const { term, vote, commit } = state;
   const { index: snapshotIndex, term: snapshotTerm } = log.snapshot;
-  const origin = { term, vote, commit, snapshotIndex, snapshotTerm, entries: traceEntries(entries), configuration };
+  const origin = { term, vote, commit, snapshotIndex, snapshotTerm, entries: traceEntries(entries), members };
   state.trace?.({ type: 'restart', ...origin });
   becomeFollower(state, hardState.term, undefined);
   return state;
-}
-
-/**
- * The configuration at the beginning of the restored log. It comes from the snapshot. If the
- * snapshot has none, it is the separately stored one, or else `options.members`.
- */
-function restoredConfiguration(restored: RestoredState, options: RaftOptions): Configuration {
-  const configuration = restored.snapshot?.configuration ?? restored.configuration;
-  if (configuration === undefined) return configurationOfOptions(options);
-  const problem = configurationProblem(configuration);
-  expect(problem === undefined, 'a configuration that can be in effect', `one that is not: ${problem}`);
-  return configuration;
 }
 
 function checkRestored(restored: RestoredState): void {
   const { hardState, snapshot, entries } = restored;
   const { term, vote, commit } = hardState;
   expect(isUint63(term) && isUint63(commit), 'a term and commit index from 0 to 2^63-1', `${term} and ${commit}`);
-  // Do not check that the vote is for a member. That member may have been removed since, or an
-  // entry that is not applied here may have added it.
   expect(vote !== '', 'a vote for a member, or none', 'an empty name');
   expect(vote === undefined || term > 0n, 'no vote in term 0', `${vote}`);
   let lastIndex = 0n;
@@ -102,8 +75,6 @@ function checkRestored(restored: RestoredState): void {
     expect(isUint63(entry.index) && entry.index === lastIndex + 1n, `entry ${lastIndex + 1n}`, `entry ${entry.index}`);
     const isSound = isUint63(entry.term) && entry.term > 0n && entry.term >= lastTerm;
     expect(isSound, `a term from ${lastTerm} on at ${entry.index}`, `${entry.term}`);
-    const isReadable = entry.kind !== 'config' || decodeConfigChange(entry.data) !== undefined;
-    expect(isReadable, `a config change at ${entry.index}`, 'data that is not a configuration change');
     lastIndex = entry.index;
     lastTerm = entry.term;
   }

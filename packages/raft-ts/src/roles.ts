@@ -38,18 +38,6 @@ export function enterTerm(state: RaftState, term: bigint, vote: string | undefin
 }
 
 /**
- * Whether this member may campaign. It must be a voter, and every config entry that it knows to be
- * committed must be in effect. Otherwise its configuration could be two or more changes old. A
- * quorum of such an old configuration may share no member with a quorum of the newest one
- * (docs/adr/0008).
- */
-export function mayCampaign(state: RaftState): boolean {
-  if (!state.membership.isVoter) return false;
-  const unapplied = state.journal.log.configIndexAfter(state.configurations.index);
-  return unapplied === undefined || unapplied > state.commit;
-}
-
-/**
  * Whether this member refuses votes because it heard from a leader within an election timeout
  * (§6.2). A leader always hears itself.
  */

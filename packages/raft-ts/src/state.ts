@@ -1,8 +1,7 @@
 /**
  * Everything that one member knows, as plain mutable data. Only `restored.ts` creates it. The
- * functions in `campaign.ts`, `voting.ts`, `replication.ts`, `following.ts`, `reconfiguration.ts`,
- * `read-index.ts` and `step.ts` work on it. Fields that belong to one role are undefined in every
- * other role.
+ * functions in `campaign.ts`, `voting.ts`, `replication.ts`, `following.ts` and `step.ts` work on it.
+ * Fields that belong to one role are undefined in every other role.
  *
  * Invariants: the term never falls. The commit index falls only in `startOver`. Exactly candidates
  * and pre-candidates have a `tally`. Exactly the leader has `leading`. `applied` <= `commit` <=
@@ -10,30 +9,18 @@
  */
 
 import type { AcceptanceWindow } from './acceptance-window.js';
-import type { ConfigurationHistory } from './configuration-history.js';
 import type { Journal } from './journal.js';
-import type { Membership } from './membership.js';
 import type { Message, VoteRequest } from './message.js';
 import type { CheckedOptions } from './options.js';
 import type { Departure, Outbox } from './outbox.js';
 import type { Progress } from './progress.js';
 import type { VoteTally } from './quorum.js';
 import type { TraceEventBody } from './trace.js';
-import type { ReadState, Role } from './types.js';
-
-/** A read that waits for a quorum. */
-export interface PendingRead {
-  /** The member that asked: this one or a follower. */
-  readonly from: string;
-  readonly context: string;
-  /** The leader's commit index when it gave the read its number. */
-  readonly index: bigint;
-  readonly sequence: bigint;
-}
+import type { Role } from './types.js';
 
 /** What only a leader has. */
 export interface Leadership {
-  /** All other members by name, including learners, in the order of the configuration. */
+  /** All other members by name. */
   readonly progress: Map<string, Progress>;
   heartbeatElapsed: number;
   /** Total data of the entries after the commit index, in bytes. */
@@ -45,19 +32,6 @@ export interface Leadership {
    * proposals are batched.
    */
   replicationDue: boolean;
-  /**
-   * A read waits for a round of heartbeats. They are sent with the next Ready, one round for all
-   * reads until then.
-   */
-  readRoundDue: boolean;
-  /** Reads that came before an entry of this term was committed (§6.4, step 1). */
-  heldReads: Pick<PendingRead, 'from' | 'context'>[];
-  /**
-   * Reads that wait for a quorum to confirm that this member still leads, ascending by sequence.
-   */
-  pendingReads: PendingRead[];
-  /** Number of the newest read. 0 if there was none in this term. */
-  readSequence: bigint;
 }
 
 /** One member. */
@@ -66,9 +40,6 @@ export interface RaftState {
   readonly journal: Journal;
   readonly outbox: Outbox;
   readonly trace: ((event: TraceEventBody) => void) | undefined;
-  configurations: ConfigurationHistory;
-  /** What the configuration in effect means to this member. */
-  membership: Membership;
   term: bigint;
   vote: string | undefined;
   role: Role;
@@ -95,8 +66,6 @@ export interface RaftState {
    * lost. At most one for each peer.
    */
   readonly deferred: Map<string, VoteRequest>;
-  /** Answers to reads, for the next Ready. */
-  readStates: ReadState[];
   /** How far ahead a message may be. */
   readonly acceptanceWindow: AcceptanceWindow;
   /** Messages ignored since the start. */

@@ -4,7 +4,7 @@ import type { RaftStatus } from './types.js';
 
 /** Returns everything that {@link RaftStatus} contains. */
 export function statusOf(state: RaftState): RaftStatus {
-  const { options, role, term, leader, vote, commit, applied, journal, leading, configurations, ignored } = state;
+  const { options, role, term, leader, vote, commit, applied, journal, leading, ignored } = state;
   const { firstIndex, lastIndex } = journal.log;
   return {
     name: options.name,
@@ -19,8 +19,6 @@ export function statusOf(state: RaftState): RaftStatus {
     lastIndex,
     transferTarget: leading?.transferTarget,
     progress: leading === undefined ? [] : [...leading.progress.values()].map((peer) => peer.toStatus()),
-    configuration: configurations.current,
-    configurationIndex: configurations.index,
     ignored,
   };
 }

@@ -9,10 +9,8 @@ import { RaftError } from './errors.js';
 import { handleAppend, handleHeartbeat, handleSnapshot } from './following.js';
 import type { AppendMessage, HeartbeatMessage, Message, SnapshotMessage } from './message.js';
 import { isPlausible } from './message-check.js';
-import { confirmReads, handleReadIndex, handleReadIndexReply } from './read-index.js';
 import { handleAppendReply, handleHeartbeatReply } from './replication.js';
-import { becomeFollower, isLeaderFresh, mayCampaign } from './roles.js';
-import { isHeard } from './sender-check.js';
+import { becomeFollower, isLeaderFresh } from './roles.js';
 import { head, type RaftState, send } from './state.js';
 import { traceMessage } from './trace.js';
 import { successor } from './uint63.js';
@@ -20,7 +18,8 @@ import { handlePreVote, handleVote } from './voting.js';
 
 /** Handles one message from a peer. */
 export function step(state: RaftState, message: Message): void {
-  const isForUs = message.to === state.options.name && isPlausible(message) && isHeard(state, message);
+  const { name, peers } = state.options;
+  const isForUs = message.to === name && peers.includes(message.from) && isPlausible(message);
   if (!isForUs || !state.acceptanceWindow.includes(message)) {
     state.ignored += 1;
     return;
@@ -36,7 +35,7 @@ export function step(state: RaftState, message: Message): void {
   const isRefusal = message.type === 'pre-vote-reply' && !message.granted;
   if (message.term > state.term && !isGrant) {
     // This member has just heard from its leader. So the vote request comes from a member that was
-    // removed or cut off, and its term must not spread (§4.2.3).
+    // cut off, and its term must not spread (§4.2.3).
     if (message.type === 'vote' && isLeaderFresh(state) && !message.force) return;
     becomeFollower(state, message.term, undefined);
   } else if (message.term < state.term && !isRefusal) {
@@ -76,24 +75,14 @@ function dispatch(state: RaftState, message: Message): void {
       const progress = leading?.progress.get(message.from);
       if (leading === undefined || progress === undefined) return;
       progress.recentlyActive = true;
-      if (message.type === 'append-reply') {
-        handleAppendReply(state, leading, message);
-      } else {
-        handleHeartbeatReply(state, leading, message);
-        confirmReads(state, leading, message);
-      }
+      if (message.type === 'append-reply') handleAppendReply(state, leading, message);
+      else handleHeartbeatReply(state, leading, message);
       return;
     }
-    case 'read-index':
-      handleReadIndex(state, message);
-      return;
-    case 'read-index-reply':
-      handleReadIndexReply(state, message);
-      return;
     case 'timeout-now':
       // The leader ordered this campaign, and it accepts no more proposals. So there is no
       // pre-vote, and the other members do not refuse because of that leader (§3.10).
-      if (state.role !== 'leader' && mayCampaign(state)) startVote(state, true);
+      if (state.role !== 'leader') startVote(state, true);
       return;
   }
 }

@@ -6,8 +6,7 @@
  * Entries are traced without their data, which may be secret or large. A digest shows whether two
  * entries are the same.
  */
-import type { Configuration } from './configuration.js';
-import type { Entry, EntryKind } from './entry.js';
+import type { Entry } from './entry.js';
 import type { Message } from './message.js';
 import type { Ready, Role } from './types.js';
 
@@ -15,7 +14,6 @@ import type { Ready, Role } from './types.js';
 export interface TraceEntry {
   readonly index: bigint;
   readonly term: bigint;
-  readonly kind: EntryKind;
   /** FNV-1a of the data, 32 bits. It finds mistakes, not forgeries. */
   readonly digest: number;
 }
@@ -40,8 +38,7 @@ export type TraceEventBody =
       readonly snapshotIndex: bigint;
       readonly snapshotTerm: bigint;
       readonly entries: readonly TraceEntry[];
-      /** The configuration in effect at the beginning of the log. */
-      readonly configuration: Configuration;
+      readonly members: readonly string[];
     }
   /** Role, term or leader have changed. A candidate has voted for itself. */
   | { readonly type: 'become'; readonly role: Role; readonly term: bigint; readonly leader: string | undefined }
@@ -57,24 +54,15 @@ export type TraceEventBody =
   /** The log was cut from this index on. */
   | { readonly type: 'truncate'; readonly from: bigint }
   /** A leader's snapshot replaced the whole log. */
-  | {
-      readonly type: 'restore';
-      readonly index: bigint;
-      readonly term: bigint;
-      readonly configuration: Configuration;
-    }
+  | { readonly type: 'restore'; readonly index: bigint; readonly term: bigint }
   /** The member's own snapshot replaced the log up to `index`. */
   | { readonly type: 'compact'; readonly index: bigint; readonly term: bigint }
   /** Now on disk: the term, the vote, and the log up to `index` as it is in memory. */
   | { readonly type: 'persisted'; readonly term: bigint; readonly vote: string | undefined; readonly index: bigint }
   | { readonly type: 'commit'; readonly index: bigint; readonly term: bigint }
-  /** The config entry at `index` is in effect. */
-  | { readonly type: 'configuration'; readonly index: bigint; readonly configuration: Configuration }
   /** The message may leave now. */
   | { readonly type: 'send'; readonly message: TraceMessage }
-  | { readonly type: 'receive'; readonly message: TraceMessage }
-  | { readonly type: 'read-index'; readonly context: string }
-  | { readonly type: 'read-state'; readonly context: string; readonly index: bigint };
+  | { readonly type: 'receive'; readonly message: TraceMessage };
 
 /** One line of a trace. */
 export type TraceEvent = { readonly member: string } & TraceEventBody;
@@ -86,12 +74,7 @@ export function formatTraceEvent(event: TraceEvent): string {
 
 /** Converts entries to their form in a trace. */
 export function traceEntries(entries: readonly Entry[]): readonly TraceEntry[] {
-  return entries.map(({ index, term, data, kind }) => ({
-    index,
-    term,
-    kind: kind ?? 'normal',
-    digest: digestOf(data),
-  }));
+  return entries.map(({ index, term, data }) => ({ index, term, digest: digestOf(data) }));
 }
 
 /** Converts a message to its form in a trace. */

@@ -10,16 +10,12 @@
  * strings.
  */
 
-import type { ConfigChangeProblem } from './confchange.js';
-import type { Configuration } from './configuration.js';
 import type { Entry, Snapshot } from './entry.js';
 import type { Message } from './message.js';
 
 /**
  * The state that must survive a restart, besides the log (§3.8). Safety depends on `term` and
- * `vote`. `commit` alone is only an optimisation. But in a Ready that writes entries, it must be
- * written with them: a member with a second config entry in its log must know that the first one is
- * committed.
+ * `vote`. `commit` is only an optimisation.
  */
 export interface HardState {
   readonly term: bigint;
@@ -40,12 +36,6 @@ export interface RestoredState {
    * nothing is.
    */
   readonly snapshot: Snapshot | undefined;
-  /**
-   * The configuration at the beginning of the log, if no snapshot contains it. If absent, all
-   * `options.members` are voters. It must be the same on every member that has the log from index
-   * 1.
-   */
-  readonly configuration?: Configuration;
 }
 
 /**
@@ -86,25 +76,10 @@ export interface Ready {
   readonly snapshot: Snapshot | undefined;
   readonly messages: readonly Message[];
   readonly messagesAfterPersist: readonly Message[];
-  /**
-   * Apply them in order, and config entries with `applyConfigChange`. More may follow in the next
-   * Ready (`committedBytesMax`).
-   */
+  /** Apply them in order. More may follow in the next Ready (`committedBytesMax`). */
   readonly committed: readonly Entry[];
-  /** Reads that may be served as soon as the state is applied up to their index. */
-  readonly readStates: readonly ReadState[];
   /** Present if role, leader or term changed since the last Ready. */
   readonly softState: SoftState | undefined;
-}
-
-/** The answer to `readIndex` (§6.4). */
-export interface ReadState {
-  readonly context: string;
-  /**
-   * A state with everything up to here applied contains whatever was committed when the read was
-   * requested.
-   */
-  readonly index: bigint;
 }
 
 export interface SoftState {
@@ -119,13 +94,7 @@ export type ProposeResult =
    * Nothing happened. This member does not lead, leadership is being handed over, or too much data
    * is uncommitted.
    */
-  | { readonly kind: 'dropped'; readonly reason: 'not-leader' | 'transferring' | 'uncommitted-limit' }
-  /**
-   * Only for config changes: an earlier one is not applied yet, or this one is not possible in the
-   * configuration in effect.
-   */
-  | { readonly kind: 'dropped'; readonly reason: 'change-pending' }
-  | { readonly kind: 'dropped'; readonly reason: 'change-invalid'; readonly problem: ConfigChangeProblem };
+  | { readonly kind: 'dropped'; readonly reason: 'not-leader' | 'transferring' | 'uncommitted-limit' };
 
 export interface MemberProgress {
   readonly name: string;
@@ -148,13 +117,9 @@ export interface RaftStatus extends SoftState {
   readonly transferTarget: string | undefined;
   /** The other members, if this one leads. Otherwise empty. */
   readonly progress: readonly MemberProgress[];
-  /** The configuration in effect, after the last config entry that was applied. */
-  readonly configuration: Configuration;
-  /** The index from which `configuration` is in effect. 0 for the first one. */
-  readonly configurationIndex: bigint;
   /**
    * Messages ignored since the start. Most of them are for another member, from a sender that
-   * cannot be a member, inconsistent, or too far ahead.
+   * is no member, inconsistent, or too far ahead.
    */
   readonly ignored: number;
 }

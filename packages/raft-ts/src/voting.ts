@@ -28,8 +28,8 @@ export function forgetLeader(state: RaftState): void {
 export function handlePreVote(state: RaftState, message: VoteRequest): void {
   if (isLeaderFresh(state) && !message.force) {
     // Do not refuse, but wait: this member may also lose the leader in the next moment, and then
-    // grant the pre-vote. Only pre-votes of members wait, so their number is bounded.
-    if (state.membership.names.has(message.from)) state.deferred.set(message.from, message);
+    // grant the pre-vote.
+    state.deferred.set(message.from, message);
     return;
   }
   const isRival = state.role === 'pre-candidate' && message.term === state.term + 1n;
@@ -78,10 +78,7 @@ export function answerDeferred(state: RaftState): void {
 }
 
 function refuseVote(state: RaftState, type: VoteReply['type'], to: string): void {
-  const { commit } = state;
-  const body = { type, ...head(state, to), granted: false } as const;
-  const commitTerm = state.journal.log.termAt(commit) ?? 0n;
-  send(state, commit === 0n ? body : { ...body, commit, commitTerm }, 'term-durable');
+  send(state, { type, ...head(state, to), granted: false }, 'term-durable');
 }
 
 function mayVoteFor(state: RaftState, candidate: string): boolean {

@@ -3,7 +3,7 @@
  * every step of a simulated cluster. Log matching is checked by induction: if two logs have an
  * entry of the same index and term, its data and the term before it must be the same.
  */
-import type { Configuration, Message, Ready } from '../src/index.js';
+import type { Message, Ready } from '../src/index.js';
 import type { Member, Observer } from './member.js';
 
 export class Violation extends Error {}
@@ -22,12 +22,8 @@ export class SafetyChecker implements Observer {
   readonly #digests = new Map<bigint, string>();
   readonly #votes = new Map<string, string>();
 
-  readonly #mayChange: boolean;
-
-  /** @param mayChange - whether the configuration changes during the run */
-  constructor(members: () => readonly Member[], mayChange = false) {
+  constructor(members: () => readonly Member[]) {
     this.#members = members;
-    this.#mayChange = mayChange;
   }
 
   #truncations = 0;
@@ -47,17 +43,14 @@ export class SafetyChecker implements Observer {
   /** Called after every step of `member`. */
   observe(member: Member): void {
     if (!member.isUp) return;
-    const { role, term, commit, ignored, configuration } = member.raft.status();
-    // If the configuration does not change, all senders are members, and no message is ignored.
-    if (ignored > 0 && !this.#mayChange) {
-      throw new Violation(`${member.name} was sent a message that makes no sense`);
-    }
+    const { role, term, commit, ignored } = member.raft.status();
+    if (ignored > 0) throw new Violation(`${member.name} was sent a message that makes no sense`);
     if (role === 'leader') this.#checkLeader(member, term);
     for (let index = BigInt(this.#committed.length); index <= commit; index += 1n) {
       const entryTerm = member.raft.termAt(index);
       if (entryTerm === undefined) throw new Violation(`${member.name} commits ${index}, which it does not have`);
       this.#committed.push(entryTerm);
-      this.#checkStored(index, entryTerm, configuration);
+      this.#checkStored(index, entryTerm);
     }
     const seen = member.raft.termAt(commit);
     if (seen !== this.#committed[Number(commit)]) throw new Violation(`${member.name} has another entry at ${commit}`);
@@ -122,14 +115,12 @@ export class SafetyChecker implements Observer {
   }
 
   /** Checks that an entry that commits is on the disks of a majority at that moment. */
-  #checkStored(index: bigint, term: bigint, { voters, votersOutgoing }: Configuration): void {
+  #checkStored(index: bigint, term: bigint): void {
     const holders = this.#members().filter(({ disk }) => {
       if (index <= (disk.snapshot?.index ?? 0n)) return true;
       return disk.entries.find((entry) => entry.index === index)?.term === term;
     });
-    for (const set of [voters, votersOutgoing]) {
-      if (set.length === 0 || holders.filter(({ name }) => set.includes(name)).length * 2 > set.length) continue;
+    if (holders.length * 2 <= this.#members().length)
       throw new Violation(`entry ${index} commits on the disks of ${holders.map(({ name }) => name).join(', ')} only`);
-    }
   }
 }

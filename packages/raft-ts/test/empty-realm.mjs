@@ -30,16 +30,10 @@ const main = new SourceTextModule(
     { hardState: { term: 0n, vote: undefined, commit: 0n }, entries: [], snapshot: undefined },
   );
   let committed = 0;
-  let read;
-  let configuration;
   const work = () => {
     for (let turn = 0; turn < 100 && raft.hasReady(); turn += 1) {
       const ready = raft.ready();
-      for (const entry of ready.committed) {
-        committed += 1;
-        if (entry.kind === 'config') configuration = raft.applyConfigChange(entry);
-      }
-      read ??= ready.readStates[0]?.index;
+      committed += ready.committed.length;
       if (ready.mustPersist) raft.persisted(ready.ticket);
     }
   };
@@ -47,14 +41,8 @@ const main = new SourceTextModule(
   work();
   raft.propose(Uint8Array.of(1, 2, 3));
   work();
-  raft.readIndex('first');
-  work();
-  raft.proposeConfigChange({ changes: [{ kind: 'add-learner', name: 'x' }], transition: 'joint-implicit' });
-  work();
   const { leaders } = checkTrace(lines);
-  export const result =
-    'committed ' + committed + ', read at ' + read + ', learners ' + configuration.learners.join() +
-    ', trace of ' + (leaders === 1 ? 'one leader' : leaders + ' leaders');
+  export const result = 'committed ' + committed + ', trace of ' + (leaders === 1 ? 'one leader' : leaders + ' leaders');
   `,
   { context, identifier: new URL('main.js', DIST).href },
 );

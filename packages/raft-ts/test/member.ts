@@ -4,7 +4,6 @@
  * running digest. The member carries out Readys exactly as the README says.
  */
 import {
-  type Configuration,
   createRaft,
   type Entry,
   type HardState,
@@ -19,11 +18,6 @@ export interface Disk {
   hardState: HardState;
   entries: Entry[];
   snapshot: Snapshot | undefined;
-  /**
-   * The configuration at the beginning of the log, for members that `options.members` does not
-   * name.
-   */
-  configuration?: Configuration;
 }
 
 /** Functions through which a test watches a member. */
@@ -31,7 +25,6 @@ export interface Observer {
   onReady?(member: Member, ready: Ready): void;
   onWritten?(member: Member, ready: Ready): void;
   onSend?(member: Member, message: Message): void;
-  onConfigured?(member: Member, configuration: Configuration): void;
   onApplied?(member: Member, index: bigint, digest: string): void;
 }
 
@@ -48,10 +41,6 @@ export class Member {
   #raft: Raft | undefined;
   /** Readys that are not on disk yet, oldest first. */
   readonly unwritten: Ready[] = [];
-  /** Committed entries that are not applied yet, oldest first; empty unless the member is lazy. */
-  readonly unapplied: Entry[] = [];
-  /** Whether the member applies entries only when `apply` is called. */
-  isLazy = false;
   appliedIndex = 0n;
   digest = '';
 
@@ -85,7 +74,6 @@ export class Member {
   crash(): void {
     this.#raft = undefined;
     this.unwritten.length = 0;
-    this.unapplied.length = 0;
   }
 
   /**
@@ -99,21 +87,12 @@ export class Member {
     this.#sendAll(ready.messages);
     if (ready.snapshot !== undefined) {
       this.appliedIndex = ready.snapshot.index;
-      this.unapplied.length = 0;
       this.digest = new TextDecoder().decode(ready.snapshot.data);
       this.#observer.onApplied?.(this, this.appliedIndex, this.digest);
     }
-    this.unapplied.push(...ready.committed);
+    for (const entry of ready.committed) this.#apply(entry);
     if (ready.mustPersist) this.unwritten.push(ready);
-    if (!this.isLazy) this.apply(this.unapplied.length);
     return true;
-  }
-
-  /** Applies the oldest `count` committed entries. */
-  apply(count = 1): boolean {
-    const batch = this.unapplied.splice(0, count);
-    for (const entry of batch) this.#apply(entry);
-    return batch.length > 0;
   }
 
   /** Writes the oldest `count` Readys and acknowledges them together. */
@@ -144,10 +123,6 @@ export class Member {
 
   #apply(entry: Entry): void {
     if (entry.index !== this.appliedIndex + 1n) throw new Error(`${this.name} applies ${entry.index} out of order`);
-    if (entry.kind === 'config') {
-      const configuration = this.raft.applyConfigChange(entry);
-      this.#observer.onConfigured?.(this, configuration);
-    }
     this.appliedIndex = entry.index;
     this.digest = fold(this.digest, entry);
     this.#observer.onApplied?.(this, entry.index, this.digest);

@@ -76,48 +76,6 @@ describe('snapshotFailed', () => {
   });
 });
 
-describe('refused votes', () => {
-  const candidate = (commit: bigint) => {
-    const solo = new Solo({ term: 2n, log: [1n, 2n, 2n], commit });
-    solo.raft.campaign();
-    solo.settle();
-    return solo;
-  };
-
-  it('contain the commit index and its term', () => {
-    const solo = new Solo({ term: 2n, log: [1n, 2n, 2n], commit: 2n });
-    solo.receive('pre-vote', 'b', 3n, { lastIndex: 1n, lastTerm: 1n });
-    solo.receive('vote', 'b', 2n, { lastIndex: 1n, lastTerm: 1n });
-    expect(solo.settle()).toMatchObject([
-      { type: 'pre-vote-reply', granted: false, commit: 2n, commitTerm: 2n },
-      { type: 'vote-reply', granted: false, commit: 2n, commitTerm: 2n },
-    ]);
-  });
-
-  it('contain no commit index if nothing is committed', () => {
-    const solo = new Solo({ term: 2n, log: [1n, 2n] });
-    solo.receive('pre-vote', 'b', 3n, { lastIndex: 1n, lastTerm: 1n });
-    expect(solo.settle()[0]).not.toHaveProperty('commit');
-  });
-
-  it.each([
-    ['is raised to it where the entry is the same', 3n, 2n, 3n],
-    ['stays where the term is another', 3n, 1n, 1n],
-    ['stays where the log is shorter', 4n, 2n, 1n],
-    ['stays where it is old news', 1n, 1n, 1n],
-  ])("the candidate's commit index %s", (_, commit, commitTerm, expected) => {
-    const solo = candidate(1n);
-    solo.receive('pre-vote-reply', 'b', 2n, { granted: false, commit, commitTerm });
-    expect(solo.raft.status().commit).toBe(expected);
-  });
-
-  it('are the only replies whose commit index is used', () => {
-    const solo = candidate(1n);
-    solo.receive('pre-vote-reply', 'b', 3n, { granted: true, commit: 3n, commitTerm: 2n });
-    expect(solo.raft.status().commit).toBe(1n);
-  });
-});
-
 describe('trace', () => {
   const run = (trace?: (event: TraceEvent) => void) => {
     const solo = new Solo(trace === undefined ? {} : { options: { trace } });
@@ -171,6 +129,6 @@ describe('trace', () => {
     const solo = new Solo({ options: { trace: (event) => events.push(event) } });
     solo.receive('append', 'b', 1n, { entries: entries(1n, 1n) });
     const received = events.find(({ type }) => type === 'receive');
-    expect(received).toMatchObject({ message: { entries: [{ index: 1n, term: 1n, kind: 'normal' }] } });
+    expect(received).toMatchObject({ message: { entries: [{ index: 1n, term: 1n }] } });
   });
 });

@@ -3,11 +3,10 @@
  */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { votersOnly } from '../src/configuration.js';
 import type { Entry, Ready, Snapshot } from '../src/index.js';
 import { Journal } from '../src/journal.js';
 import { RaftLog } from '../src/log.js';
-import { isQuorum, jointQuorumIndex, quorumIndex, quorumSize, VoteTally } from '../src/quorum.js';
+import { quorumIndex, quorumSize, VoteTally } from '../src/quorum.js';
 import { text } from './solo.js';
 
 describe('quorum arithmetic', () => {
@@ -34,7 +33,7 @@ describe('quorum arithmetic', () => {
     const votes = fc.array(fc.constantFrom(true, false, undefined), { minLength: 1, maxLength: 15 });
     fc.assert(
       fc.property(votes, (all) => {
-        const tally = new VoteTally({ voters: all.map((_, i) => `m${i}`), votersOutgoing: [] });
+        const tally = new VoteTally(all.map((_, i) => `m${i}`));
         all.forEach((vote, i) => {
           if (vote !== undefined) tally.record(`m${i}`, vote);
         });
@@ -46,58 +45,12 @@ describe('quorum arithmetic', () => {
   });
 });
 
-const names = ['a', 'b', 'c', 'd', 'e'];
-const set = fc.uniqueArray(fc.constantFrom(...names), { minLength: 1, maxLength: 5 });
-const jointVoters = fc.record({ voters: set, votersOutgoing: fc.oneof(fc.constant<string[]>([]), set) });
-
-describe('joint quorum arithmetic (§4.3)', () => {
-  const isNaiveQuorum = (sets: readonly (readonly string[])[], has: (name: string) => boolean) =>
-    sets.every((each) => each.length === 0 || each.filter(has).length * 2 > each.length);
-
-  it('a quorum is a majority of each set that is not empty', () => {
-    fc.assert(
-      fc.property(jointVoters, fc.uniqueArray(fc.constantFrom(...names)), (both, present) => {
-        const has = (name: string) => present.includes(name);
-        expect(isQuorum(both, has)).toBe(isNaiveQuorum([both.voters, both.votersOutgoing], has));
-      }),
-    );
-  });
-
-  it('the quorum index is the highest that a quorum has reached', () => {
-    const reachedBy = fc.record(Object.fromEntries(names.map((name) => [name, fc.bigInt(0n, 9n)])));
-    fc.assert(
-      fc.property(jointVoters, reachedBy, (both, reached) => {
-        let naive = 0n;
-        for (let index = 1n; index <= 9n; index += 1n) {
-          if (isNaiveQuorum([both.voters, both.votersOutgoing], (name) => (reached[name] ?? 0n) >= index))
-            naive = index;
-        }
-        expect(jointQuorumIndex(both, (name) => reached[name] ?? 0n)).toBe(naive);
-      }),
-    );
-  });
-
-  it('an election is pending as long as the silent members can still decide it', () => {
-    const votes = fc.record(Object.fromEntries(names.map((name) => [name, fc.constantFrom(true, false, undefined)])));
-    fc.assert(
-      fc.property(jointVoters, votes, (both, all) => {
-        const tally = new VoteTally(both);
-        for (const [name, vote] of Object.entries(all)) if (vote !== undefined) tally.record(name, vote);
-        const wins = (silent: boolean) =>
-          isNaiveQuorum([both.voters, both.votersOutgoing], (name) => all[name] ?? silent);
-        expect(tally.result()).toBe(wins(false) ? 'won' : wins(true) ? 'pending' : 'lost');
-      }),
-    );
-  });
-});
-
 describe('the log', () => {
   it('equals a plain array of entries after any appends, cuts, compactions and restores', () => {
     const step = fc.record({
       what: fc.constantFrom('append', 'append', 'append', 'truncate', 'compact', 'restore'),
       at: fc.nat({ max: 8 }),
       bytes: fc.nat({ max: 5 }),
-      isConfig: fc.boolean(),
     });
     fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
@@ -105,18 +58,17 @@ describe('the log', () => {
         let naive: Entry[] = [];
         /** The index up to which entries were compacted or restored. */
         let begin = 0;
-        for (const { what, at, bytes, isConfig } of steps) {
+        for (const { what, at, bytes } of steps) {
           const last = begin + naive.length;
           const term = BigInt(1 + bytes);
           const place = Math.min(begin + 1 + at, last);
           if (what === 'append') {
             const newTerm = naive.at(-1)?.term ?? log.lastTerm;
-            const plain = {
+            const entry = {
               index: BigInt(last + 1),
               term: newTerm > term ? newTerm : term,
               data: new Uint8Array(bytes),
             };
-            const entry: Entry = isConfig ? { ...plain, kind: 'config' } : plain;
             log.append([entry]);
             naive.push(entry);
           } else if (what === 'restore') {
@@ -127,16 +79,13 @@ describe('the log', () => {
             log.truncate(BigInt(place));
             naive = naive.slice(0, place - begin - 1);
           } else if (place > begin) {
-            log.compact(BigInt(place), new Uint8Array(0), votersOnly(['a']));
+            log.compact(BigInt(place), new Uint8Array(0));
             naive = naive.slice(place - begin);
             begin = place;
           }
           expect(log.firstIndex).toBe(BigInt(begin + 1));
           expect(log.lastIndex).toBe(BigInt(begin + naive.length));
           expect(log.slice(log.firstIndex, log.lastIndex)).toEqual(naive);
-          const configs = naive.filter(({ kind }) => kind === 'config').map(({ index }) => index);
-          expect(log.lastConfigIndex).toBe(configs.at(-1) ?? 0n);
-          expect(log.configIndexAfter(BigInt(begin + at))).toBe(configs.find((index) => index > BigInt(begin + at)));
           const from = Math.min(at, naive.length);
           let sum = 0;
           const fits = naive.slice(from).filter((entry, i) => {
@@ -227,7 +176,7 @@ class JournalModel {
       case 'compact': {
         const index = this.journal.durableIndex - BigInt(next.back);
         if (index < log.firstIndex) break;
-        this.journal.compact(index, text(''), votersOnly(['a']));
+        this.journal.compact(index, text(''));
         this.#settled = Math.max(this.#settled, Number(index));
         break;
       }

@@ -60,7 +60,7 @@ describe('the built package', () => {
     }
   });
 
-  it('elects, commits, reads, changes members and checks its trace in a realm that has only the language itself', () => {
+  it('elects, commits and checks its trace in a realm that has only the language itself', () => {
     const file = fileURLToPath(new URL('empty-realm.mjs', import.meta.url));
     const { stdout, stderr, status } = spawnSync(
       process.execPath,
@@ -71,6 +71,6 @@ describe('the built package', () => {
     );
     expect(stderr).toBe('');
     expect(status).toBe(0);
-    expect(stdout).toBe('committed 4, read at 2, learners x, trace of one leader\n');
+    expect(stdout).toBe('committed 2, trace of one leader\n');
   });
 });

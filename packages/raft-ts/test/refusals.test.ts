@@ -143,6 +143,7 @@ describe('messages', () => {
   const refused: [string, Message][] = [
     ['for another member', { type: 'timeout-now', from: 'b', to: 'c', term: 3n }],
     ['from a stranger', { type: 'timeout-now', from: 'z', to: 'a', term: 3n }],
+    ['from a stranger that claims to lead', { type: 'heartbeat', from: 'z', to: 'a', term: 3n, commit: 0n }],
     ['from itself', { type: 'heartbeat', from: 'a', to: 'a', term: 3n, commit: 0n }],
     ['of a negative term', { type: 'timeout-now', from: 'b', to: 'a', term: -1n }],
     ['of a term beyond 2^63-1', { type: 'timeout-now', from: 'b', to: 'a', term: UINT63_MAX + 1n }],

@@ -37,7 +37,7 @@ describe('§3.3, terms', () => {
     expect(solo.raft.status()).toMatchObject({ role: 'follower', term: 9n, vote: undefined });
   });
 
-  it.each(['append-reply', 'vote-reply', 'heartbeat-reply', 'timeout-now', 'read-index'] as const)(
+  it.each(['append-reply', 'vote-reply', 'heartbeat-reply', 'timeout-now'] as const)(
     '§3.3: a %s of an older term has no effect',
     (type) => {
       const solo = new Solo({ term: 3n, log: [1n] });

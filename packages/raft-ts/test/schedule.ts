@@ -4,15 +4,12 @@
  * written. Callers report and request things at random. Then all faults stop, and the cluster must
  * become quiet and serve.
  */
-import { votersOnly } from '../src/configuration.js';
-import type { ConfigChange, MemberChange, Message, ProposeResult, TraceEvent } from '../src/index.js';
+import type { Message, ProposeResult, TraceEvent } from '../src/index.js';
 import { TraceChecker } from '../src/trace-check/index.js';
 import { SafetyChecker, Violation } from './checker.js';
 import { emptyDisk, Member } from './member.js';
 import { Prng } from './prng.js';
 
-/** Members that are in no configuration at first. */
-const JOINERS = ['x', 'y'];
 const CALM_ROUNDS_MAX = 120;
 const NETWORK_MAX = 400;
 
@@ -32,10 +29,6 @@ export interface Outcome {
   readonly truncationsInFlight: number;
   /** Snapshots installed from a leader. */
   readonly snapshots: number;
-  /** Configurations that took effect after the first one. */
-  readonly configurations: number;
-  /** Reads that were answered. */
-  readonly reads: number;
   readonly calmRounds: number;
 }
 
@@ -48,40 +41,29 @@ export class Schedule {
   readonly #cut = new Set<string>();
   #network: Message[] = [];
   #proposals = 0;
-  #readsAsked = 0;
-  #reads = 0;
   readonly #trace = new TraceChecker();
-  readonly #mayChange: boolean;
 
-  constructor(seed: number, { mayChange = false } = {}) {
+  constructor(seed: number) {
     this.#random = new Prng(seed);
-    this.#mayChange = mayChange;
     const names = ['a', 'b', 'c', 'd', 'e'].slice(0, this.#random.pick([1, 2, 3, 3, 3, 4, 5, 5]));
     const members: Member[] = [];
-    this.#checker = new SafetyChecker(() => members, mayChange);
+    this.#checker = new SafetyChecker(() => members);
     this.#climate = { cutPerMille: this.#random.pick([2, 6, 18]), writePerMille: this.#random.pick([15, 50, 150]) };
     const limits = { appendBytesMax: this.#random.pick([1, 8, 1000]), inflightMax: this.#random.pick([1, 2, 64]) };
     const random = (bound: number) => this.#random.below(bound);
-    const trace = (event: TraceEvent) => {
-      if (event.type === 'read-state') this.#reads += 1;
-      this.#trace.take(event);
-    };
+    const trace = (event: TraceEvent) => this.#trace.take(event);
     const send = (message: Message) => this.#network.push(message);
-    for (const name of mayChange ? [...names, ...JOINERS] : names) {
+    for (const name of names) {
       const options = { name, members: names, electionTicks: 6, heartbeatTicks: 2, random, trace, ...limits };
-      const disk = mayChange ? { ...emptyDisk(), configuration: votersOnly(names) } : emptyDisk();
-      const member = new Member(options, disk, send, this.#checker);
-      // Half of the members apply entries late.
-      member.isLazy = mayChange && this.#random.oneIn(2);
+      const member = new Member(options, emptyDisk(), send, this.#checker);
       members.push(member);
     }
     this.#members = members;
   }
 
   run(): Outcome {
-    // Schedules with fixed members must also cut a log during a write, which is rare.
-    const steps = this.#mayChange ? 10_000 : 12_000;
-    for (let step = 0; step < steps; step += 1) {
+    // A schedule must also cut a log during a write, which is rare.
+    for (let step = 0; step < 12_000; step += 1) {
       this.#faultyStep();
       for (const member of this.#members) this.#checker.observe(member);
     }
@@ -99,21 +81,15 @@ export class Schedule {
       if (this.#random.oneIn(8)) member.start();
     } else if (dice < 460) this.#deliver();
     else if (dice < 560) member.raft.tick();
-    else if (dice < 600) member.apply(1 + this.#random.below(4));
     else if (dice < 740) member.takeReady();
     else if (dice < 740 + writePerMille) member.write(1 + this.#random.below(3));
-    else if (dice < 960) {
-      this.#propose(member);
-      // Read often, so that replaced leaders that do not know it are asked too. But every read
-      // causes heartbeats, which also carry the commit index. When members change, this index
-      // should arrive late, so do not read here.
-      if (!this.#mayChange && this.#random.oneIn(3)) this.#read(member);
-    } else this.#call(member);
+    else if (dice < 960) this.#propose(member);
+    else this.#call(member);
   }
 
   #call(member: Member): void {
     const peer = this.#random.pick(this.#members).name;
-    switch (this.#random.below(this.#mayChange ? 13 : 10)) {
+    switch (this.#random.below(9)) {
       case 0:
         member.raft.campaign();
         return;
@@ -133,40 +109,9 @@ export class Schedule {
       case 6:
         member.raft.snapshotFailed(peer);
         return;
-      case 7:
-        this.#read(member);
-        return;
-      case 8:
-      case 9:
-        member.compact();
-        return;
       default:
-        this.#change(this.#members.find((each) => each.isUp && each.raft.status().role === 'leader') ?? member);
+        member.compact();
     }
-  }
-
-  #read(member: Member): void {
-    this.#readsAsked += 1;
-    member.raft.readIndex(`r${this.#readsAsked}`);
-  }
-
-  /** Proposes a random change. Most of them are possible. */
-  #change(member: Member): void {
-    const { configuration } = member.raft.status();
-    const leaves = configuration.votersOutgoing.length > 0 && this.#random.oneIn(2);
-    const change = (): MemberChange => {
-      const { name } = this.#random.pick(this.#members);
-      const isFew = configuration.voters.length < 3;
-      return { kind: this.#random.pick(['add-voter', 'add-learner', isFew ? 'add-voter' : 'remove']), name };
-    };
-    const changes = leaves ? [] : Array.from({ length: this.#random.pick([1, 1, 1, 2, 3]) }, change);
-    const transition: ConfigChange['transition'] = this.#random.pick([
-      'auto',
-      'auto',
-      'joint-implicit',
-      'joint-explicit',
-    ]);
-    member.raft.proposeConfigChange({ changes, transition });
   }
 
   #propose(member: Member): ProposeResult {
@@ -230,7 +175,7 @@ export class Schedule {
   }
 
   /**
-   * The leader of the newest term. A leader that was removed while it was cut off may still lead
+   * The leader of the newest term. A leader that was cut off may still lead
    * its old term for a while.
    */
   #leader(): Member | undefined {
@@ -259,17 +204,8 @@ export class Schedule {
         continue;
       }
       const { index } = proposed;
-      const { configuration } = leader.raft.status();
-      const { voters, votersOutgoing, learners } = configuration;
-      if (votersOutgoing.length > 0) {
-        leader.raft.proposeConfigChange({ changes: [], transition: 'auto' });
-        continue;
-      }
-      const members = this.#members.filter(({ name }) => voters.includes(name) || learners.includes(name));
-      if (members.every(({ appliedIndex }) => appliedIndex >= index)) {
-        const configurations = this.#trace.summary().configurations - 1;
-        return { ...this.#checker.counts(), configurations, reads: this.#reads, calmRounds: round };
-      }
+      if (this.#members.every(({ appliedIndex }) => appliedIndex >= index))
+        return { ...this.#checker.counts(), calmRounds: round };
     }
     throw new Violation(`no new proposal committed everywhere in ${CALM_ROUNDS_MAX} calm rounds`);
   }
@@ -279,7 +215,6 @@ export class Schedule {
       let busy = false;
       for (const member of this.#members) {
         while (member.takeReady()) busy = true;
-        while (member.apply()) busy = true;
         while (member.write()) busy = true;
         this.#checker.observe(member);
       }

@@ -3,8 +3,6 @@
  * Readys are taken and acknowledged.
  */
 import {
-  type ConfigChange,
-  type Configuration,
   createRaft,
   type Entry,
   type Message,
@@ -22,7 +20,6 @@ export interface SoloSetup {
   /** Terms of the restored entries, in order, after the snapshot. */
   readonly log?: readonly bigint[];
   readonly snapshot?: Snapshot;
-  readonly configuration?: Configuration;
   readonly options?: Partial<RaftOptions>;
 }
 
@@ -46,22 +43,17 @@ export function text(value: string): Uint8Array {
 /** Member `a`; its election timeout is exactly ELECTION_TICKS. */
 export class Solo {
   readonly raft: Raft;
-  /** Config entries handed out and not applied yet. */
-  readonly unapplied: Entry[] = [];
-  /** Whether `settle` leaves it to the test to apply config entries. */
-  isLazy = false;
   /** The last ticket handed out. */
   ticket = 0n;
 
   constructor(setup: SoloSetup = {}) {
-    const { members = ['a', 'b', 'c'], term = 0n, vote, commit = 0n, log = [], snapshot, configuration } = setup;
+    const { members = ['a', 'b', 'c'], term = 0n, vote, commit = 0n, log = [], snapshot } = setup;
     this.raft = createRaft(
       { name: 'a', members, electionTicks: ELECTION_TICKS, heartbeatTicks: 1, random: () => 0, ...setup.options },
       {
         hardState: { term, vote, commit },
         entries: entries((snapshot?.index ?? 0n) + 1n, ...log),
         snapshot,
-        ...(configuration === undefined ? {} : { configuration }),
       },
     );
   }
@@ -95,24 +87,8 @@ export class Solo {
       sent.push(...ready.messages);
       if (ready.mustPersist) this.raft.persisted(ready.ticket);
       sent.push(...ready.messagesAfterPersist);
-      this.unapplied.push(...ready.committed.filter(({ kind }) => kind === 'config'));
-      if (!this.isLazy) this.apply();
     }
     return sent;
-  }
-
-  /** Applies the config entries that were handed out. */
-  apply(): void {
-    for (const entry of this.unapplied.splice(0)) this.raft.applyConfigChange(entry);
-  }
-
-  /** Proposes a change as leader, has `voters` acknowledge it, and applies it. */
-  change(change: ConfigChange, voters: readonly string[] = ['b', 'c']): void {
-    const result = this.raft.proposeConfigChange(change);
-    if (result.kind !== 'proposed') throw new Error(`the change was dropped: ${result.reason}`);
-    this.settle();
-    for (const voter of voters) this.acknowledge(voter, result.index);
-    this.settle();
   }
 
   /**
@@ -161,8 +137,6 @@ const DEFAULTS: Record<MessageType, object> = {
   'heartbeat-reply': {},
   snapshot: { snapshot: { index: 0n, term: 0n, data: new Uint8Array(0) } },
   'timeout-now': {},
-  'read-index': { context: '' },
-  'read-index-reply': { context: '', index: 0n },
 };
 
 /** A leader of term 1 whose followers have the no-op. */

@@ -10,10 +10,7 @@ import { Transcript } from './transcript.js';
 
 type Of<T extends TraceEvent['type']> = Extract<TraceEvent, { readonly type: T }>;
 
-/**
- * A cluster of three with a restart, a change of leader, a read, a learner, a joint change and a
- * snapshot.
- */
+/** A cluster of three with a restart, a change of leader and a snapshot. */
 function record(): TraceEvent[] {
   const script = readFileSync(new URL('data/recorded.script', import.meta.url), 'utf8');
   const transcript = new Transcript();
@@ -60,7 +57,7 @@ function drop(places: readonly number[], broken: number): [TraceEvent[], number]
 const granted = (event: Of<'receive'> | Of<'send'>, term: bigint) =>
   event.message.type === 'vote-reply' && event.message.granted && event.message.term === term;
 const leads = (term: bigint) => (event: Of<'become'>) => event.role === 'leader' && event.term === term;
-const entry = { index: 9n, term: 2n, kind: 'normal', digest: 7 } as const;
+const entry = { index: 9n, term: 2n, digest: 7 } as const;
 const aAsFollower = find('a', 'become', ({ role, term }) => role === 'follower' && term === 2n) + 1;
 
 const EDITS: Record<Rule, () => [TraceEvent[], number]> = {
@@ -117,22 +114,6 @@ const EDITS: Record<Rule, () => [TraceEvent[], number]> = {
     );
     return [edited, find('b', 'send', ({ message }) => message.type === 'append-reply') + 1];
   },
-  'voter-candidacy': () =>
-    insert(find('d', 'configuration') + 1, {
-      member: 'd',
-      type: 'become',
-      role: 'pre-candidate',
-      term: 2n,
-      leader: undefined,
-    }),
-  'candidate-configuration': () =>
-    insert(find('c', 'configuration'), {
-      member: 'c',
-      type: 'become',
-      role: 'pre-candidate',
-      term: 2n,
-      leader: undefined,
-    }),
   'leader-append-only': () =>
     insert(find('b', 'append', ({ entries }) => entries[0]?.term === 2n) + 1, {
       member: 'b',
@@ -182,27 +163,13 @@ const EDITS: Record<Rule, () => [TraceEvent[], number]> = {
     const at = trace.findLastIndex(({ member, type }) => member === 'b' && type === 'restart');
     return change(at, 'restart', { entries: [] });
   },
-  'configuration-order': () => {
-    const at = find('c', 'configuration');
-    return change(at, 'configuration', { index: 1n });
-  },
-  'configuration-agreed': () => {
-    const at = find('c', 'configuration');
-    const { configuration } = trace[at] as Of<'configuration'>;
-    return change(at, 'configuration', { configuration: { ...configuration, learners: ['z'] } });
-  },
-  'configuration-overlap': () => {
-    const at = find('b', 'configuration');
-    const { configuration } = trace[at] as Of<'configuration'>;
-    return change(at, 'configuration', { configuration: { ...configuration, voters: ['a', 'x', 'y'] } });
-  },
-  'read-linearizable': () => change(find('c', 'read-state'), 'read-state', { index: 1n }),
+  'members-agreed': () => change(find('c', 'restart'), 'restart', { members: ['c'] }),
 };
 
 describe('the trace checker', () => {
   it('accepts the trace of a real cluster', () => {
     const summary = checkTrace(trace.map(formatTraceEvent));
-    expect(summary).toEqual({ lines: trace.length, leaders: 2, committed: 7n, configurations: 4 });
+    expect(summary).toEqual({ lines: trace.length, leaders: 2, committed: 4n });
   });
 
   // The type of the table requires every rule. So a rule without an edited trace does not compile.
@@ -215,24 +182,6 @@ describe('the trace checker', () => {
       expect(check).toThrow(new RegExp(`^line ${line}: ${rule} \\(`));
     },
   );
-
-  it.each([
-    ['b d', 'refuses', 'a majority of the old voters is missing'],
-    ['a b', 'refuses', 'a majority of the new voters is missing'],
-    ['a b d', 'accepts', 'both majorities are there'],
-  ])('if a commit in (b c d)(a b c) is on the disks of %s, it %s the trace: %s', (stored, verdict) => {
-    const joint = find('b', 'configuration', ({ configuration }) => configuration.votersOutgoing.length > 0);
-    const leave = trace.findIndex((event, at) => at > joint && event.member === 'b' && event.type === 'append');
-    const { index, term } = (trace[leave] as Of<'append'>).entries[0] ?? entry;
-    // The other members do nothing more, and no member learns of a commit.
-    const ends = trace.findIndex(({ member, type }, at) => at > leave && member === 'b' && type === 'commit');
-    const tail = trace.slice(leave + 1, ends).filter(({ member }) => stored.includes(member));
-    const edited = [...trace.slice(0, leave + 1), ...tail.filter(({ type }) => type !== 'receive' && type !== 'send')];
-    const check = () =>
-      checkTrace([...edited, { member: 'b', type: 'commit', index, term } as const].map(formatTraceEvent));
-    if (verdict === 'accepts') expect(check).not.toThrow();
-    else expect(check).toThrow(/commit-quorum/);
-  });
 
   it('does not count a member for a commit if it has the entry only in memory', () => {
     // `a` has the entry on disk. `b` has it only in memory. With `b`, there would be a majority.

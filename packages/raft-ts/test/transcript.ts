@@ -3,8 +3,7 @@
  * Nothing is random. Members act in order, messages arrive in the order in which they were sent,
  * and `random` returns the member's position in the list.
  */
-import { type Configuration, votersOnly } from '../src/configuration.js';
-import type { ConfigChange, Entry, MemberChange, Message, RaftOptions, Ready, TraceEvent } from '../src/index.js';
+import type { Entry, Message, RaftOptions, Ready, TraceEvent } from '../src/index.js';
 import { emptyDisk, Member, type Observer } from './member.js';
 import { entries as entriesOf, text } from './solo.js';
 
@@ -17,8 +16,6 @@ export class Transcript {
   /** The trace of all members. */
   readonly trace: TraceEvent[] = [];
   #names: string[] = [];
-  /** Members that are in no configuration at first. */
-  #joiners: string[] = [];
   #options: Partial<RaftOptions> = {};
   #network: Message[] = [];
   #lines: string[] = [];
@@ -44,10 +41,6 @@ export class Transcript {
       case 'members':
         this.#names = rest;
         break;
-      case 'joiners':
-        this.#joiners = rest;
-        this.#names = [...this.#names, ...rest];
-        break;
       case 'options':
         for (const option of rest) {
           const [key = '', value = ''] = option.split('=');
@@ -56,9 +49,6 @@ export class Transcript {
         break;
       case 'turns':
         for (let i = 0; i < Number(first); i += 1) this.#turn();
-        break;
-      case 'change':
-        this.#change(first, rest.slice(1));
         break;
       case 'restore':
         this.#start(rest);
@@ -109,15 +99,6 @@ export class Transcript {
       case 'snapshot-failed':
         member.raft.snapshotFailed(argument);
         return;
-      case 'read':
-        this.#say(member.raft.readIndex(argument) ? 'asked' : 'refused');
-        return;
-      case 'lazy':
-        member.isLazy = true;
-        return;
-      case 'apply':
-        member.apply(Number(argument || '1'));
-        return;
       case 'transfer':
         this.#say(`${member.raft.transferLeadership(argument)}`);
         return;
@@ -146,19 +127,6 @@ export class Transcript {
     }
   }
 
-  /** `change a joint-explicit add-voter:d remove:a`; `change a leave` */
-  #change(name: string, [transition = '', ...words]: readonly string[]): void {
-    const changes = words.map((word) => {
-      const [kind = '', who = ''] = word.split(':');
-      // If a script names another kind, the core refuses it, and the transcript shows that.
-      return { kind: kind as MemberChange['kind'], name: who };
-    });
-    const how = transition === 'leave' ? 'auto' : (transition as ConfigChange['transition']);
-    const result = this.#at(name).raft.proposeConfigChange({ changes, transition: how });
-    if (result.kind === 'proposed') this.#say(`proposed ${result.index}/${result.term}`);
-    else this.#say(`dropped: ${result.reason}${result.reason === 'change-invalid' ? `, ${result.problem}` : ''}`);
-  }
-
   /** `restore a term=7 log=1,1,4 [commit=2]` */
   #start([name = '', ...settings]: readonly string[]): void {
     const given = new Map(settings.map((setting) => setting.split('=') as [string, string]));
@@ -175,12 +143,10 @@ export class Transcript {
 
   #create(name: string, disk = emptyDisk()): Member {
     const place = this.#names.indexOf(name);
-    const voters = this.#names.filter((each) => !this.#joiners.includes(each));
-    if (this.#joiners.length > 0) disk.configuration = votersOnly(voters);
     const options = {
       ...this.#options,
       name,
-      members: voters,
+      members: this.#names,
       trace: (event: TraceEvent) => this.trace.push(event),
       electionTicks: 10,
       heartbeatTicks: 1,
@@ -208,8 +174,7 @@ export class Transcript {
   }
 
   /**
-   * One tick of every member, and everything that follows from it. Reports only changes of role and
-   * configuration.
+   * One tick of every member, and everything that follows from it. Reports only changes of role.
    */
   #round(): void {
     for (const name of this.#named('all')) this.#at(name).raft.tick();
@@ -237,7 +202,6 @@ export class Transcript {
 
   #observer(): Observer {
     return {
-      onConfigured: ({ name }, configuration) => this.#say(`${name} is in ${show(configuration)}`),
       onReady: (member, ready) => this.#tellReady(member, ready),
       onWritten: ({ name }, { hardState, truncateFrom, entries, snapshot }) => {
         const parts: string[] = [];
@@ -250,7 +214,7 @@ export class Transcript {
     };
   }
 
-  #tellReady({ name }: Member, { softState, committed, snapshot, readStates }: Ready): void {
+  #tellReady({ name }: Member, { softState, committed, snapshot }: Ready): void {
     if (softState !== undefined) {
       const { role, term, leader } = softState;
       const of = role === 'follower' ? ` of ${leader ?? 'nobody'}` : '';
@@ -258,7 +222,6 @@ export class Transcript {
     }
     if (snapshot !== undefined) this.#say(`${name} takes over the state at ${snapshot.index}`);
     if (committed.length > 0) this.#say(`${name} applies ${list(committed)}`);
-    for (const { context, index } of readStates) this.#say(`${name} may read ${context} at ${index}`);
   }
 
   #status(name: string): void {
@@ -279,21 +242,10 @@ export class Transcript {
   }
 }
 
-const ROLE = / is (follower|pre-candidate|candidate|leader|in)/;
-
-/**
- * `(a b)(a b c) learners (d)`: the voters, the outgoing voters of a joint configuration, and the
- * learners.
- */
-function show({ voters, votersOutgoing, learners, learnersNext }: Configuration): string {
-  const outgoing = votersOutgoing.length === 0 ? '' : `(${votersOutgoing.join(' ')})`;
-  const without = learners.length === 0 ? '' : ` learners (${learners.join(' ')})`;
-  const next = learnersNext.length === 0 ? '' : ` learners next (${learnersNext.join(' ')})`;
-  return `(${voters.join(' ')})${outgoing}${without}${next}`;
-}
+const ROLE = / is (follower|pre-candidate|candidate|leader)/;
 
 function list(all: readonly Entry[]): string {
-  return all.map(({ index, term, kind }) => `${index}/${term}${kind === 'config' ? ' config' : ''}`).join(' ');
+  return all.map(({ index, term }) => `${index}/${term}`).join(' ');
 }
 
 function describe(message: Message): string {
@@ -303,10 +255,8 @@ function describe(message: Message): string {
     case 'vote':
       return `${head}: log ends at ${message.lastIndex}/${message.lastTerm}${message.force ? ', forced' : ''}`;
     case 'pre-vote-reply':
-    case 'vote-reply': {
-      const { granted, commit } = message;
-      return `${head}: ${granted ? 'granted' : 'refused'}${commit === undefined ? '' : `, commit ${commit}`}`;
-    }
+    case 'vote-reply':
+      return `${head}: ${message.granted ? 'granted' : 'refused'}`;
     case 'append': {
       const { previousIndex, previousTerm, entries, commit } = message;
       return `${head}: after ${previousIndex}/${previousTerm} [${list(entries)}], commit ${commit}`;
@@ -316,20 +266,11 @@ function describe(message: Message): string {
       return `${head}: ${accepted ? `accepted ${index}` : `refused ${index}, try ${hintIndex}/${hintTerm}`}`;
     }
     case 'heartbeat':
-      return `${head}: commit ${message.commit}${read(message.readSequence)}`;
-    case 'heartbeat-reply':
-      return `${head}${read(message.readSequence)}`;
+      return `${head}: commit ${message.commit}`;
     case 'snapshot':
       return `${head}: at ${message.snapshot.index}/${message.snapshot.term}`;
-    case 'read-index':
-      return `${head}: ${message.context}`;
-    case 'read-index-reply':
-      return `${head}: ${message.context} at ${message.index}`;
+    case 'heartbeat-reply':
     case 'timeout-now':
       return head;
   }
-}
-
-function read(sequence: bigint | undefined): string {
-  return sequence === undefined ? '' : `, read ${sequence}`;
 }

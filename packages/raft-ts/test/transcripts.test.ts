@@ -26,13 +26,6 @@ const SCRIPTS = [
   ['transfer-failures', 'a transfer whose target or leader dies, or that is replaced'],
   ['snapshot-failed', 'a snapshot that is lost is sent again when the follower is heard'],
   ['rejoin', 'a member that was cut off for long comes back in the term in which it left'],
-  ['learner', 'a learner gets the log, counts for nothing, and is promoted'],
-  ['joint', 'two of three members are replaced at once'],
-  ['joint-leader-removed', 'the leader is replaced: it steps down when the joint configuration is left'],
-  ['left-alone', 'a voter that is left alone learns of it from the refusal of who was removed'],
-  ['removed', 'a member that does not know of its removal disturbs nobody'],
-  ['unapplied', 'a member with a committed change still to apply does not campaign'],
-  ['read-index', 'reads without a log entry'],
 ] as const;
 
 describe('transcripts', () => {

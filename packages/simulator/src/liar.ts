@@ -149,7 +149,7 @@ export class Liar {
         }
         return;
       case 'other-kinds-of-entries':
-        // Kind 1 changes Raft's members; see raft-ts.
+        // No release knows kind 1.
         for (const entry of frame.raft.flatMap(({ entries }) => entries)) {
           if (this.#random.chance(0.3)) entry.kind = 1 as typeof entry.kind;
         }

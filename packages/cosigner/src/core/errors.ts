@@ -107,7 +107,6 @@ const RAFT_BY_PEERS: Readonly<Record<RaftErrorCode, boolean>> = {
   OPTIONS_INVALID: false,
   TICKET_UNKNOWN: false,
   COMPACT_UNAPPLIED: false,
-  CONFIG_CHANGE_UNEXPECTED: false,
   ARGUMENT_INVALID: false,
   RANDOM_INVALID: false,
 };

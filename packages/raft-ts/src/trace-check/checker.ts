@@ -9,8 +9,7 @@
  */
 import type { TraceEvent } from '../trace.js';
 import { ClusterModel } from './cluster-model.js';
-import { answerRead, askRead, commit } from './commit-rules.js';
-import { configure, configureBySnapshot } from './configuration-rules.js';
+import { commit } from './commit-rules.js';
 import { persisted, restart, sendStored } from './disk-rules.js';
 import { become, giveVote, sendVote } from './election-rules.js';
 import { append, compact, restore, truncate } from './log-rules.js';
@@ -24,8 +23,6 @@ export interface TraceSummary {
   /** Number of terms that had a leader. */
   readonly leaders: number;
   readonly committed: bigint;
-  /** Number of configurations that took effect, including the first. */
-  readonly configurations: number;
 }
 
 /** Checks events one by one. */
@@ -46,13 +43,8 @@ export class TraceChecker {
 
   /** A summary of the events so far. */
   summary(): TraceSummary {
-    const { leaders, lastCommitted, configurations } = this.#cluster;
-    return {
-      lines: this.#lines,
-      leaders: leaders.size,
-      committed: lastCommitted,
-      configurations: configurations.length,
-    };
+    const { leaders, lastCommitted } = this.#cluster;
+    return { lines: this.#lines, leaders: leaders.size, committed: lastCommitted };
   }
 
   #take(event: TraceEvent): void {
@@ -76,7 +68,6 @@ export class TraceChecker {
         return;
       case 'restore':
         restore(cluster, member, event);
-        configureBySnapshot(cluster, member, event);
         return;
       case 'compact':
         compact(cluster, member, event);
@@ -87,20 +78,11 @@ export class TraceChecker {
       case 'commit':
         commit(cluster, member, event);
         return;
-      case 'configuration':
-        configure(cluster, member, event);
-        return;
       case 'send':
         this.#send(member, event);
         return;
       case 'receive':
         this.#receive(member, event);
-        return;
-      case 'read-index':
-        askRead(cluster, member, event);
-        return;
-      case 'read-state':
-        answerRead(member, event);
         return;
       default:
         hold('trace-order', false, () => `an event of an unknown type ${JSON.stringify((event as TraceEvent).type)}`);
@@ -111,7 +93,7 @@ export class TraceChecker {
     const known = this.#cluster.members.get(event.member);
     if (known !== undefined) return known;
     hold('trace-order', event.type === 'restart', () => `${event.member} does something before it starts`);
-    const member = newMember(event.member, event.configuration);
+    const member = newMember(event.member, event.members);
     this.#cluster.members.set(event.member, member);
     return member;
   }
@@ -176,21 +158,16 @@ function identityOf(message: Event<'send'>['message']): string {
       return `${head}:${message.granted}`;
     case 'append': {
       const { previousIndex, previousTerm, commit: upTo, entries } = message;
-      const list = entries.map(({ index, term, kind, digest }) => `${index}/${term}/${kind}/${digest}`).join();
+      const list = entries.map(({ index, term, digest }) => `${index}/${term}/${digest}`).join();
       return `${head}:${previousIndex}/${previousTerm}/${upTo}:${list}`;
     }
     case 'append-reply':
       return `${head}:${message.accepted}/${message.index}/${message.hintIndex}/${message.hintTerm}`;
     case 'heartbeat':
-      return `${head}:${message.commit}/${message.readSequence}`;
-    case 'heartbeat-reply':
-      return `${head}:${message.readSequence}`;
+      return `${head}:${message.commit}`;
     case 'snapshot':
       return `${head}:${message.snapshot.index}/${message.snapshot.term}`;
-    case 'read-index':
-      return `${head}:${message.context}`;
-    case 'read-index-reply':
-      return `${head}:${message.index}/${message.context}`;
+    case 'heartbeat-reply':
     case 'timeout-now':
       return head;
   }

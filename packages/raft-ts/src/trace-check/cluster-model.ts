@@ -1,5 +1,5 @@
 /** Facts about all members together, collected along the trace. */
-import type { Configuration, Entry, MemberModel } from './member-model.js';
+import type { Entry, MemberModel } from './member-model.js';
 
 /** An entry, and the term of the entry before it. With both, log matching follows by induction. */
 export interface KnownEntry {
@@ -29,8 +29,6 @@ export class ClusterModel {
    * placeholder.
    */
   readonly committed: Committed[] = [{ term: 0n, entry: undefined, committedIn: 0n }];
-  /** Ascending by index, beginning with the first configuration. */
-  readonly configurations: { readonly index: bigint; readonly configuration: Configuration }[] = [];
   /** The messages sent so far, as texts that can be compared. */
   readonly sent = new Set<string>();
 
@@ -42,10 +40,6 @@ export class ClusterModel {
   committedAt(index: bigint): Committed | undefined {
     return this.committed[Number(index)];
   }
-
-  configurationAt(index: bigint): Configuration | undefined {
-    return this.configurations.findLast((each) => each.index <= index)?.configuration;
-  }
 }
 
 /** Identifies an entry. No two entries have the same key. */
@@ -55,18 +49,7 @@ export function keyOf({ index, term }: Pick<Entry, 'index' | 'term'>): string {
 
 /** Whether two entries are the same, as far as a trace shows it. */
 export function isSameEntry(a: Entry, b: Entry): boolean {
-  return a.index === b.index && a.term === b.term && a.kind === b.kind && a.digest === b.digest;
-}
-
-/** Whether two configurations are the same. The order of names does not matter. */
-export function isSameConfiguration(a: Configuration, b: Configuration): boolean {
-  return (
-    isSameSet(a.voters, b.voters) &&
-    isSameSet(a.votersOutgoing, b.votersOutgoing) &&
-    isSameSet(a.learners, b.learners) &&
-    isSameSet(a.learnersNext, b.learnersNext) &&
-    a.autoLeave === b.autoLeave
-  );
+  return a.index === b.index && a.term === b.term && a.digest === b.digest;
 }
 
 /** Whether two lists have the same names, in any order. */

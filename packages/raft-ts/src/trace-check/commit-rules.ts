@@ -1,4 +1,4 @@
-/** The rules for commitment and reads (dissertation §3.2, §3.6.2, §4.3, §6.4). */
+/** The rules for commitment (dissertation §3.2, §3.6.2). */
 import { type ClusterModel, isSameEntry } from './cluster-model.js';
 import { type Event, haveQuorum, type MemberModel } from './member-model.js';
 import { hold } from './violation.js';
@@ -14,27 +14,8 @@ export function commit(cluster: ClusterModel, member: MemberModel, { index, term
   member.commit = index;
 }
 
-/** A read was requested. */
-export function askRead(cluster: ClusterModel, member: MemberModel, { context }: Event<'read-index'>): void {
-  const isNew = !member.reads.has(context);
-  hold('trace-order', isNew, () => `${member.name} asks for a second read with the context ${context}`);
-  member.reads.set(context, cluster.lastCommitted);
-}
-
-/** A read was answered, perhaps more than once. */
-export function answerRead(member: MemberModel, { context, index }: Event<'read-state'>): void {
-  const committed = member.reads.get(context);
-  hold(
-    'read-linearizable',
-    committed !== undefined,
-    () => `${member.name} answers the read ${context}, which nobody asked for`,
-  );
-  const found = () => `${member.name} reads ${context} at ${index}; when it asked, ${committed} was committed`;
-  hold('read-linearizable', index >= committed, found);
-}
-
 function checkQuorum(cluster: ClusterModel, leader: MemberModel, index: bigint, term: bigint): void {
-  const { name, configuration } = leader;
+  const { name, members } = leader;
   hold('commit-own-term', term === leader.term, () => `${name} leads term ${leader.term} and commits ${index}/${term}`);
   const isStored = (voter: string) => {
     const member = cluster.members.get(voter);
@@ -44,7 +25,7 @@ function checkQuorum(cluster: ClusterModel, leader: MemberModel, index: bigint, 
   const holders = () => [...cluster.members.keys()].filter(isStored).join(', ');
   hold(
     'commit-quorum',
-    haveQuorum(configuration, isStored),
+    haveQuorum(members, isStored),
     () => `${name} commits ${index}/${term}, on the disks of ${holders()}`,
   );
 }

@@ -2,7 +2,7 @@
  * The rules for disks: what is on them, which messages must wait for a write, and what must be
  * there after a restart (dissertation §3.8).
  */
-import { type ClusterModel, isSameConfiguration, isSameEntry, keyOf } from './cluster-model.js';
+import { type ClusterModel, isSameEntry, isSameSet, keyOf } from './cluster-model.js';
 import { checkEntry, checkSnapshot } from './log-rules.js';
 import { type Event, LogModel, type MemberModel } from './member-model.js';
 import { hold } from './violation.js';
@@ -54,7 +54,7 @@ export function sendStored(member: MemberModel, { message }: Event<'send'>): voi
 /** A member starts with the state on its disk. */
 export function restart(cluster: ClusterModel, member: MemberModel, event: Event<'restart'>): void {
   const { name } = member;
-  const { term, vote, snapshotIndex, snapshotTerm, configuration } = event;
+  const { term, vote, snapshotIndex, snapshotTerm, members } = event;
   checkHardStateKept(member, event);
   checkLogKept(member, event);
   // A trace may begin in the middle of a cluster's life. So the checker believes what members have
@@ -62,11 +62,9 @@ export function restart(cluster: ClusterModel, member: MemberModel, event: Event
   const isBelieved = cluster.leaders.size === 0;
   if (isBelieved) believe(cluster, event);
   if (snapshotIndex > 0n) checkSnapshot(cluster, name, snapshotIndex, snapshotTerm);
-  const known = cluster.configurationAt(snapshotIndex);
-  if (known === undefined) cluster.configurations.push({ index: snapshotIndex, configuration });
-  const isAgreed = known === undefined || isSameConfiguration(known, configuration);
-  hold('configuration-agreed', isAgreed, () => `${name} starts with another configuration at ${snapshotIndex}`);
-  Object.assign(member, { term, vote, role: 'follower', configuration, configurationIndex: snapshotIndex });
+  const isAgreed = [...cluster.members.values()].every((other) => isSameSet(other.members, members));
+  hold('members-agreed', isAgreed, () => `${name} starts with the members ${members.join(', ')}`);
+  Object.assign(member, { term, vote, role: 'follower' });
   restoreLog(cluster, member, event, isBelieved);
   member.durableTerm = term;
   member.durableVote = vote;

@@ -1,7 +1,4 @@
-/**
- * The rules for elections: terms, votes, candidates, leaders (dissertation §3.3, §3.4, §3.6.1,
- * §4.2).
- */
+/** The rules for elections: terms, votes, candidates, leaders (dissertation §3.3, §3.4, §3.6.1). */
 import type { ClusterModel } from './cluster-model.js';
 import { type Event, haveQuorum, type MemberModel } from './member-model.js';
 import { hold } from './violation.js';
@@ -9,7 +6,6 @@ import { hold } from './violation.js';
 /** A member has a new role, term or leader. */
 export function become(cluster: ClusterModel, member: MemberModel, { role, term }: Event<'become'>): void {
   hold('term-rises', term >= member.term, () => `${member.name} goes from term ${member.term} to ${term}`);
-  if (role !== 'follower') checkCandidacy(member, role);
   if (term > member.term) {
     member.vote = undefined;
     member.grants.clear();
@@ -59,19 +55,8 @@ function vote(member: MemberModel, candidate: string): void {
   member.vote = candidate;
 }
 
-function checkCandidacy(member: MemberModel, role: string): void {
-  const { voters, votersOutgoing } = member.configuration;
-  const isVoter = voters.includes(member.name) || votersOutgoing.includes(member.name);
-  hold('voter-candidacy', isVoter, () => `${member.name} is ${role} and has no vote in its configuration`);
-  if (role === 'leader') return;
-  for (const { kind, index } of member.log.entries) {
-    const isUnapplied = kind === 'config' && index > member.configurationIndex && index <= member.commit;
-    hold('candidate-configuration', !isUnapplied, () => `${member.name} is ${role} and has not applied entry ${index}`);
-  }
-}
-
 function checkLeader(cluster: ClusterModel, member: MemberModel, term: bigint): void {
-  const { name, log, configuration } = member;
+  const { name, log, members } = member;
   hold(
     'trace-order',
     member.role === 'candidate' && term === member.term,
@@ -84,11 +69,7 @@ function checkLeader(cluster: ClusterModel, member: MemberModel, term: bigint): 
   const isVote = (voter: string) => (voter === name ? isOwnStored : member.grants.has(voter));
   const votes = () => [...member.grants, ...(isOwnStored ? [name] : [])].join(', ');
   hold('vote-counted', isOwnStored, () => `${name} leads term ${term} before its own vote is on disk`);
-  hold(
-    'vote-counted',
-    haveQuorum(configuration, isVote),
-    () => `${name} leads term ${term} by the votes of ${votes()} only`,
-  );
+  hold('vote-counted', haveQuorum(members, isVote), () => `${name} leads term ${term} by the votes of ${votes()} only`);
   for (let index = log.snapshotIndex + 1n; index <= cluster.lastCommitted; index += 1n) {
     const known = cluster.committedAt(index);
     // A candidate that was paused may win its old term after a newer term has committed more. Only

@@ -5,8 +5,6 @@ import type { TraceEvent } from '../trace.js';
 export type Event<T extends TraceEvent['type']> = Extract<TraceEvent, { readonly type: T }>;
 /** An entry as it is in a trace. */
 export type Entry = Event<'append'>['entries'][number];
-/** A configuration as it is in a trace. */
-export type Configuration = Event<'configuration'>['configuration'];
 
 /** A member's log: a snapshot and the entries after it. */
 export class LogModel {
@@ -64,17 +62,11 @@ export interface MemberModel {
   durableVote: string | undefined;
   /** Up to here, its log on disk equals its log in memory. */
   durableIndex: bigint;
-  configuration: Configuration;
-  configurationIndex: bigint;
-  /**
-   * By context: the last index committed by any leader when the read was requested. Reads survive
-   * restarts, because contexts are unique.
-   */
-  readonly reads: Map<string, bigint>;
+  readonly members: readonly string[];
 }
 
 /** A member that has not started yet. */
-export function newMember(name: string, configuration: Configuration): MemberModel {
+export function newMember(name: string, members: readonly string[]): MemberModel {
   return {
     name,
     log: new LogModel(),
@@ -87,17 +79,11 @@ export function newMember(name: string, configuration: Configuration): MemberMod
     durableTerm: 0n,
     durableVote: undefined,
     durableIndex: 0n,
-    configuration,
-    configurationIndex: 0n,
-    reads: new Map(),
+    members,
   };
 }
 
-/**
- * Whether `holds` is true for a majority of the voters. In a joint configuration, it must also be
- * true for a majority of the outgoing voters.
- */
-export function haveQuorum({ voters, votersOutgoing }: Configuration, holds: (name: string) => boolean): boolean {
-  const isMajority = (names: readonly string[]) => names.filter(holds).length * 2 > names.length;
-  return isMajority(voters) && (votersOutgoing.length === 0 || isMajority(votersOutgoing));
+/** Whether `holds` is true for a majority of the members. */
+export function haveQuorum(members: readonly string[], holds: (name: string) => boolean): boolean {
+  return members.filter(holds).length * 2 > members.length;
 }

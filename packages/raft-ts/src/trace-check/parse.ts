@@ -16,7 +16,6 @@ const COUNTERS = new Set([
   'hintTerm',
   'snapshotIndex',
   'snapshotTerm',
-  'readSequence',
 ]);
 
 /**

@@ -21,7 +21,6 @@ class Member {
       const ready = this.raft.ready();
       send(ready.messages); // at once: before anything is written
       for (const entry of ready.committed) this.apply(entry);
-      for (const { context, index } of ready.readStates) console.log(`${context}: state as of ${index}`);
       if (!ready.mustPersist) continue;
       if (ready.hardState !== undefined) this.disk.hardState = ready.hardState;
       if (ready.truncateFrom !== undefined) this.disk.entries.length = Number(ready.truncateFrom) - 1;
@@ -32,8 +31,7 @@ class Member {
   }
 
   apply(entry: Entry): void {
-    if (entry.kind === 'config') this.raft.applyConfigChange(entry);
-    else if (entry.data.length > 0) this.applied.push(new TextDecoder().decode(entry.data));
+    if (entry.data.length > 0) this.applied.push(new TextDecoder().decode(entry.data));
   }
 }
 
@@ -55,8 +53,4 @@ settle();
 console.log(`${a.leader} leads term ${a.term}`);
 console.log(a.propose(new TextEncoder().encode('hello')).kind);
 settle();
-members.get('b')?.raft.readIndex('read 1');
-a.proposeConfigChange({ changes: [{ kind: 'add-learner', name: 'd' }], transition: 'auto' });
-settle();
-for (const [name, { applied, raft }] of members)
-  console.log(`${name}: ${applied}, ${raft.status().configuration.learners}`);
+for (const [name, { applied }] of members) console.log(`${name}: ${applied}`);

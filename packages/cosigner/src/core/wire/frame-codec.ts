@@ -6,7 +6,7 @@
 import type { Entry, Message } from 'raft-ts';
 import { type LogEntry, type RaftMessage, RaftMessage_Type as Type } from '../../gen/cosigner/cosigner.js';
 import { CHANGE_BYTES_MAX } from '../capacity.js';
-import { ImpossibleError, PeerInputError } from '../errors.js';
+import { PeerInputError } from '../errors.js';
 import { decodeEntry, decodeSnapshot, encodeEntry, encodeSnapshot } from './log-codec.js';
 
 /**
@@ -28,10 +28,7 @@ const TYPE_OF = {
   'timeout-now': Type.TIMEOUT_NOW,
 } as const;
 
-/** @throws ImpossibleError for a linearizable read, which no cosigner asks for */
 export function encodeRaftMessage(message: Message): RaftMessage {
-  if (message.type === 'read-index' || message.type === 'read-index-reply')
-    throw new ImpossibleError('a read that nobody asks for');
   const wire: RaftMessage = {
     type: TYPE_OF[message.type],
     term: message.term,

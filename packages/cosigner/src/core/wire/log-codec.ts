@@ -2,17 +2,14 @@
  * Converts Raft's entries and snapshots to and from protobuf. The form is the same on the wire and
  * on disk.
  *
- * Raft can change its members with a special kind of entry. Cosigners never use it: their members
- * change only with the epoch, and only by an operator. A peer that sends such an entry is newer or
- * lies. The entry could shut the other cosigners out for good, so it is refused.
+ * Members change only with the epoch, so the log has one kind of entry. A peer that sends another
+ * kind is newer or lies, and is refused.
  */
 
 import type { Entry, Snapshot } from 'raft-ts';
 import { LogEntry_Kind as Kind, type LogEntry, type LogSnapshot } from '../../gen/cosigner/cosigner.js';
-import { ImpossibleError } from '../errors.js';
 
-export function encodeEntry({ index, term, data, kind }: Entry): LogEntry {
-  if (kind === 'config') throw new ImpossibleError('a change of configuration that nobody proposes');
+export function encodeEntry({ index, term, data }: Entry): LogEntry {
   return { index, term, data, kind: Kind.NORMAL };
 }
 
