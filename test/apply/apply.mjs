@@ -22,7 +22,7 @@ const { flags } = suite({ parts: TITLES, flags: { keep: false, 'old-systemd': un
 const only = flags.only.length === 0 ? undefined : flags.only;
 /** When the story ends, so does every process that it has started. `unshare` ignores SIGTERM. */
 const UNSHARE = ['--mount', '--net', '--pid', '--fork', '--kill-child', '--mount-proc'];
-const RELEASES = { '0.2.0': '5b62f30d', '0.3.0': 'bd15f6e1' };
+const RELEASES = { '0.3.0': 'bd15f6e1', '0.4.0': '4adfa49a' };
 const FOR_HOSTS = ['openssh-server', 'libwrap0', 'sudo', 'iptables', 'libip4tc2', 'libip6tc2', 'libxtables12'];
 const FOR_RENTED = [
   ...['tcsh', 'swtpm', 'swtpm-libs', 'libtpms0', 'tpm2-tools'],

@@ -39,7 +39,7 @@ export class Operator {
   }
 
   start(args) {
-    // The previous release seals nothing, and has no such flag.
+    // Release 0.3.0 seals nothing, and has no such flag.
     const passphrase = this.program === program ? ['--offline-passphrase-file', `${this.desk}.pass`] : [];
     const started = launch(this.program, [...args, ...passphrase], { cwd: this.desk });
     this.screen = started.printed;

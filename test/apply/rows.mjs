@@ -172,12 +172,12 @@ async function twoAdministrators({ operator }) {
 }
 
 /** Another cluster, made by hand as docs/operation/installing-as-a-service.md has it. It serves no node. */
-async function takeOver({ hosts, state, releases, archive }) {
-  const previous = releases['0.2.0'];
-  if (previous.folder === undefined) return console.log(`!! SKIPPED the upgrade from 0.2.0: ${previous.reason}`);
+async function takeOver({ hosts, state, releases }) {
+  const previous = releases['0.4.0'];
+  if (previous.folder === undefined) return console.log(`!! SKIPPED the upgrade from 0.4.0: ${previous.reason}`);
   const entries = [];
   for (const name of ['one', 'two', 'three']) entries.push(await hosts.start(name));
-  const [old, out, passphrase] = [packTree(state, previous.folder, '0.2.0'), join(state, 'by-hand'), 'correct horse'];
+  const [old, out, passphrase] = [packTree(state, previous.folder, '0.4.0'), join(state, 'by-hand'), 'correct horse'];
   const members = entries.flatMap(({ name, address }) => ['--cosigner', `${name}=${address}`]);
   const flags = ['--chain-id', 'old-1', '--threshold', '2', '--passphrase-file', '/dev/stdin', '--out', out];
   execFileSync(previous.program, ['cluster', 'create', ...flags, ...members], { input: passphrase, stdio: 'pipe' });
@@ -202,10 +202,9 @@ async function takeOver({ hosts, state, releases, archive }) {
     ...entries.flatMap(({ ssh }) => ['--ssh', ssh]),
   );
   console.log(readFileSync(join(operator.desk, 'cluster.yaml'), 'utf8').replace(/^(?=.)/gm, '    '));
-  operator.edit((file) => Object.assign(file, { release: archive }));
+  operator.edit((file) => Object.assign(file, { release: packTree(state, root, '98.0.0') }));
   await operator.apply();
-  for (const { version, chains } of everyStatus(await operator.status()))
-    ok(archive.includes(version) && !chains[0].pause);
+  for (const { version, chains } of everyStatus(await operator.status())) ok(version === '98.0.0' && !chains[0].pause);
 }
 
 /** Each story with a chain begins with it. */
@@ -221,7 +220,7 @@ const ROWS = [
   { what: 'restarts: a killed run, then two at once', play: killed },
   { what: 'two administrators at once', play: twoAdministrators },
   ...RELAY_ROWS,
-  { what: 'take over and upgrade a cluster of 0.2.0', play: takeOver, hasNoChain: true },
+  { what: 'take over and upgrade a cluster of 0.4.0', play: takeOver, hasNoChain: true },
   { what: 'rented machines: odd logins and secrets', play: rented, hasNoChain: true },
 ];
 
@@ -231,7 +230,7 @@ const STORIES = {
   everyday: ROWS,
   operations: [
     { what: 'each operation, in homes and through ssh', play: operations, hasNoChain: true },
-    { what: 'pause, resume and upgrade 0.3.0', play: previousRelease, hasNoChain: true },
+    { what: 'refuse a cluster of 0.3.0', play: previousRelease, hasNoChain: true },
   ],
 };
 

@@ -11,6 +11,7 @@ import { foldRecords } from '@quorumsign/cosigner';
 import { listKeys, loadUsableConfig, publicKeyForms } from '@quorumsign/home';
 import { readStore } from '@quorumsign/store';
 import { parse, stringify } from 'yaml';
+import { program } from '../support/cluster.mjs';
 import { blockOf, testNode } from '../support/validator.mjs';
 import { HOST_ENV, OWN_ADDRESS, until } from './hosts.mjs';
 import { launch, Operator } from './operator.mjs';
@@ -40,7 +41,9 @@ export class Twin {
     for (const name of NAMES) cosigners.push({ ...(await hosts.start(this.machine(name))), name });
     await this.node.start();
     this.give('side.key', Buffer.alloc(32, 'side').toString('base64'));
-    const side = { chainId: 'side-1', keyFile: 'side.key', nodes: [{ address: this.node.address }], rpc: 'none' };
+    // Release 0.3.0 does not know `none`.
+    const rpc = operator.program === program ? 'none' : undefined;
+    const side = { chainId: 'side-1', keyFile: 'side.key', nodes: [{ address: this.node.address }], rpc };
     const file = { cluster: 'twin', threshold: 2, release, sshConfig: hosts.sshConfig, backups: 'backups', cosigners };
     writeFileSync(join(operator.desk, 'cluster.yaml'), stringify({ ...file, chains: [side, ...chains] }));
     const { code, all } = await operator.run(['cluster', 'apply', '--yes']);

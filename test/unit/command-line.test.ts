@@ -91,7 +91,7 @@ it('the commands write no file of a home themselves', () => {
 const NEED_A_PRIVATE_PART = {
   'they forge the data of a newer release': ['formats/'],
   'they make or try a key by hand': ['backup-lab.ts', 'backup.test.ts', 'home-keys.test.ts'],
-  'they plant a fault or a setting in a running cosigner': ['going-back.test.ts', 'many-chains.test.ts'],
+  'they plant a fault or a setting in a running cosigner': ['many-chains.test.ts'],
   'they drive one part on a home that commands have changed': [
     'backup-keys.test.ts',
     'backup-running.test.ts',

@@ -3,7 +3,7 @@
 import { appendFile, cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type ConsoleStatus, createAdminServer } from '@quorumsign/console';
+import { type ConsoleStatus, createAdminServer, renderStatus } from '@quorumsign/console';
 import { CHECKS } from '@quorumsign/daemon';
 import { loadConfig } from '@quorumsign/home';
 import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest';
@@ -29,8 +29,9 @@ afterAll(() => rm(folder, { recursive: true }));
 
 async function doctor(running?: ConsoleStatus): Promise<{ grade: string; code?: string; text: string }[]> {
   const idle = { transferLeadership: () => undefined, reload: async () => [], allowJump: async () => {} };
+  const commands = { '/cluster': async () => running && { ...renderStatus(running), others: [] } };
   const admin =
-    running && (await createAdminServer({ socketPath: join(home, 'admin.sock'), status: () => running, ...idle }));
+    running && (await createAdminServer({ socketPath: join(home, 'admin.sock'), status: () => running, commands, ...idle }));
   const context = testContext(folder);
   expect(await run(['doctor', '--home', home, '-o', 'json'], context).finally(() => admin?.stop())).toBe(2);
   return JSON.parse(context.out).findings;
@@ -97,11 +98,6 @@ it('doctor passes on every finding of a running cosigner', async () => {
   ];
   const texts = (await doctor({ ...statusOf('alpha', PLAIN), findings })).map(({ text }) => text).join();
   expect(findings.filter(({ cause }) => !texts.includes(cause))).toEqual([]);
-});
-
-it('doctor passes on the warnings of an older release', async () => {
-  const older = { ...statusOf('alpha', PLAIN), findings: undefined, warnings: [{ kind: 'height', text: 'it races' }] };
-  expect(await doctor(older)).toContainEqual(expect.objectContaining({ grade: 'bad', code: 'heights' }));
 });
 
 it('a typo in the file is a finding of its own, and the others go on with the running configuration', async () => {

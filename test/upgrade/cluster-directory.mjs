@@ -24,9 +24,11 @@ export async function makeClusterDirectory(release) {
     lab.cluster.logs = (name, text) => untilLogged(lab.cluster, name, text);
     await initFile(lab.context, { file: join(lab.desk, 'cluster.yaml'), version: VERSION, from: [] });
     renameSync(lab.addChain('main-1').keyFile, join(lab.desk, KEY_FILE));
+    // These releases do not know `none`, and later ones demand it.
+    const rpc = ['0.3.0', '0.4.0'].includes(VERSION) ? undefined : 'none';
     lab.file.chains = [
-      { chainId: 'main-1', keyFile: KEY_FILE, rpc: 'none' },
-      { chainId: 'side-1', key: 'generate', rpc: 'none' },
+      { chainId: 'main-1', keyFile: KEY_FILE, rpc },
+      { chainId: 'side-1', key: 'generate', rpc },
     ];
     const done = await lab.apply();
     if (!isComplete(done)) throw new Error(planText(done));

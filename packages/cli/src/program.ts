@@ -17,7 +17,6 @@ import type { MayStopFlags } from './commands/may-stop.js';
 import { addMembers } from './commands/members/define.js';
 import { addRecover } from './commands/recover/define.js';
 import { addRelay } from './commands/relay.js';
-import { assertNotRemoved } from './commands/removed.js';
 import { watchRepeatedFlags } from './commands/repeated-flags.js';
 import type { ResumeFlags } from './commands/resume.js';
 import type { RolloutFlags } from './commands/rollout.js';
@@ -98,7 +97,7 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
         writeOut: (text) => context.stdout.write(text),
         writeErr: (text) => context.stderr.write(text),
       });
-  configure(program).hook('preSubcommand', () => assertNotRemoved(program.args));
+  configure(program);
   // The program's hook runs before those that send a command to the machines.
   program.hook('preAction', (_program, command) => refuseUnreadVariables(command, context.environment));
   const verb = (parent: Command, name: string, description: string, options?: CommandOptions): Command =>

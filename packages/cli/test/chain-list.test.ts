@@ -1,7 +1,7 @@
 import { cp, mkdir, mkdtemp, readdir, readFile, rm, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { chainCountNotes, loadConfig, openFilesWarnings } from '@quorumsign/home';
+import { loadConfig, openFilesWarnings } from '@quorumsign/home';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { tmkmsFiles } from '../src/commands/keys/tmkms-lines.js';
@@ -187,11 +187,6 @@ describe('--chains', () => {
     await must('config', 'check', '--home', at('h', 'alpha'));
     expect(await must('state', 'show', '--home', at('h', 'alpha'))).toMatch(/zone-2.*900000/);
   });
-});
-
-it('only the step past the chains of the previous release says once that there is no way back', () => {
-  expect([chainCountNotes(256), chainCountNotes(258, 257)]).toEqual([[], []]);
-  expect(chainCountNotes(257, 256)).toEqual([expect.stringContaining('cannot go back')]);
 });
 
 describe('a kms.yaml of cosmos/kms', () => {

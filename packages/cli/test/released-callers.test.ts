@@ -78,16 +78,3 @@ describe('keys generate without --out', () => {
     expect(await readdir(directory)).toEqual(['cluster']);
   });
 });
-
-describe('members readmit', () => {
-  it.each([[['alpha', '--floor', '5']], [['--help']], [[]]])('with %j names members change --renew', async (args) => {
-    expect(await quorumsign('members', 'readmit', ...args)).toBe(2);
-    expect(err).toMatch(/members readmit was removed.*quorumsign members change --renew NAME/);
-  });
-
-  it('is not offered', async () => {
-    expect(await quorumsign('members', '--help')).toBe(0);
-    expect(out).toContain('recover');
-    expect(out).not.toContain('readmit');
-  });
-});

@@ -73,7 +73,6 @@ describe.each(listReleased())('%s, %s', (commit, story) => {
       // On that day its own certificates were valid.
       const context = testContext(cluster.folder, { now: () => released.madeAt });
       expect(await run(['config', 'check', '--home', cluster.home(name)], context), context.out).toBe(0);
-      expect(context.out.includes('last used by the first release'), context.out).toBe(commit === RELEASES[0]);
     }
     expect(Object.values(released.homes).filter(({ marks }) => marks.length === 2).length).toBeGreaterThan(1);
   });

@@ -62,6 +62,13 @@ class FakeCluster implements KubernetesApi {
 
   async status({ cosigner, isReady }: Pod): Promise<CosignerStatus | undefined> {
     if (cosigner === this.silent) return undefined;
+    const others = this.far
+      .filter((name) => !this.away.includes(name))
+      .map((name) => ({ name, status: this.#statusOf(name, true) }));
+    return { ...this.#statusOf(cosigner, isReady), others };
+  }
+
+  #statusOf(cosigner: string, isReady: boolean): CosignerStatus {
     return {
       cosigner,
       ready: isReady,

@@ -9,6 +9,12 @@ import { testContext } from './context.js';
 
 /** What `status` shows of a cosigner that knows these commands. */
 async function shown(commands: AdminServerOptions['commands'], ...more: string[]): Promise<string> {
+  const { code, out } = await askStatus(commands, ...more);
+  expect(code).toBe(0);
+  return out;
+}
+
+async function askStatus(commands: AdminServerOptions['commands'], ...more: string[]) {
   const home = await mkdtemp(join(tmpdir(), 'qs-status-'));
   const server = await createAdminServer({
     socketPath: join(home, 'admin.sock'),
@@ -23,8 +29,8 @@ async function shown(commands: AdminServerOptions['commands'], ...more: string[]
     await rm(home, { recursive: true });
   });
   const context = testContext(undefined);
-  expect(await run(['status', '--home', home, ...more], context)).toBe(0);
-  return context.out;
+  const code = await run(['status', '--home', home, ...more], context);
+  return { code, out: context.out, err: context.err };
 }
 
 const { peers: _, ...beta } = renderStatus(sampleStatus({ cosigner: 'beta', warnings: [] }));
@@ -42,8 +48,9 @@ it('status shows what every cosigner says, and no other can forge a line', async
   expect(text.split('\n').filter((line) => line.startsWith('  gamma'))).toHaveLength(1);
 });
 
-it('status shows an older cosigner too, which runs while its program is replaced', async () => {
-  expect(await shown(undefined)).toContain('beta   connected, but does not say how it is');
+it('status shows the error of a cosigner that cannot ask the others', async () => {
+  const answer = await askStatus({ '/cluster': () => Promise.reject(new Error('the disk is gone')) });
+  expect(answer).toEqual({ code: 1, out: '', err: expect.stringContaining('the disk is gone') });
 });
 
 it('status says when the cluster may have signed higher than it shows', async () => {
@@ -54,7 +61,9 @@ it('status says when the cluster may have signed higher than it shows', async ()
 });
 
 it('status as JSON has the names of /status, and the others', async () => {
-  const found = JSON.parse(await shown(undefined, '-o', 'json'));
+  const found = JSON.parse(
+    await shown({ '/cluster': async () => ({ ...renderStatus(sampleStatus()), others: [] }) }, '-o', 'json'),
+  );
   expect(Object.keys(found)).toEqual(expect.arrayContaining([...Object.keys(renderStatus(sampleStatus())), 'others']));
 });
 

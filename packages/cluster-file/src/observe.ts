@@ -6,6 +6,7 @@ import { configSchema, decodeChange } from '@quorumsign/home';
 import { type HomeReport, parseChangeFile, parseWritten, reportSchema } from '@quorumsign/home/apply';
 import { z } from 'zod';
 import { type ClusterContext, messageOf, refused } from './context.js';
+import { isOlder, OLDEST_RELEASE } from './file/releases.js';
 import { passphraseCommandFor, releaseOf, serviceOf, type Wanted } from './file/schema.js';
 import { Host, MachineError } from './machines/host.js';
 import { NO_ANSWER } from './machines/machine.js';
@@ -28,6 +29,10 @@ export const probeSchema = z.object({
     })
     .optional(),
 });
+
+/** What the programs before release 0.4.0 answer to `cluster serve`. */
+const NO_CHANNEL = "unknown command 'serve'";
+const TOO_OLD = `Its release is older than ${OLDEST_RELEASE}. Upgrade it to ${OLDEST_RELEASE} first, with the command of that release, which can also pause it. See docs/operation/stopping-and-upgrading.md`;
 
 const NOTHING: HomeReport = {
   hasStore: false,
@@ -114,7 +119,7 @@ async function look(
   signal: AbortSignal,
 ): Promise<Seen> {
   const { name, entry } = host;
-  const ask = async (): Promise<Seen> => decode(host, await host.part(reportSchema, { do: 'report', run }, signal));
+  const ask = async (): Promise<Seen> => decode(host, await readReport(host, run, signal));
   if (serviceOf(entry) !== 'systemd') return await ask();
   const release = releaseOf(wanted, entry);
   const checks = readsFitness ? ['fitness', passphraseCommandFor(wanted, entry)?.[0] ?? ''] : [];
@@ -122,16 +127,28 @@ async function look(
     probeSchema,
     await host.script('probe', [release?.name ?? 'quorumsign', ...checks], { signal }),
   );
-  if (release !== undefined && probe.has.release) host.program = `/opt/${release.name}/bin/quorumsign`;
-  const unread: Seen = { ...NOTHING, name, entry, probe, isRead: false, proposals: [] };
-  if (!probe.has.user || !(probe.has.release || probe.has.program)) return unread;
-  try {
-    return { ...(await ask()), probe };
-  } catch (error) {
-    // Release 0.2.0 cannot report. The wanted one will, when it is unpacked beside it.
-    if (error instanceof MachineError && !error.isAway && release !== undefined && !probe.has.release) return unread;
-    throw error;
-  }
+  // An old file may name release 0.3.0. Its program may still be unpacked there, and would be refused.
+  if (release !== undefined && probe.has.release && !isOlder(release.version, probe.linked))
+    host.program = `/opt/${release.name}/bin/quorumsign`;
+  const canReport = probe.has.user && (probe.has.release || probe.has.program);
+  return canReport ? { ...(await ask()), probe } : { ...NOTHING, name, entry, probe, isRead: false, proposals: [] };
+}
+
+/**
+ * Every command begins with this, so only here a machine is refused for its release. It then counts as
+ * unreadable: `cluster apply` takes no step, and `pause` goes on with the other machines.
+ *
+ * @param run - its lease is renewed
+ * @throws MachineError
+ */
+export async function readReport(host: Host, run?: string, signal?: AbortSignal): Promise<HomeReport> {
+  const tooOld = new MachineError(host.name, { code: 1, stdout: '', stderr: TOO_OLD });
+  const report = await host.part(reportSchema, { do: 'report', run }, signal).catch((error: unknown) => {
+    throw messageOf(error).includes(NO_CHANNEL) ? tooOld : error;
+  });
+  // The program that answers may be newer than the cosigner that runs.
+  if (isOlder(report.status?.version ?? '', OLDEST_RELEASE)) throw tooOld;
+  return report;
 }
 
 /** A cosigner runs on beside a typo in its file, and an operator must still be able to pause it. */

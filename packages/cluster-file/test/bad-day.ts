@@ -211,7 +211,7 @@ export class BadDay {
     if (what === 'activate') return await this.#start(machine).then(() => OK);
     const outcome = await pass();
     if (what !== 'report' || !this.outdated.has(machine)) return outcome;
-    return { ...outcome, stdout: outcome.stdout.replace(`"${VERSION}"`, '"0.3.0"') };
+    return { ...outcome, stdout: outcome.stdout.replace(`"${VERSION}"`, `"${VERSION}-rc.1"`) };
   }
 
   /** The addresses of which t homes have a share of one epoch. */

@@ -118,17 +118,16 @@ describe("the operator's end", () => {
   });
 });
 
-it.each([
-  ['a login that holds input back', { stage: 'held back', code: 255 }, ['--given-at=1970-01-01T00:00:07.000Z']],
-  ['release 0.3.0, which would refuse the flag', { stage: 'not sent', code: 2 }, []],
-])('a resume without a channel says when it was given, or not: %s', async (_, cut, expected) => {
+it('a resume without a channel says when it was given', async () => {
+  const cut = { stage: 'held back', code: 255 };
+  const expected = ['--given-at=1970-01-01T00:00:07.000Z'];
   const run = vi.fn(async (_argv) => ({ code: 0, stdout: '', stderr: '' }));
   const host = new Host({ name: 'alpha', ssh: 'alpha' }, { run, open: async () => ({ call: async () => cut }) });
   for (const name of ['pause', 'resume']) await host.call(ask(name), { givenMs: 7000 });
   expect(run.mock.calls.map(([argv]) => argv.filter((each) => each.startsWith('--given')))).toEqual([[], expected]);
 });
 
-it('release 0.3.0 gets a command, and its refusal a code', () => {
+it('a login without a channel gets a command, and its refusal a code', () => {
   expect(commandOf(ask('resume', { chainId: '--floor=1', state: '{}', stoppedCleanly: true }))).toEqual({
     args: ['--output=json', '--yes', 'resume', '--state=/dev/stdin', '--stopped-cleanly', '--', '--floor=1'],
     stdin: '{}',

@@ -90,7 +90,7 @@ export class Lab {
   clockSeconds = 0;
   /** The operator of a command with `--file`. */
   approve = async (_risk: string | undefined): Promise<void> => {};
-  /** What a machine without `cluster serve` answers. */
+  /** What a login that cannot carry a channel answers. */
   noChannel = undefined;
   /** Stands between the operator and the machines. */
   between = (_call: Call, pass: () => Promise<Outcome>): Promise<Outcome> => pass();

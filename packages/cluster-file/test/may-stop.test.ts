@@ -183,19 +183,6 @@ it('a chain that nobody can sign blocks no restart that could mend it', () => {
     for (const name of 'abc') expect(mayStop(name, cluster({ b: { lacks: true }, c }))).toEqual(YES);
 });
 
-it('cosigners of 0.3.0 get an answer too', () => {
-  for (const c of [{}, { away: true }, ...OUT_OF_Y.map(([state]) => state)])
-    for (const old of ['abc', 'c', 'ab']) {
-      const now = cluster({ c });
-      const mixed = now.map((each) =>
-        old.includes(each.cosigner) ? { ...each, sick: undefined, signers: undefined } : each,
-      );
-      for (const name of 'abc') expect(mayStop(name, mixed)).toMatchObject(mayStop(name, now));
-    }
-  const old = cluster().map((each) => ({ ...each, signers: undefined }));
-  expect(mayStop('a', old)).toHaveProperty('warnings.0', expect.stringContaining('b has an older release'));
-});
-
 it('apply, rollout and may-stop agree', { timeout: 120_000 }, async () => {
   const running = await RunningCluster.create();
   onTestFinished(() => running.end());

@@ -4,7 +4,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { ALL } from '../../cli/test/running-cluster.js';
-import { GONE, Lab } from './lab.js';
+import type { Outcome } from '../src/machines/machine.js';
+import { changes, GONE, Lab, VERSION } from './lab.js';
 
 const DONE = { refusals: [], later: [] };
 let lab: Lab;
@@ -35,11 +36,26 @@ it('says whether the chain was released', async () => {
   expect(await toldWith(loseAnswer)).toContain('main-1 IS RELEASED');
 });
 
-it.each(['release 0.3.0', 'holds input back'])('resumes with a warning where it cannot cancel: %s', async (why) => {
-  const isOld = why === 'release 0.3.0';
-  lab.noChannel = { ...GONE, ...(isOld ? { code: 2, stage: 'not sent' } : { stage: 'held back' }) };
+it('resumes with a warning where it cannot cancel', async () => {
+  lab.noChannel = { ...GONE, stage: 'held back' };
   expect(await lab.forward('resume', '--floor=5', 'main-1')).toMatchObject([{ code: 0 }]);
-  expect(lab.told).toMatch(new RegExp(`Ctrl-C will NOT stop .*${why}`));
+  expect(lab.told).toMatch(/Ctrl-C will NOT stop .*holds input back/);
+});
+
+it.each<[string, (outcome: Outcome) => Outcome]>([
+  ['program', () => ({ code: 2, stdout: '', stderr: "error: unknown command 'serve'\nsee quorumsign cluster --help" })],
+  ['cosigner', (outcome) => ({ ...outcome, stdout: outcome.stdout.replace(`"${VERSION}"`, '"0.3.0"') })],
+])('a %s before 0.4.0 is refused before any step, and the others still pause', async (_what, older) => {
+  await lab.forward('resume', '--floor=5', 'main-1');
+  lab.between = async ({ machine, what }, pass) =>
+    machine === 'alpha' && what === 'report' ? older(await pass()) : pass();
+  lab.calls.length = 0;
+  const refusal = /alpha: Its release is older than 0.4.0. Upgrade it to 0.4.0 first/;
+  expect(await lab.apply()).toMatchObject({ steps: [], refusals: [expect.stringMatching(refusal)] });
+  expect(lab.calls.filter(changes)).toEqual([]);
+  expect(await lab.forward('pause', 'main-1')).toMatchObject([{ code: 0 }]);
+  expect(lab.told).toMatch(refusal);
+  expect(lab.calls.filter(changes).map(({ machine }) => machine)).not.toContain('alpha');
 });
 
 it('a resume without rpc names only what can help', async () => {

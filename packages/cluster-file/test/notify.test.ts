@@ -5,7 +5,7 @@ import { parseWritten } from '@quorumsign/home/apply';
 import { expect, it, onTestFinished } from 'vitest';
 import { ALL } from '../../cli/test/running-cluster.js';
 import { Lab } from './lab.js';
-import { entryOf, kinds, listing, planned, refusal, status } from './planned.js';
+import { entryOf, kinds, listing, planned, refusal } from './planned.js';
 
 const { MockReceivers, SECRET } = await import(
   new URL('../../../test/support/mock-receivers.mjs', import.meta.url).href
@@ -59,12 +59,6 @@ it.each([
 ])('a secret in the YAML itself is refused, and not repeated: %s', (line) => {
   const parse = () => parseWritten(configSchema.pick({ notify: true }), `notify:\n  ${line}`, 'file');
   expect(parse).toThrow(new RegExp(`^(?!.*${SECRET}).*Save it in a file of its own`, 's'));
-});
-
-it('a cosigner of release 0.3.0 gets neither the setting nor a token', () => {
-  const { steps, later } = planned({ alpha: status('alpha', { version: '0.3.0' }) }, SLACK);
-  expect([...new Set(steps.map(({ name }) => name))]).toEqual(['beta', 'gamma']);
-  expect(later).toEqual(['alpha needs release 0.4.0 for notify, and sends nothing until then']);
 });
 
 it('a pod gets the token, and its operator gets the line for Helm', () => {

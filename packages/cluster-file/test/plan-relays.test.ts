@@ -5,7 +5,7 @@ import type { Plan, Seen } from '../src/plan/types.js';
 import { servedBy } from '../src/relays/plan/entry.js';
 import { planWithRelays } from '../src/relays/plan/plan.js';
 import type { SeenRelay } from '../src/relays/plan/types.js';
-import { entryOf, kinds, listing, MAIN, machine, NAMES, refusal, STOPPED, status, WANTED, written } from './planned.js';
+import { entryOf, kinds, listing, MAIN, machine, NAMES, refusal, STOPPED, WANTED, written } from './planned.js';
 
 const RELEASE = 'quorumsign-1.0.0-linux-x64';
 const ID = 'f'.repeat(40);
@@ -75,13 +75,6 @@ it('a new address reaches the cosigners only after the relay has it', () => {
   expect(kinds(planned([{ entry }]))).toEqual(['relay-settings', 'settings', 'settings', 'settings']);
   const alone = planned([{ entry }], undefined, {}, ['beta']);
   expect(alone).toMatchObject({ steps: [], later: [expect.stringContaining('reaches 2 cosigners')] });
-});
-
-it('a cosigner of release 0.3.0 gets the pin without the name, and keeps it', () => {
-  const old = (name: string) => ({ ...dialling(name), ...status(name, { version: '0.3.0' }) });
-  expect(written(planned([{}], old))?.[0]?.nodes).toEqual([{ address: PIN.address }]);
-  const kept = planned([], (name) => ({ ...old(name), ...dialling(name, { address: PIN.address }) }));
-  expect(kept).toMatchObject({ steps: [], refusals: [] });
 });
 
 it.each([PIN, { address: PIN.address }])(

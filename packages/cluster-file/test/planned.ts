@@ -38,6 +38,7 @@ export type Status = NonNullable<Seen['status']>;
 export function status(cosigner: string, more: Partial<Status> = {}): { status: Status } {
   const own = (name: string) => ({
     ...{ cluster: 'lab', cosigner: name, version: '1.0.0', ready: true, role: 'follower', epoch: 1 },
+    threshold: 2,
     peers: NAMES.filter((each) => each !== name).map((each) => ({ name: each, connected: true })),
     chains: [{ chainId: 'main-1', address: KEY.address }],
   });

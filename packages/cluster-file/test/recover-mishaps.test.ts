@@ -94,7 +94,7 @@ describe('recover --file', () => {
     expect(day.changed()).toEqual([]);
   });
 
-  it('another plan of the machines, or one that release 0.3.0 cannot foretell, needs a second question', async () => {
+  it('another plan of the machines needs a second question', async () => {
     await lab.forward('pause', '--chain-id=main-1');
     const backups = day.files('backups', '');
     lab.addChain('young-1');
@@ -106,22 +106,14 @@ describe('recover --file', () => {
       await approve(risk);
       if (day.asked.length > 1) throw new Error('not approved');
     };
-    for (const [field, said] of [
-      ['hasChannel', 'a second question follows'],
-      ['terms', 'NOT the one that you have approved'],
-    ]) {
-      lab.between = async ({ machine }, pass) => {
-        const outcome = await pass();
-        const stdout =
-          field === 'terms'
-            ? outcome.stdout.replace(/"terms": ?\[/, '$&"more",')
-            : outcome.stdout.replace(/"hasChannel": ?true,/, '');
-        return machine === 'alpha' ? { ...outcome, stdout } : outcome;
-      };
-      await expect(day.recover(...BOTH, '--floor=main-1=210')).rejects.toThrow('not approved');
-      expect(day.asked[1]).toMatch(new RegExp(`${said}.*On alpha.*only above height 210`, 's'));
-      expect(readdirSync(lab.cluster.home('beta'))).not.toContain('store');
-    }
+    lab.between = async ({ machine }, pass) => {
+      const outcome = await pass();
+      const stdout = outcome.stdout.replace(/"terms": ?\[/, '$&"more",');
+      return machine === 'alpha' ? { ...outcome, stdout } : outcome;
+    };
+    await expect(day.recover(...BOTH, '--floor=main-1=210')).rejects.toThrow('not approved');
+    expect(day.asked[1]).toMatch(/NOT the one that you have approved.*On alpha.*only above height 210/s);
+    expect(readdirSync(lab.cluster.home('beta'))).not.toContain('store');
     lab.approve = approve;
   });
 

@@ -127,7 +127,7 @@ describe('recover --file', () => {
   it('an old file downgrades no survivor', async () => {
     const { release } = lab.file;
     lab.file.release = 'quorumsign-0.3.0-linux-x64.tar.gz';
-    await expectRefused(BOTH, /To restore beta, set release.*the file names 0.3.0/s);
+    await expectRefused(BOTH, /the file names 0.3.0/);
     lab.file.release = release;
   });
 

@@ -79,7 +79,6 @@ export { assertNothingThere, writeFreshFolder } from './create/fresh-folder.js';
 export { checkObjectName } from './create/helm-secrets.js';
 export { readNodeTlsFiles } from './create/node-tls-files.js';
 export { describeHomeError, HomeError, type HomeErrorDetail } from './errors.js';
-export { chainCountNotes, firstReleaseNotes, newSettingNotes } from './going-back.js';
 export { homePaths } from './home-paths.js';
 export type { HorcruxHome } from './horcrux/horcrux-home.js';
 export { openHorcruxHome } from './horcrux/horcrux-home.js';

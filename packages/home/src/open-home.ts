@@ -26,7 +26,6 @@ import { checkSocketPath } from './checks/check-socket-path.js';
 import type { Config } from './config/schema.js';
 import type { HomeContext } from './context.js';
 import { HomeError, usageError } from './errors.js';
-import { firstReleaseNotes, newSettingNotes } from './going-back.js';
 import { homePaths } from './home-paths.js';
 import { checkCertificates, loadHome } from './load-home.js';
 import { beginMountedHome, copyAddedShares, type UndoIfLocked } from './mounted-home.js';
@@ -114,9 +113,7 @@ export async function openHome(options: OpenHomeOptions, context: HomeContext): 
     for (const { chainId, error } of bad?.all ?? []) await undoAdded?.(error, chainId);
     if (passphrase === undefined && shares.keyless.length > 0) await assertClear(options, context);
     const admittedBy = epoch.number === 0 ? await readAdmission(home) : undefined;
-    for (const note of await firstReleaseNotes(home)) logger.warn(note);
     await migrateHome({ directory: homePaths(home).shares, passphrase, shares, logger });
-    for (const note of newSettingNotes(config)) logger.info(note);
     for (const set of shares.shareSets)
       for (const warning of await shares.files.keepSpares(set.epoch, set.chains)) logger.warn(warning);
     const { waiting } = shares;

@@ -25,18 +25,9 @@ async function readStatus(options: GlobalOptions): Promise<Reported> {
   return reportedSchema.parse(await ask(options, { method: 'GET', path: '/status' }), ONCE);
 }
 
-/**
- * The status of the running cosigner and of the others. The first build of 0.1.0 (commit 3d3ecd5)
- * reports only its own.
- */
+/** The status of the running cosigner and of the others. */
 export async function readCluster(options: GlobalOptions): Promise<Cluster> {
-  try {
-    return clusterSchema.parse(await ask(options, { method: 'POST', path: '/cluster', body: {} }), ONCE);
-  } catch (error) {
-    if (!(error instanceof CliError) || error.detail.code !== 'REFUSED') throw error;
-    const own = await readStatus(options);
-    return { ...own, others: own.peers.map(({ name }) => ({ name })) };
-  }
+  return clusterSchema.parse(await ask(options, { method: 'POST', path: '/cluster', body: {} }), ONCE);
 }
 
 /**
@@ -131,6 +122,5 @@ function bodyOf(answer: Answer): unknown {
   if (answer.status === 200 || answer.status === 202) return answer.body;
   const said = z.object({ error: z.string(), code: z.string().optional() }).safeParse(answer.body).data;
   const problem = (said?.error ?? `answer ${answer.status}`).replace(/^REFUSED: /, '');
-  // A cosigner of release 0.3.0 has the code only at the beginning of its text.
-  throw new CliError({ code: 'REFUSED', problem, reason: said?.code ?? /^[A-Z_]+(?=:)/.exec(problem)?.[0] });
+  throw new CliError({ code: 'REFUSED', problem, reason: said?.code });
 }

@@ -8,7 +8,6 @@ import { noKeyYet } from '@quorumsign/console';
 import {
   assertNothingThere,
   type ClusterPlan,
-  chainCountNotes,
   checkObjectName,
   createCluster,
   publicKeyForms,
@@ -56,7 +55,6 @@ export async function clusterCreate(
     ...(nodeTls?.warnings ?? []),
     ...chains.map(({ floor }) => floor.warning),
     safetyMarginWarning(plan.threshold, plan.cosigners.length),
-    ...chainCountNotes(chains.length),
   ];
   const { passphrase, homeKeys } = kind === 'shards' ? {} : await locksForNewHomes(flags, names, context);
   for (const warning of warnings) if (warning !== undefined) context.stderr.write(`warning: ${warning}\n`);

@@ -5,10 +5,8 @@ import {
   assertNotRetired,
   countSharesWithoutBackup,
   findFurtherChains,
-  firstReleaseNotes,
   loadConfig,
   messagesOf,
-  newSettingNotes,
 } from '@quorumsign/home';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
 import { CliError } from '../errors.js';
@@ -40,7 +38,8 @@ export async function configCheck(options: GlobalOptions, context: CommandContex
     keys: config.keys.backup.length,
     sharesWithout: await countSharesWithoutBackup(facts).catch(() => 0),
   };
-  const goingBack = [...newSettingNotes(config), ...(await firstReleaseNotes(options.home).catch(() => []))];
+  // What would keep release 0.4.0 from starting on this home. No setting does.
+  const goingBack: string[] = [];
   const findings = [
     ...messagesOf(errors).map((message) => ({ level: 'error', message })),
     ...warnings.map((message) => ({ level: 'warning', message })),
@@ -56,7 +55,6 @@ export async function configCheck(options: GlobalOptions, context: CommandContex
         `${chainId} has no share yet: config reload, or the next start, makes it from that of ${keyOf}`,
     ),
     ...describeBackup(backup),
-    ...goingBack,
     verdictOf(options.home, errorCount, warnings.length, startsWithout),
   ].join('\n');
   printAnswer(context, options, { json: { ok: errorCount === 0, findings, backup, further, goingBack }, text });

@@ -5,7 +5,7 @@
 
 import { ConsoleError, viewCluster } from '@quorumsign/console';
 import { type Finding, findingText, hiderAmong, sentences } from '@quorumsign/console/internal';
-import { CHECKS, type Cluster, checkHome, checkRunning, homeFacts, runningFacts } from '@quorumsign/daemon';
+import { CHECKS, type Cluster, checkHome, homeFacts } from '@quorumsign/daemon';
 import { HomeError, loadUsableConfig } from '@quorumsign/home';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
 import { CliError } from '../errors.js';
@@ -29,7 +29,7 @@ export async function doctor(options: GlobalOptions, context: CommandContext): P
     return `how the cosigner is doing is not known: ${error instanceof Error ? error.message : error}`;
   });
   const ofHome = await homeRows(options.home, cluster, context);
-  const findings = [...runningRows(cluster, ofHome, context.now()), ...ofHome];
+  const findings = [...runningRows(cluster, ofHome), ...ofHome];
   const width = Math.max(...findings.map(({ what }) => what.length));
   const bad = findings.filter(({ grade }) => grade === 'bad').length;
   const lines = findings.map(
@@ -59,11 +59,11 @@ async function homeRows(home: string, cluster: Asked, context: CommandContext): 
   return (await checkHome(facts, 'doctor')).map(rowOf);
 }
 
-function runningRows(cluster: Asked, ofHome: readonly Row[], now: Date): Row[] {
+function runningRows(cluster: Asked, ofHome: readonly Row[]): Row[] {
   if (cluster === undefined) return [];
   if (typeof cluster === 'string') return [{ grade: 'bad', what: 'cluster', text: cluster, code: 'check-failed' }];
   const { others, ...own } = cluster;
-  const findings = own.findings ?? findingsOfOlder(cluster, now);
+  const findings = own.findings ?? [];
   const { verdict, judged, cosigners, chains } = viewCluster({ ...own, findings }, others);
   const hiderOf = hiderAmong(findings);
   const rows = findings.map((finding): Row => {
@@ -87,17 +87,6 @@ function runningRows(cluster: Asked, ofHome: readonly Row[], now: Date): Row[] {
     ),
     ...fine.map(({ name, words }): Row => ({ grade: 'fine', what: name, text: words })),
   ];
-}
-
-/** Releases up to 0.2.0 have no findings. Most checks need only the status, and its warnings stand for the rest. */
-function findingsOfOlder({ others, ...own }: Cluster, now: Date): Finding[] {
-  const found = checkRunning(runningFacts({ own, others, nowMs: now.getTime() }));
-  const warned = own.warnings.flatMap(({ kind, text: cause }): Finding | [] => {
-    const check = CHECKS.find((each) => each.kind === kind);
-    if (check?.needs !== 'running' || found.some((each) => each.kind === kind)) return [];
-    return { code: check.code, severity: check.severity, cause, next: check.next, hides: [] };
-  });
-  return [...found, ...warned];
 }
 
 function rowOf(finding: Finding): Row {

@@ -72,12 +72,6 @@ export async function deliver(session: Session, { epoch, keys: files, homes }: D
       dealt.set(keyId, key);
       if (key.address !== address) throw refused(`${keyFile} has changed. Run this again`);
     }
-    // Release 0.3.0 has no channel, and drops a sealed seed without a word.
-    const older = epoch.members.find(({ name }) => !session.seen(name)?.hasChannel);
-    if (older !== undefined && [...dealt.values()].some(({ sealedSeed }) => sealedSeed))
-      throw refused(
-        `${older.name} has release 0.3.0, which would lose the key's seed. No key was split. Upgrade it first, with a file that has no new key`,
-      );
     if (homes !== undefined && wanted.caKey === undefined) await makeCa(session);
     for (const { name, identifier } of epoch.members) {
       const settings = homes?.find(({ cosigner }) => cosigner === name);

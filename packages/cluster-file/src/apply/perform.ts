@@ -54,7 +54,7 @@ export async function perform(session: Session, step: Step): Promise<void> {
       const command = step.settings.keys?.passphraseCommand;
       // A reload takes any command, and only the next start would show a wrong one.
       if (command && !isSame(command, session.seen(step.name)?.settings?.keys?.passphraseCommand))
-        await trySecret(session, host(), command);
+        await trySecret(host(), command);
       session.replacedSettings.set(step.name, session.seen(step.name)?.settings);
       return await host().change({ do: 'settings', run, text: settingsText(step.settings), needs: step.needs });
     }

@@ -29,11 +29,9 @@ export async function makeSecret({ wanted, run }: Session, host: Host): Promise<
  * @param command - a `keys.passphraseCommand` that is not written yet
  * @throws HomeError `REFUSED`; MachineError
  */
-export async function trySecret(session: Session, host: Host, command?: string[]): Promise<void> {
+export async function trySecret(host: Host, command?: string[]): Promise<void> {
   if (serviceOf(host.entry) !== 'systemd') return;
-  // Release 0.3.0 cannot try it. Any request still shows that systemd loads the credentials.
-  const canTry = session.seen(host.name)?.hasChannel;
-  await asService(host, canTry ? { do: 'try-secret', command } : { do: 'report' }).catch((error: unknown) => {
+  await asService(host, { do: 'try-secret', command }).catch((error: unknown) => {
     if (!(error instanceof MachineError) || error.isAway) throw error;
     const kept = command ? 'its keys.passphraseCommand was not changed' : 'it was not stopped. Keep it running';
     throw refused(

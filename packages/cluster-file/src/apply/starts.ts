@@ -27,7 +27,7 @@ export async function assertStartsAgain(session: Session, name: string): Promise
     const undone = await takeBack(session, name).catch(messageOf);
     throw undone === undefined ? error : refused(`${error.message}\n${name} was not stopped. ${undone}`);
   });
-  await trySecret(session, host);
+  await trySecret(host);
 }
 
 /** Returns when the cosigner answers. @throws HomeError `REFUSED`; MachineError */

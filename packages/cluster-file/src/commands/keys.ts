@@ -21,7 +21,7 @@ export async function generateKey(
   session: Session,
   { operation, output }: ForwardRequest<'keys generate'>,
 ): Promise<Answer> {
-  // For any other chain, release 0.3.0 would make a whole key on that cosigner.
+  // The cosigner would refuse too, but with advice for a cluster without a file.
   if (entryOf(session.seen(best(session)), operation.chainId)?.key !== 'generate')
     throw refused('Add the chain to the file with key: generate, and run quorumsign cluster apply');
   return await runOn(session, best(session), operation, { output });

@@ -59,9 +59,7 @@ export function countPaused(chainId: string, seen: readonly Seen[], answers: rea
   const names = stored.map(({ name }) => name);
   if (epoch === undefined || stored.length < epoch.threshold) {
     const need = `UNCONFIRMED: ${chainId} is paused on ${names.join(', ') || 'no cosigner'}, and needs ${epoch?.threshold ?? 'more'}. The cluster may still sign, so do not start another signer. Run this again when more machines can take part`;
-    const old = seen.filter(({ status, hasStore, hasChannel }) => hasStore && !status && !hasChannel);
-    const upgrades = old.map(({ name }) => `${name} has release 0.3.0, which pauses only while it runs`);
-    throw refused([need, ...problems, ...upgrades].join('\n'));
+    throw refused([need, ...problems].join('\n'));
   }
   const missing = epoch.members.map(({ name }) => name).filter((name) => !names.includes(name));
   return {

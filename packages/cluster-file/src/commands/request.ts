@@ -56,7 +56,7 @@ export async function readOn(
   if (session.observed.away.some((each) => each.name === name))
     return { name, code: NO_ANSWER, text: '', fate: 'has not begun there' };
   const waitMs = ('wait' in operation && parseDurationMs(operation.wait ?? '')) || 0;
-  const isQuick = operation.do === 'pause' && session.host(name).whyNoChannel === undefined;
+  const isQuick = operation.do === 'pause' && !session.host(name).holdsInputBack;
   const timeoutMs = isQuick ? PAUSE_MS_MAX : COMMAND_MS_MAX + waitMs;
   const onSays = (text: string): void => session.context.tell(text.trimEnd().replace(/^/gm, `${name}: `));
   const calling = { timeoutMs, onSays, givenMs: session.context.givenMs, ...options };
@@ -71,9 +71,10 @@ export async function runOn(
   options: RunOnOptions = {},
 ): Promise<Answer> {
   const { context } = session;
-  const why = session.host(name).whyNoChannel;
-  if (why !== undefined && operation.do !== 'pause')
-    context.tell(`!! Ctrl-C will NOT stop this command on ${name}, because ${why}`);
+  if (session.host(name).holdsInputBack && operation.do !== 'pause')
+    context.tell(
+      `!! Ctrl-C will NOT stop this command on ${name}, because its login is very slow, or holds input back`,
+    );
   const stop = new AbortController();
   const listeners = [context.onStop?.(() => stop.abort()), context.onHangup?.(() => stop.abort())];
   const answer = await readOn(session, name, operation, { ...options, signal: stop.signal });

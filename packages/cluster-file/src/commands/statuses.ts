@@ -1,4 +1,4 @@
-/** Asks the machines of a file how their cosigners are. It works with release 0.3.0, which has no `may-stop`. */
+/** Asks the machines of a file how their cosigners are. */
 
 import type { AskedStatus } from '@quorumsign/console/internal';
 import type { PlanRequest } from '../apply/apply.js';

@@ -4,11 +4,12 @@ import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { configSchema, HomeError } from '@quorumsign/home';
-import { parseWritten, reportSchema } from '@quorumsign/home/apply';
+import { parseWritten } from '@quorumsign/home/apply';
 import { Document, isMap, isScalar, visit } from 'yaml';
 import { z } from 'zod';
 import { type ClusterContext, refused } from '../context.js';
-import { Host, MachineError } from '../machines/host.js';
+import { Host } from '../machines/host.js';
+import { readReport } from '../observe.js';
 import { isSame } from '../plan/settings.js';
 import { ignoreSecrets } from './git-ignore.js';
 import {
@@ -103,18 +104,13 @@ function example(): ClusterFile {
   };
 }
 
-/** It uses commands of release 0.2.0 where it can, so that the file can then upgrade them. */
 async function read(host: Host): Promise<Found> {
+  const { config = '', epoch } = await readReport(host);
   const shown = z.object({ threshold: z.int(), members: z.array(z.object({ name: z.string() })) });
   const { threshold, members } = await host.ask(shown, { do: 'members show' });
-  const report = await host.part(reportSchema, { do: 'report' }).catch((error: unknown) => {
-    if (error instanceof MachineError && !error.isAway) return undefined;
-    throw error;
-  });
-  const text = report?.config ?? (await host.must(host.behindLogin(['cat', '--', join(host.home, 'quorumsign.yaml')])));
-  const settings = parseWritten(configSchema, text, `${host.name}: quorumsign.yaml`);
+  const settings = parseWritten(configSchema, config, `${host.name}: quorumsign.yaml`);
   const name = settings.cosigner;
-  const address = (report?.epoch?.members ?? settings.cosigners).find((each) => each.name === name)?.address ?? '';
+  const address = (epoch?.members ?? settings.cosigners).find((each) => each.name === name)?.address ?? '';
   return { entry: { ...host.entry, name, address }, settings, threshold, members: members.map((each) => each.name) };
 }
 

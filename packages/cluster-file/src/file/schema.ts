@@ -163,14 +163,10 @@ export interface Wanted extends ClusterFile {
   readonly fetched: readonly Pick<StoredBackup, 'cosigner' | 'content' | 'file' | 'epoch' | 'otherEpochs'>[];
   /** What the files of `notify` hold. */
   readonly tokens?: readonly ({ readonly service: Service } & ({ digest: string } | { problem: string }))[];
-  /** The cosigners whose release would not start with `notify`. */
-  readonly takesNoNotify?: readonly string[];
   /** The cosigners whose key shares are in the clear. */
   readonly hasClearShares?: readonly string[];
   /** By relay: the id that its machine has named in this run. */
   readonly relayIds?: ReadonlyMap<string, string>;
-  /** The cosigners whose settings cannot have a relay's name. */
-  readonly takesNoRelayName?: readonly string[];
 }
 
 export function clusterJsonSchema(): object {

@@ -1,6 +1,6 @@
 /**
- * Releases up to 0.3.0 have no channel, so each request is a command of its own there. Only this file turns a
- * request into flags, or reads what a command has printed.
+ * A login that is very slow, or holds input back, cannot carry a channel. So each request is a command of its
+ * own there. Only this file turns a request into flags, or reads what a command has printed.
  */
 
 import { type Operation, parseJson, type Reply, type Request } from '@quorumsign/home/channel';
@@ -20,7 +20,7 @@ const ARGUMENTS: Readonly<Partial<Record<Operation['do'], string>>> = {
 /** These fields have the text of a file. */
 const FILES: readonly string[] = ['state', 'sealed', 'change'];
 
-/** @param givenMs - when the operator gave the command. Release 0.3.0 would refuse its flag */
+/** @param givenMs - when the operator gave the command */
 export function commandOf(
   request: Request,
   givenMs?: number,

@@ -14,9 +14,6 @@ import { inShell, withoutGreeting } from './shell.js';
 
 /** Above the longest wait of a command for its cosigner. */
 const COMMAND_MS_MAX = 90_000;
-/** The exit code for an unknown command. */
-const EXIT_USAGE = 2;
-const OLD_RELEASE = 'it has release 0.3.0';
 
 export { MachineError };
 
@@ -32,12 +29,11 @@ export class Host {
   readonly entry: CosignerEntry;
   readonly name: string;
   readonly home: string;
-  /** The wanted release answers as soon as it is unpacked, because an older one has no `cluster part`. */
+  /** The wanted release answers as soon as it is unpacked. */
   program: string;
   readonly #machine: Machine;
   #channel: { readonly program: string; readonly opened: Promise<Channel> } | undefined;
-  /** By program: why it takes each request as a command of its own. */
-  readonly #noChannel = new Map<string, string>();
+  #holdsInputBack = false;
 
   constructor(entry: CosignerEntry, machine: Machine) {
     this.entry = entry;
@@ -74,23 +70,22 @@ export class Host {
     return this.must(inShell(name, SCRIPTS[name], args), options);
   }
 
-  /** Known after the first request. Without a channel, nothing can be cancelled. */
-  get whyNoChannel(): string | undefined {
-    return this.#noChannel.get(this.program);
+  /** Known after the first request. Such a login gets each request as a command, which cannot be cancelled. */
+  get holdsInputBack(): boolean {
+    return this.#holdsInputBack;
   }
 
   /** Never rejects. */
   async call(request: Request, given: Partial<CallOptions> = {}): Promise<Asked> {
     const options = { timeoutMs: COMMAND_MS_MAX, ...given };
-    if (this.whyNoChannel !== undefined) return await this.#asCommand(request, options);
+    if (this.#holdsInputBack) return await this.#asCommand(request, options);
     const wasOpen = this.#channel?.program === this.program;
     let end = await this.#send(request, options);
     // The connection may have ended while the operator was reading a plan.
     if (wasOpen && 'stage' in end && end.stage !== 'begun' && !end.isGivenUp) end = await this.#send(request, options);
     if (!('stage' in end)) return end;
-    const isOld = end.stage === 'not sent' && end.code === EXIT_USAGE;
-    if (!wasOpen && (isOld || end.stage === 'held back')) {
-      this.#noChannel.set(this.program, isOld ? OLD_RELEASE : 'its login is very slow, or holds input back');
+    if (!wasOpen && end.stage === 'held back') {
+      this.#holdsInputBack = true;
       return await this.#asCommand(request, options);
     }
     const cut = replyOf(
@@ -116,7 +111,7 @@ export class Host {
   }
 
   async #asCommand(request: Request, options: CallOptions): Promise<Asked> {
-    const { args, stdin } = commandOf(request, this.whyNoChannel === OLD_RELEASE ? undefined : options.givenMs);
+    const { args, stdin } = commandOf(request, options.givenMs);
     const reply = replyOf(await this.run(this.command(args), { ...options, stdin }), options.onSays);
     return reply.code === NO_ANSWER ? { ...reply, fate: 'MAY STILL RUN there' } : reply;
   }

@@ -1,5 +1,6 @@
 /** Whether a machine can take the release, and whether its cosigner could start again. */
 
+import { isOlder, OLDEST_RELEASE } from '../file/releases.js';
 import { passphraseCommandFor, type Release, releaseOf, type Wanted } from '../file/schema.js';
 import type { Draft, Fitness, Seen } from './types.js';
 
@@ -9,8 +10,8 @@ export const SYSTEMD_MIN = 247;
 const FREE_MB_MIN = 200;
 const CPUS: Readonly<Record<string, string>> = { x86_64: 'x64', aarch64: 'arm64' };
 
-/** A machine is refused only for what a step would need. One that runs as it is may be as old as it likes. */
-export function* fitnessProblems(wanted: Wanted, { name, entry, probe, isRead, hasChannel }: Seen): Generator<string> {
+/** A machine is refused only for what a step would need. */
+export function* fitnessProblems(wanted: Wanted, { name, entry, probe }: Seen): Generator<string> {
   if (probe?.fitness === undefined) return;
   const { systemd, fetches } = probe.fitness;
   const release = releaseOf(wanted, entry);
@@ -18,9 +19,9 @@ export function* fitnessProblems(wanted: Wanted, { name, entry, probe, isRead, h
   if (!fetches) yield `${name} lacks ${JSON.stringify(command?.[0])}, the program of keys.passphraseCommand`;
   if (!probe.has.files && systemd < SYSTEMD_MIN)
     yield `${name} needs systemd ${SYSTEMD_MIN} or newer, and runs ${systemd || 'none'}. See docs/operation/machines.md`;
-  if (!probe.has.files && command && isRead && !hasChannel && (release === undefined || probe.has.release))
-    yield `${name} needs a release after 0.3.0 to make its home with keys.passphraseCommand`;
   if (release === undefined || (probe.has.release && probe.has.user)) return;
+  if (isOlder(release.version, OLDEST_RELEASE))
+    yield `${name} needs release ${OLDEST_RELEASE} or newer, and the file names ${release.version}. Correct release`;
   yield* installProblems(name, probe.fitness, release);
 }
 

@@ -10,12 +10,12 @@ export function needsReload(machine: Seen): boolean {
   if (loaded === undefined) return false;
   // It has started beside an invalid entry, which was corrected since.
   if (running === undefined) return true;
-  if (loaded.certificate !== undefined && loaded.certificate.trim() !== certificate?.trim()) return true;
+  if (loaded.certificate.trim() !== certificate?.trim()) return true;
   const isListed = (keyId: string): boolean => running.chains.some(({ chainId }) => chainId === chainOfKeyId(keyId));
   return unopenedKeys(machine).filter(isNextKeyId).some(isListed);
 }
 
-/** The key shares that are only on its disk. None if it does not say. */
+/** The key shares that are only on its disk. None if it does not run. */
 export function unopenedKeys({ keys, loaded }: Seen): string[] {
-  return keys.map(({ keyId }) => keyId).filter((keyId) => loaded?.keyIds?.includes(keyId) === false);
+  return keys.map(({ keyId }) => keyId).filter((keyId) => loaded?.keyIds.includes(keyId) === false);
 }

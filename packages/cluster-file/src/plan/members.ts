@@ -110,7 +110,7 @@ function knownChange(
   const hasTheKeys = ({ change }: Change): boolean =>
     stayers.every(
       ({ loaded, epoch }) =>
-        !loaded?.keyIds ||
+        loaded === undefined ||
         epoch?.number !== difference.from.number ||
         isSame(loaded.keyIds.toSorted(), change.chains.map(({ chainId }) => chainId).sort()),
     );

@@ -3,29 +3,15 @@
 import { tokenPath } from '@quorumsign/home/apply';
 import { receiverEntries } from '@quorumsign/home/internal';
 import { SERVICES, type Service } from '@quorumsign/notify/receivers';
-import { releaseOf, serviceOf, type Wanted } from '../file/schema.js';
+import { serviceOf } from '../file/schema.js';
 import { differences, notifyFor } from './settings.js';
 import type { Draft, Seen } from './types.js';
-
-const FIRST_RELEASE = '0.4.0';
-
-/** A cosigner gets new settings only when it runs the file's release. */
-export function takesNotify(wanted: Wanted, { entry, status, tokens }: Seen): boolean {
-  const version = releaseOf(wanted, entry)?.version ?? status?.version;
-  if (version === undefined) return tokens !== undefined;
-  return version.localeCompare(FIRST_RELEASE, 'en', { numeric: true }) >= 0;
-}
 
 export function planNotify(draft: Draft, machine: Seen): void {
   const { wanted, steps, later, notes, refusals } = draft;
   const { name, entry, settings, tokens = {} } = machine;
   const getsHome = steps.some((step) => step.name === name && ['start', 'admit'].includes(step.kind));
   if (!machine.hasStore && !getsHome) return;
-  if (wanted.takesNoNotify?.includes(name)) {
-    if (wanted.notify !== undefined)
-      later.push(`${name} needs release ${FIRST_RELEASE} for notify, and sends nothing until then`);
-    return;
-  }
   const notify = notifyFor(wanted, entry);
   const isHelm = serviceOf(entry) === 'helm';
   if (isHelm && notify && settings && differences(settings, { ...settings, notify }).changed.length > 0)

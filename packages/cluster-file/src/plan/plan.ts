@@ -13,7 +13,7 @@ import { fitnessProblems, isLost, planCredential } from './fitness.js';
 import { acceptHome, awaitsFirstHome, lacksBackupKey, planNewCluster, planPin, startStep } from './homes.js';
 import { acceptShares, planDelivered, planGenerated, planKeys } from './keys.js';
 import { planMembers } from './members.js';
-import { planNotify, takesNotify } from './notify.js';
+import { planNotify } from './notify.js';
 import { GIVE_PASSPHRASE, planSeal } from './offline.js';
 import { planOtherKeys } from './other-keys.js';
 import { awaitedOfAll, statusesOf, wouldResume } from './quorum.js';
@@ -45,7 +45,6 @@ export function plan(wanted: Wanted, observed: Observed, options: PlanOptions): 
   const draft: Draft = {
     wanted: {
       ...wanted,
-      takesNoNotify: seen.flatMap((each) => (takesNotify(wanted, each) ? [] : each.name)),
       hasClearShares: seen.flatMap(({ name, hasStore, isEncrypted }) => (hasStore && !isEncrypted ? name : [])),
     },
     seen,
@@ -123,7 +122,7 @@ function planCluster(draft: Draft, newest: Seen, epoch: Epoch): void {
     .flatMap((machine) => (machine.status ? { machine, rank: restartRank(machine.name, statuses) } : []))
     .sort((a, b) => a.rank - b.rank)
     .map(({ machine }) => machine);
-  // Release 0.3.0 may not know the new settings.
+  // Only the file's release is sure to know the file's settings.
   const upgraded = running.filter((machine) => planUpgrade(draft, machine));
   const names = runningThen(draft);
   const isWhole = names.length === wanted.cosigners.length;

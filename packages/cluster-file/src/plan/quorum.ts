@@ -55,19 +55,9 @@ export function hasWholeQuorum(seen: readonly Seen[]): boolean {
   return whole.length >= (members[0]?.epoch?.threshold ?? Infinity);
 }
 
-/** What `mayStop` reads. A report of release 0.3.0 has the threshold only in its epoch. */
+/** What `mayStop` reads. */
 export function statusesOf(seen: readonly Seen[]): AskedStatus[] {
-  return seen.flatMap(({ status, epoch }) => {
-    if (status === undefined) return [];
-    const whole = (each: ReportedStatus): AskedStatus => ({
-      ...each,
-      threshold: each.threshold ?? epoch?.threshold ?? Infinity,
-    });
-    return {
-      ...whole(status),
-      others: status.others.map((each) => ({ ...each, status: each.status && whole(each.status) })),
-    };
-  });
+  return seen.flatMap(({ status }) => status ?? []);
 }
 
 /**

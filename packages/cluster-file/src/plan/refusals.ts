@@ -1,6 +1,7 @@
 /** Finds the machines and files with which nothing may be done. */
 
 import { parseConfig } from '@quorumsign/home';
+import { isOlder } from '../file/releases.js';
 import { releaseOf, type Wanted } from '../file/schema.js';
 import { hasWholeQuorum } from './quorum.js';
 import { emptySettings, isSame, settingsFor } from './settings.js';
@@ -34,7 +35,7 @@ export function homeProblems(wanted: Wanted, seen: readonly Seen[]): string[] {
     if (machine.settingsProblem !== undefined) return `${name}: ${machine.settingsProblem}`;
     const version = releaseOf(wanted, machine.entry)?.version;
     const installed = [status?.version, machine.probe?.linked].flatMap((text) => text?.match(/\d+\.\d+\.\d+/) ?? []);
-    const newer = installed.find((each) => version && each.localeCompare(version, 'en', { numeric: true }) > 0);
+    const newer = installed.find((each) => isOlder(version ?? '', each));
     if (newer !== undefined)
       return `${name} has release ${newer}, and the file names ${version}. Correct release, or downgrade by hand: docs/operation/stopping-and-upgrading.md`;
     if (machine.delivery?.isAccepted) return [];

@@ -30,7 +30,7 @@ export function settingsFor(
   const chains = wanted.chains.flatMap(({ keyFile: _keyFile, ...shared }): Settings['chains'] => {
     const listed = present.chains.find(({ chainId }) => chainId === shared.chainId);
     const rpc = endpointsFor(givenEndpoints(shared, entry), listed?.rpc);
-    const chain = withRelays(wanted, entry.name, { ...shared, ...entry.chains?.[shared.chainId], rpc }, listed);
+    const chain = withRelays(wanted, { ...shared, ...entry.chains?.[shared.chainId], rpc }, listed);
     if (listed !== undefined) {
       const { floor, standBy, nextKey } = listed;
       return [{ ...chain, floor, standBy, nextKey }];
@@ -55,8 +55,7 @@ export function settingsFor(
 }
 
 /** Under `settings`, it names files on the machine. The files of the whole cluster's have one place in each home. */
-export function notifyFor(wanted: Wanted, { name, settings }: CosignerEntry): Settings['notify'] {
-  if (wanted.takesNoNotify?.includes(name)) return undefined;
+export function notifyFor(wanted: Wanted, { settings }: CosignerEntry): Settings['notify'] {
   const carried = withReceiverFiles(wanted.notify, ({ service }) => tokenPath(service));
   return settings?.notify ?? carried ?? wanted.settings?.notify;
 }

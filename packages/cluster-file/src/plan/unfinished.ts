@@ -29,7 +29,7 @@ export function planWithdrawals({ wanted, steps }: Draft, approvers: readonly Se
 
 /**
  * A change passes on only the key shares that are open, and a reload opens only those of listed
- * chains. The entry for that has no node, and is one that every release takes.
+ * chains. The entry for that has no node.
  *
  * @returns whether a member has to open one first
  */
@@ -37,11 +37,10 @@ export function planOpenings({ wanted, steps, later }: Draft, members: readonly 
   const count = steps.length + later.length;
   const given = wanted.chains.map(({ chainId }) => chainId);
   for (const machine of members) {
-    const { name, entry, settings: present, status, keys, loaded } = machine;
+    const { name, entry, settings: present, status } = machine;
     if (present === undefined || status === undefined) continue;
     const isUnlisted = (id: string): boolean => present.chains.every(({ chainId }) => chainId !== id);
-    const guessed = given.filter((id) => isUnlisted(id) && keys.some(({ keyId }) => keyId === id));
-    const ids = [...new Set(loaded?.keyIds ? unopenedKeys(machine).map(chainOfKeyId) : guessed)];
+    const ids = [...new Set(unopenedKeys(machine).map(chainOfKeyId))];
     if (ids.length === 0) continue;
     const unknown = ids.find((id) => !given.includes(id) && !wanted.remove?.chains?.includes(id));
     const entries = ids.filter(isUnlisted).map((chainId) => ({ chainId, standBy: true }));

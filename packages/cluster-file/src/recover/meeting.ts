@@ -12,8 +12,7 @@ import type { Flags, RecoverPlan } from './plan/types.js';
 import { lookAndLock } from './steps.js';
 
 const floors = z.array(z.object({ chainId: z.string(), height: z.string().regex(/^\d{1,19}$/) }));
-/** Release 0.3.0 has neither `terms` nor `warnings`. */
-const texts = z.array(z.string()).optional();
+const texts = z.array(z.string());
 const previewSchema = z.object({
   planId: z.hex().min(1).max(64),
   text: z.string(),
@@ -48,8 +47,8 @@ export async function meet(
       const operation = operationSchema.parse({ do: 'recover', ...(at === 0 && flags), wait, ...own(at) });
       const says: string[] = [];
       const answer = await runOn(session, name, operation, { output, onSays: (text) => says.push(text) });
-      // Its progress is for an operator at its own terminal, unless that is the only place of its warnings.
-      if (answer.code !== 0 || flags.dryRun || !session.seen(name)?.hasChannel)
+      // Its progress is for an operator at its own terminal.
+      if (answer.code !== 0 || flags.dryRun)
         for (const text of says) session.context.tell(text.trimEnd().replace(/^/gm, `${name}: `));
       return answer;
     }),
@@ -85,7 +84,7 @@ export async function makeStores(
     ...session.host(answer.name).check(previewSchema, answer.result),
   }));
   for (const { name, warnings } of previews) tellNews(name, warnings);
-  if (previews.some(({ terms }) => !terms?.length || terms.some((term) => !plan.forecast?.terms?.includes(term)))) {
+  if (previews.some(({ terms }) => terms.length === 0 || terms.some((term) => !plan.forecast?.terms?.includes(term)))) {
     if (plan.forecast !== undefined) context.tell('!! The plan of the machines is NOT the one that you have approved');
     for (const text of new Set(previews.map((each) => each.text)))
       context.tell(`\nOn ${previews.flatMap((each) => (each.text === text ? each.name : [])).join(', ')}:\n${text}`);

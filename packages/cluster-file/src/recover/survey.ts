@@ -59,9 +59,7 @@ export async function askHomes(
 ): Promise<Pick<Survey, 'told' | 'homeProblems'>> {
   const told = new Map<string, Told>();
   const homeProblems: string[] = [];
-  const homes = session.observed.seen.filter(
-    ({ name, hasShares, hasChannel }) => hasShares && hasChannel && !lost.includes(name),
-  );
+  const homes = session.observed.seen.filter(({ name, hasShares }) => hasShares && !lost.includes(name));
   await Promise.all(
     homes.map(async ({ name }) => {
       try {

@@ -2,14 +2,7 @@
 
 import { noKeyYet } from '@quorumsign/console';
 import type { CosignerConfig, SharedChain } from '@quorumsign/cosigner';
-import {
-  type BadChains,
-  type Config,
-  checkChainFiles,
-  loadHome,
-  newSettingNotes,
-  openFilesWarnings,
-} from '@quorumsign/home';
+import { type BadChains, type Config, checkChainFiles, loadHome, openFilesWarnings } from '@quorumsign/home';
 import type { Logger } from '@quorumsign/runtime';
 import { chainOfKeyId, isNextKeyId } from '@quorumsign/sign-state';
 import type { LookAhead } from '../chain/testimony.js';
@@ -104,7 +97,6 @@ export class RunningConfig {
       ...opened.keyless.filter(isGood).map(({ chainId }) => noKeyYet(chainId)),
       ...applyWatch([...keptIds, ...badIds]),
       ...options.applied(config),
-      ...newSettingNotes(config, this.#applied),
       ...opened.chains
         .filter(isGood)
         .flatMap(({ chainId }) => (isNextKeyId(chainId) ? `${chainOfKeyId(chainId)} has a next key` : [])),

@@ -54,7 +54,7 @@ export const requestSchema = z.discriminatedUnion('do', [
   z.object({ do: z.literal('unlock'), run: runId }),
   z.object({ do: z.literal('deliver'), run: runId, delivery: deliverySchema }),
   z.object({ do: z.literal('accept'), run: runId }),
-  // Only the program of release 0.3.0 reads `needs`.
+  // Nothing reads `needs`, but release 0.4.0 refuses a request without it.
   z.object({ do: z.literal('settings'), run: runId, text: configText, needs: z.enum(['reload', 'restart']) }),
   z.object({ do: z.literal('certificate'), run: runId, certificatePem: pem, keyPem: pem }),
   z.object({ do: z.literal('tokens'), run: runId, tokens: z.array(token).max(SERVICES.length) }),
@@ -73,8 +73,7 @@ const status = z.object({
   role: word,
   epoch: z.int(),
   peers: fewOf(z.object({ name: word, connected: z.boolean(), fenced: z.boolean().optional() })),
-  /** The program of release 0.3.0 leaves these three out. */
-  threshold: z.int().optional(),
+  threshold: z.int(),
   sick: statusSchema.shape.sick,
   signers: statusSchema.shape.signers,
   chains: z
@@ -105,12 +104,10 @@ const status = z.object({
 export const reportSchema = z.object({
   /** The run that may change this home. */
   lease: z.object({ run: runId, idleMs: z.number() }).optional(),
-  /** Its program has `cluster serve`, and all else that came with release 0.4.0. Missing in release 0.3.0. */
-  hasChannel: z.boolean().optional(),
   config: configText.optional(),
   ca: pem.optional(),
   certificate: pem.optional(),
-  /** By service: the digest of its file in `notify/`. Missing in release 0.3.0. */
+  /** By service: the digest of its file in `notify/`. */
   tokens: z.record(word, word).optional(),
   hasStore: z.boolean(),
   hasShares: z.boolean(),
@@ -145,10 +142,8 @@ export const reportSchema = z.object({
     .optional(),
   /** The running cosigner has not read its newest files yet. */
   needs: z.enum(['reload', 'restart']).optional(),
-  /** What the running cosigner has read. Release 0.3.0 does not say. */
-  loaded: z
-    .object({ config: configText, certificate: pem.optional(), keyIds: z.array(word).max(KEYS_MAX).optional() })
-    .optional(),
+  /** What the running cosigner has read. */
+  loaded: z.object({ config: configText, certificate: pem, keyIds: z.array(word).max(KEYS_MAX) }).optional(),
   /** Its store is a first one, and has not met all members yet. */
   awaitsAll: z.boolean().optional(),
   /** The part of a backup's name that changes with its content. */
@@ -159,7 +154,7 @@ export const reportSchema = z.object({
     .object({
       change: z.object({ id: word, change: changeText, isWithdrawn: z.boolean() }).nullable(),
       proposals: fewOf(z.object({ id: word, change: changeText })),
-      /** The old key shares are being destroyed. Release 0.3.0 tells neither this nor why they stay. */
+      /** The old key shares are being destroyed. */
       isEnding: z.boolean().optional(),
       notDestroyed: z.string().optional(),
     })

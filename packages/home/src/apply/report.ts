@@ -47,7 +47,6 @@ async function readOnce(home: string, now: Date): Promise<HomeReport> {
   // The schema drops every other field, such as the content of a delivery.
   return reportSchema.parse({
     lease: await readLease(home, now),
-    hasChannel: true,
     config: await textOf(paths.config),
     ca: await textOf(join(paths.tls, 'ca.pem')),
     certificate: await textOf(join(paths.tls, 'cert.pem')),
@@ -96,8 +95,7 @@ async function readEpoch(home: string): Promise<Partial<HomeReport>> {
 async function readPublicKey(home: string): Promise<string | undefined> {
   const prepared = join(home, PREPARED_KEY_FILE);
   if (existsSync(prepared)) return (await readPreparedHomeKey(prepared)).recipient;
-  // Release 0.1.0 does not tell.
-  const answer = await askCosigner(home, '/keys/home').catch(() => undefined);
+  const answer = await askCosigner(home, '/keys/home');
   return z.object({ homeKey: z.string() }).safeParse(answer).data?.homeKey;
 }
 

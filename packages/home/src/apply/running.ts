@@ -1,7 +1,7 @@
 /**
  * Changes files under a running cosigner, and leaves no settings on disk that it refuses. A note in
  * the home says that this process has not read the files yet. So a run that is killed between the
- * write and the reload leaves a trace for the next one, also beside release 0.3.0.
+ * write and the reload leaves a trace for the next one.
  */
 
 import { readFile, stat } from 'node:fs/promises';
@@ -19,8 +19,6 @@ import { type HomeReport, reportSchema } from './messages.js';
 import { formerEntry, type Written, withoutRestart } from './taken-back.js';
 
 const NOTE = 'apply.pending';
-/** Release 0.3.0 does not say what it has loaded. So this has it during a change. Its first line names the start. */
-const LOADED = 'apply.loaded';
 /** A reload opens each new key share. */
 const ANSWER_MS_MAX = 60_000;
 const NEEDS = ['reload', 'restart'] as const;
@@ -66,11 +64,7 @@ export async function readNeed(home: string): Promise<Need | undefined> {
 
 /** @returns undefined if it is not known. @throws ConsoleError */
 export async function readLoaded(home: string): Promise<HomeReport['loaded']> {
-  const { body, refusal } = await post(home, '/config/loaded');
-  if (refusal === undefined) return reportSchema.shape.loaded.parse(body);
-  const kept = await readFile(join(home, LOADED), 'utf8').catch(() => '');
-  const head = `# ${await startOf(home)}\n`;
-  return kept.startsWith(head) ? { config: kept.slice(head.length) } : undefined;
+  return reportSchema.shape.loaded.parse((await post(home, '/config/loaded')).body);
 }
 
 /**
@@ -81,18 +75,15 @@ export async function readLoaded(home: string): Promise<HomeReport['loaded']> {
 export async function changeFiles(home: string, write: () => Promise<unknown>): Promise<void> {
   const { config } = homePaths(home);
   const start = await startOf(home);
-  const note = async (need: Need, text: string): Promise<void> => {
-    await replacePrivateFile(join(home, LOADED), `# ${start}\n${text}`);
-    await replacePrivateFile(join(home, NOTE), `${need} ${start}`);
-  };
-  const forget = (): Promise<void> => removePrivate([join(home, NOTE), join(home, LOADED)]);
+  const note = (need: Need): Promise<void> => replacePrivateFile(join(home, NOTE), `${need} ${start}`);
+  const forget = (): Promise<void> => removePrivate([join(home, NOTE)]);
   const reload = async (text?: string): Promise<Refusal | undefined> => {
     if (text !== undefined) await replacePrivateFile(config, text);
     return (await post(home, '/config/reload')).refusal;
   };
   const needed = await readNeed(home);
   const loadedText = ifValid((await readLoaded(home))?.config) ?? (await readTextFile(config, CONFIG_BYTES_MAX));
-  await note('reload', loadedText);
+  await note('reload');
   await write();
   let refusal = await reload();
   if (refusal === undefined) return await forget();
@@ -105,14 +96,14 @@ export async function changeFiles(home: string, write: () => Promise<unknown>): 
     refusal = await reload(stringify(reloadable));
     if (refusal === undefined) {
       await replacePrivateFile(config, text);
-      return await note('restart', stringify(reloadable));
+      return await note('restart');
     }
   }
   const running = await whatRuns(home, { loaded, offered: reloadable }, refusal);
   const runningText = isSame(running, loaded) ? loadedText : stringify(running);
   // This reload ends the alert about a bad entry.
   const again = await reload(runningText);
-  await (again === undefined ? forget() : note(needed ?? 'reload', runningText));
+  await (again === undefined ? forget() : note(needed ?? 'reload'));
   const left = again === undefined ? 'has the settings that run' : 'is also refused without these changes';
   const problem = `${refusal.error}. Its quorumsign.yaml ${left}. Correct the cluster's file or this machine, and run this again`;
   throw new HomeError({ code: 'REFUSED', problem });
@@ -140,7 +131,7 @@ async function whatRuns(
 /** A cosigner also starts beside an invalid entry. */
 function ifValid(text: string | undefined): string | undefined {
   try {
-    return text && parseWritten(configSchema, text, LOADED) && text;
+    return text && parseWritten(configSchema, text, 'quorumsign.yaml') && text;
   } catch {
     return undefined;
   }

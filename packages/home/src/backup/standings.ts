@@ -5,7 +5,7 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { type ChainStanding, decodeStandings, encodeStandings, isBinding, standingsOf } from '@quorumsign/cosigner';
+import { type ChainStanding, decodeStandings, encodeStandings, standingsOf } from '@quorumsign/cosigner';
 import { assertKnownVersion, FORMATS, versionKey } from '@quorumsign/runtime';
 import { z } from 'zod';
 import type { Config } from '../config/schema.js';
@@ -20,10 +20,9 @@ const MANIFEST_BYTES_MAX = 8 * 1024 * 1024;
 /** A running cosigner may replace a file of its store during a reading. */
 const READINGS_MAX = 3;
 
-/** The part of `backup.json`. Version 2 keeps release 0.2.0 from missing a hold or a reset. */
-export function manifestPart(all: readonly ChainStanding[]): { readonly version: 1 | 2; readonly chains?: unknown } {
-  if (all.length === 0) return { version: 1 };
-  return { version: all.some(isBinding) ? FORMATS.backup.version : 1, chains: encodeStandings(all) };
+/** The part of `backup.json`. */
+export function manifestPart(all: readonly ChainStanding[]): { readonly version: 2; readonly chains: unknown } {
+  return { version: FORMATS.backup.version, chains: encodeStandings(all) };
 }
 
 /** @returns undefined if they are malformed */

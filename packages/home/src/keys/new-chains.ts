@@ -6,7 +6,6 @@ import { nodeAddressProblem } from '../config/node-entry.js';
 import { CHAINS_MAX, type Config, chainIdText, NODES_MAX, typedNameProblem } from '../config/schema.js';
 import type { ConfiguredHome } from '../context.js';
 import { usageError } from '../errors.js';
-import { chainCountNotes } from '../going-back.js';
 import { readCurrentEpoch } from '../shares/current-epoch.js';
 import { assertNotLeftBehind } from '../shares/keys-aside.js';
 
@@ -49,18 +48,15 @@ export function assertNewChain(
 /**
  * A chain without an entry counts while it has shares, because every refresh passes them on.
  *
- * @returns warnings
  * @throws HomeError `USAGE`
  */
-export function assertRoom(wanted: readonly WantedChain[], { config, onDisk }: ExistingChains): string[] {
+export function assertRoom(wanted: readonly WantedChain[], { config, onDisk }: ExistingChains): void {
   const idsOf = (chains: readonly { readonly chainId: string }[]) => chains.map(({ chainId }) => chainId);
-  const listed = new Set([...idsOf(config.chains), ...idsOf(wanted)]);
-  const all = new Set([...listed, ...onDisk.map(chainOfKeyId)]);
+  const all = new Set([...idsOf(config.chains), ...idsOf(wanted), ...onDisk.map(chainOfKeyId)]);
   if (all.size > CHAINS_MAX)
     throw usageError(
       `this cluster would have the keys of ${all.size} chains, and can have ${CHAINS_MAX}. Remove a chain for good (docs/operation/many-chains.md), or make another cluster`,
     );
-  return chainCountNotes(listed.size, config.chains.length);
 }
 
 /** @throws HomeError `HOME` if the chain has a key that was left behind */

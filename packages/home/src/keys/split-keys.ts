@@ -41,8 +41,8 @@ export interface SplitTarget {
   readonly out: string;
 }
 
-/** @returns `notes` are warnings. @throws HomeError `USAGE`, `HOME`, `WOULD_OVERWRITE`; KeystoreError */
-export async function planSplit(request: SplitRequest): Promise<SplitTarget & { readonly notes: string[] }> {
+/** @throws HomeError `USAGE`, `HOME`, `WOULD_OVERWRITE`; KeystoreError */
+export async function planSplit(request: SplitRequest): Promise<SplitTarget> {
   const { home, config, chains } = request;
   const current = await epochForKey(home, config);
   const onDisk = (await listShares(current.directory)).map(({ chainId }) => chainId);
@@ -55,8 +55,8 @@ export async function planSplit(request: SplitRequest): Promise<SplitTarget & { 
       throw error;
     }
   }
-  const notes = assertRoom(chains, cluster);
-  return { current, out: await freshOut(request), notes };
+  assertRoom(chains, cluster);
+  return { current, out: await freshOut(request) };
 }
 
 /** Without a file, the key is new. @throws as `dealKey` */

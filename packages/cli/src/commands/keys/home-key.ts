@@ -48,7 +48,7 @@ export async function showHomeKey(
   printAnswer(context, options, { json: { cosigner, homeKey }, text: `${cosigner}=${homeKey}` });
 }
 
-/** @returns undefined if the cosigner does not run, has no key, or is of release 0.1.0, which does not tell */
+/** @returns undefined if the cosigner does not run, or has no key */
 async function askCosigner(options: GlobalOptions): Promise<string | undefined> {
   try {
     return (
@@ -56,7 +56,6 @@ async function askCosigner(options: GlobalOptions): Promise<string | undefined> 
     );
   } catch (error) {
     if (error instanceof ConsoleError && error.detail.code === 'ADMIN_UNREACHABLE') return undefined;
-    if (error instanceof CliError && error.detail.code === 'REFUSED') return undefined;
     throw error;
   }
 }

@@ -43,7 +43,6 @@ export async function keysNextFromFile(
 
 function readme(chainId: string, helm: boolean): string {
   const steps = [
-    'Upgrade every cosigner that runs release 0.1.0. It cannot hold a next key.',
     helm
       ? 'Apply the Secret of each cosigner: kubectl apply --server-side --force-conflicts -n NAMESPACE -f NAME.yaml'
       : 'Copy NAME/shares/* into shares/ of the home of cosigner NAME, with the directory in it if there is one. The share files are secret.',

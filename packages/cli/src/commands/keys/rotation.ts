@@ -52,7 +52,6 @@ export function describeNextKey(chainId: string, key: Uint8Array): CommandAnswer
     '',
     'The transaction, with the binary of your chain (Cosmos SDK 0.55 or later):',
     `  simd tx staking rotate-cons-pub-key '${JSON.stringify(cosmosPublicKey)}' --from OPERATOR`,
-    'Do not go back to release 0.1.0 while the chain has two keys.',
   ];
   const command = ['keys', 'switch', '--chain-id', chainId, '--height', 'HEIGHT'];
   const next = [{ text: 'With rpc, the cluster switches by itself. Without it, run once', command }];

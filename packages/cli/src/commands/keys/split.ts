@@ -55,7 +55,7 @@ export async function keysSplit(
     context,
     wanted.map(({ chainId }) => chainId),
   );
-  const { notes, ...target } = await planSplit({
+  const target = await planSplit({
     home: options.home,
     config,
     chains: wanted,
@@ -76,7 +76,7 @@ export async function keysSplit(
   });
   const names = members.map(({ name }) => name);
   const locks = await locksForHomes(flags, names, context);
-  if (locks.passphrase !== undefined && keys.length > 1) notes.push(SLOW_PASSPHRASE);
+  const notes = locks.passphrase !== undefined && keys.length > 1 ? [SLOW_PASSPHRASE] : [];
   for (const warning of [...keys.map(({ floor }) => floor.warning), ...notes])
     if (warning !== undefined) context.stderr.write(`warning: ${warning}\n`);
   const isHelm = flags.helm !== undefined;

@@ -87,12 +87,12 @@ export function* machineProblems(situation: Situation, members: readonly string[
 
 /** Why no backup can be restored on an empty machine. */
 export function restoreProblems({ wanted, missingArchives, ...rest }: Survey, machine: Seen): string[] {
-  const { name, entry, hasChannel, probe } = machine;
+  const { name, entry, probe } = machine;
   const release = releaseOf(wanted, entry);
   if (serviceOf(entry) !== 'systemd')
     return [`${name} is no machine with systemd. Restore its backup by hand: ${BY_HAND}`];
   const isNew = isPretended({ wanted, ...rest }) || !(probe?.has.user && (probe.has.release || release === undefined));
-  if (release === undefined ? isNew || !hasChannel : /^0\.[0-3]\./.test(release.version))
+  if (isNew && release === undefined)
     return [`To restore ${name}, set release to the archive of this command's release`];
   if (isNew && release !== undefined && missingArchives.includes(release.archive))
     return [`The release ${release.archive} is missing, and a new machine needs it`];

@@ -79,12 +79,8 @@ export function needsInstall(wanted: Wanted, { entry, probe }: Seen): boolean {
 /** @returns undefined if a home tells nothing */
 function knowledgeOfHomes(survey: Survey, found: Findings): HomeKnowledge[] | undefined {
   const kept = keptHomes(survey);
-  const homes = kept.flatMap(({ name, status, hasChannel }) => {
+  const homes = kept.flatMap(({ name, status }) => {
     const told = survey.told.get(name);
-    if (!hasChannel)
-      (survey.flags.rehearse ? found.faults : found.unchecked).push(
-        `The release of ${name} cannot tell beforehand what its store knows. The machines show their plan when they have stopped, and a second question follows.`,
-      );
     if (told === undefined) return [];
     found.warnings.push(...told.warnings);
     // Stores that sign are read at different moments, so the first would look like a snapshot.

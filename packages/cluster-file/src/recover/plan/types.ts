@@ -38,7 +38,7 @@ export interface Survey {
   readonly wanted: Wanted;
   readonly observed: Observed;
   readonly flags: Flags;
-  /** By cosigner. Release 0.3.0 tells nothing. */
+  /** By cosigner. */
   readonly told: ReadonlyMap<string, Told>;
   /** At most one for each cosigner. */
   readonly backups: readonly Backup[];

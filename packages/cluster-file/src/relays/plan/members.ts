@@ -39,8 +39,8 @@ export function* memberProblems(
   }
 }
 
-/** Since its own start. A cosigner of 0.3.0 only says whether it is connected now. */
+/** Since its own start. */
 function hasReached({ chains }: NonNullable<Seen['status']>, pins: readonly string[]): boolean {
   const links = chains.flatMap(({ nodes = [] }) => nodes).filter(({ address }) => pins.includes(address));
-  return links.some(({ relay, connected }) => relay !== undefined || connected);
+  return links.some(({ relay }) => relay !== undefined);
 }

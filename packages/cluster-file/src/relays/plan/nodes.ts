@@ -13,15 +13,15 @@ export function pinOf({ address = '' }: NodeEntry): { readonly id: string; reado
   return id && rest ? { id: id.toLowerCase(), address: rest } : undefined;
 }
 
-/** An entry has no name if it was made by hand, by Helm, or for release 0.3.0. So the address counts first. */
+/** An entry has no name if it was made by hand or by Helm, or if it stems from release 0.3.0. So the address counts first. */
 export function relayOf({ relays = [] }: Wanted, node: NodeEntry): string | undefined {
   const pin = pinOf(node);
   return relays.find(({ chains }) => chains.some(({ address }) => address === pin?.address))?.name ?? node.relay;
 }
 
 /** @param chain - as the file has it for this cosigner. @param present - as the cosigner has it */
-export function withRelays(wanted: Wanted, cosigner: string, chain: Chain, present: Chain | undefined): Chain {
-  const { relays = [], relayIds, takesNoRelayName, remove } = wanted;
+export function withRelays(wanted: Wanted, chain: Chain, present: Chain | undefined): Chain {
+  const { relays = [], relayIds, remove } = wanted;
   const stays = (node: NodeEntry): boolean => {
     const name = relayOf(wanted, node) ?? '';
     return !relayIds?.has(name) && !remove?.relays?.includes(name);
@@ -35,8 +35,7 @@ export function withRelays(wanted: Wanted, cosigner: string, chain: Chain, prese
   });
   const pinned = relays.flatMap(({ name, chains }) => {
     const [id, served] = [relayIds?.get(name), chains.find(({ chainId }) => chainId === chain.chainId)];
-    const relay = takesNoRelayName?.includes(cosigner) ? undefined : name;
-    return id && served ? { address: `tcp://${id}@${served.address}`, relay } : [];
+    return id && served ? { address: `tcp://${id}@${served.address}`, relay: name } : [];
   });
   // The order must not depend on which relays have answered.
   const added = [...kept, ...pinned].sort((a, b) => ((a.address ?? '') < (b.address ?? '') ? -1 : 1));

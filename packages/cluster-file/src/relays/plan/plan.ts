@@ -15,7 +15,7 @@ import { changeText, configNow, needsRestart } from './config.js';
 import { FUTURE_ID, portsOf } from './entry.js';
 import { memberProblems } from './members.js';
 import { pinOf, relayOf } from './nodes.js';
-import { FIRST_RELEASE, fileProblems, isOlder, machineProblems, nodesOf } from './problems.js';
+import { fileProblems, machineProblems, nodesOf } from './problems.js';
 import type { SeenRelay, Situation } from './types.js';
 
 export function planWithRelays(situation: Situation, options: PlanOptions): Plan {
@@ -28,7 +28,6 @@ export function planWithRelays(situation: Situation, options: PlanOptions): Plan
       ...pinsForNewHomes(situation),
       ...fit.map(({ entry, id = FUTURE_ID }) => [entry.name, id] as const),
     ]),
-    takesNoRelayName: observed.seen.flatMap((each) => (takesName(situation.wanted, each) ? [] : each.name)),
   };
   const base = plan(wanted, observed, options);
   const away = [...base.away, ...relays.failed.flatMap(({ isAway, ...rest }) => (isAway ? rest : []))];
@@ -57,12 +56,6 @@ function* pinsForNewHomes({ wanted, observed: { seen }, relays }: Situation): Ge
     const isAgreed = pins.length >= wanted.threshold && pins.every((each) => isSame(each, expected));
     if (id && isAgreed && relays.failed.some((each) => each.name === name)) yield [name, id];
   }
-}
-
-/** A cosigner gets new settings only when it runs the file's release. Helm has its own settings. */
-function takesName(wanted: Wanted, { entry, status, hasChannel = false }: Seen): boolean {
-  const version = releaseOf(wanted, entry)?.version ?? status?.version;
-  return entry.kubectl === undefined && (version === undefined ? hasChannel : !isOlder(version, FIRST_RELEASE));
 }
 
 function withStepsOf(situation: Situation, relay: SeenRelay, others: Pick<Plan, 'steps' | 'later'>): Step[] {

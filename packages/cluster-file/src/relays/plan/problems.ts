@@ -1,6 +1,7 @@
 /** What refuses a file, and what only leaves one relay as it is. */
 
 import { relayConfigSchema } from '@quorumsign/relay/config';
+import { isOlder, OLDEST_RELEASE } from '../../file/releases.js';
 import { releaseOf } from '../../file/schema.js';
 import { installProblems, SYSTEMD_MIN } from '../../plan/fitness.js';
 import { isSame } from '../../plan/settings.js';
@@ -9,15 +10,6 @@ import { configNow } from './config.js';
 import { servedBy } from './entry.js';
 import { type NodeEntry, pinOf, relayOf } from './nodes.js';
 import type { SeenRelay, Situation } from './types.js';
-
-/** The first release with `quorumsign relay`, and with `relay` in a node's entry. */
-export const FIRST_RELEASE = '0.4.0';
-
-/** Each is a version, or the name of a release. False if one has no version. */
-export function isOlder(one: string, other: string): boolean {
-  const [a, b] = [one, other].map((text) => /\d+\.\d+\.\d+/.exec(text)?.[0]);
-  return a !== undefined && b !== undefined && a.localeCompare(b, 'en', { numeric: true }) < 0;
-}
 
 export function nodesOf({ settings }: Pick<Seen, 'settings'>, chainId?: string): NodeEntry[] {
   return (settings?.chains ?? []).flatMap((each) => ((chainId ?? each.chainId) === each.chainId && each.nodes) || []);
@@ -59,8 +51,8 @@ export function* machineProblems(situation: Situation, relay: SeenRelay): Genera
   for (const other of situation.relays.seen.filter((each) => each !== relay))
     if (other.probe.id === probe.id || (id !== undefined && other.id === id))
       yield `${name} has the machine or the identity of ${other.entry.name}. Give each relay its own`;
-  if (release === undefined ? id === undefined : isOlder(release.version, FIRST_RELEASE))
-    yield `${name} needs release ${FIRST_RELEASE} or newer. Set release in the file, or in its entry`;
+  if (release === undefined ? id === undefined : isOlder(release.version, OLDEST_RELEASE))
+    yield `${name} needs release ${OLDEST_RELEASE} or newer. Set release in the file, or in its entry`;
   const newer = [running, linked].find((each) => isOlder(release?.version ?? '', each));
   if (newer !== undefined) yield `${name} has ${newer}, and the file names ${release?.version}. Correct release`;
   if (probe.fitness && running === '' && probe.fitness.systemd < SYSTEMD_MIN)
