@@ -35,15 +35,11 @@ function refusals(lab) {
       { extensions: 'extendedKeyUsage=anyExtendedKeyUsage\nsubjectAltName=DNS:a\n' },
       /NODE_USAGE/,
     ],
-    [
-      'a key usage that cannot sign',
-      { extensions: `keyUsage=keyEncipherment\n${CLIENT}` },
-      /NODE_USAGE: .*keyEncipherment/,
-    ],
+    ['a key usage that cannot sign', { extensions: `keyUsage=keyEncipherment\n${CLIENT}` }, /NODE_USAGE/],
     [
       'a critical extension of somebody',
       { extensions: `1.2.3.4=critical,ASN1:NULL\n${CLIENT}` },
-      /NODE_WEAK: .*1\.2\.3\.4/,
+      /NODE_WEAK: .*critical/,
     ],
   ];
   for (const [at, [title, { extensions, from = ca }, reason]] of cases.entries()) {
@@ -58,7 +54,7 @@ function refusals(lab) {
     name: 'sha1',
     ca,
     expected: false,
-    reason: /NODE_WEAK: .*SHA-1/,
+    reason: /NODE_WEAK: .*SHA-256/,
     alike: false,
   });
   ended(lab, ca);
@@ -112,7 +108,7 @@ function intermediate(lab) {
     name: 'below',
     ca: 'rsa-ca',
     expected: false,
-    reason: /no intermediate beside the certificate/,
+    reason: /an intermediate is missing/,
   });
   lab.write('chain.pem', lab.read('below.pem') + lab.read('middle.pem'));
   const own = certsCheck(lab, 'rsa-ca', 'chain.pem', '--key', 'below-key.pem');

@@ -2,8 +2,7 @@
  * Details of a certificate that need an ASN.1 library: signature algorithm, key usage bits, path
  * length, critical extensions and name constraints.
  *
- * The library is loaded when it is first needed. Only commands need it, and a server that asks
- * nodes for certificates. The rest of the daemon runs without it.
+ * `certs show` prints them. The library is loaded only then.
  */
 
 import type { X509Certificate } from 'node:crypto';
@@ -43,6 +42,24 @@ const KEY_USAGES = [
   'decipherOnly',
 ] as const;
 const NAME_CONSTRAINTS = '2.5.29.30';
+/** Hashes in signatures that Go, and OpenSSL at its usual level, accept. */
+const STRONG = /with SHA-(?:256|384|512)$|^Ed25519$/;
+/**
+ * Critical extensions that OpenSSL knows (`X509_supported_extension`): key usage 15, names 17, basic
+ * constraints 19, name constraints 30, CRL points 31, policies 32, policy mappings 33, policy
+ * constraints 36, extended key usage 37, any policy 54.
+ */
+const KNOWN_CRITICAL = [15, 17, 19, 30, 31, 32, 33, 36, 37, 54].map((last) => `2.5.29.${last}`);
+
+/** Whether Go and OpenSSL accept the signature algorithm of a certificate. */
+export function isStrongSignature({ signatureAlgorithm }: CertificateDetails): boolean {
+  return STRONG.test(signatureAlgorithm);
+}
+
+/** Critical extensions that OpenSSL does not know. It refuses a certificate that has one. */
+export function unknownCritical({ criticalExtensions }: CertificateDetails): string[] {
+  return criticalExtensions.filter((oid) => !KNOWN_CRITICAL.includes(oid));
+}
 
 /** Loads the library. The returned reader is synchronous, so a check does not have to wait. */
 export async function loadCertificateReader(): Promise<CertificateReader> {

@@ -3,8 +3,7 @@
  * on P-256 with SHA-256. The certificates are X.509 v3 (RFC 5280) with limited lifetimes. Keys and
  * serial numbers come from the random generator of Web Crypto.
  *
- * The ASN.1 library is loaded when it is first needed. Only commands make certificates. The daemon
- * reads their details only if it asks nodes for certificates.
+ * The ASN.1 library is loaded when it is first needed. Only commands need it.
  */
 
 import { webcrypto } from 'node:crypto';

@@ -5,10 +5,10 @@
 
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { keyFits } from './certificate-key.js';
-import { isSelfSigned, usagesOf } from './certificate-path.js';
 import type { CosignerIdentity } from './cosigner-identity.js';
 import { PkiError } from './errors.js';
 import { keyKindOf } from './node-key.js';
+import { isSelfSigned, usagesOf } from './one-certificate.js';
 import { readIdentity } from './peer-certificate.js';
 import { parseCertificatePem, parsePrivateKeyPem } from './pem.js';
 import { commonNameOf, showSubjectAltNames } from './subject-alt-name.js';

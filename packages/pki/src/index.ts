@@ -4,10 +4,15 @@ export {
   createClusterAuthority,
   issueCosignerCertificate,
 } from './certificate-authority.js';
-export { type CertificateDetails, type CertificateReader, loadCertificateReader } from './certificate-details.js';
+export {
+  type CertificateDetails,
+  type CertificateReader,
+  isStrongSignature,
+  loadCertificateReader,
+  unknownCritical,
+} from './certificate-details.js';
 export { checkPrivateKey, keyFits } from './certificate-key.js';
 export type { CertificateWithKey } from './certificate-making.js';
-export { findCertificatePath, isIssuedBy, isSelfSigned, type PathPolicy } from './certificate-path.js';
 export { type CosignerIdentity, encodeIdentityUri, NAME_BYTES_MAX, parseIdentityUri } from './cosigner-identity.js';
 export {
   type CertificateDescription,
@@ -25,22 +30,16 @@ export {
 export {
   type AllowedNodes,
   checkNodeCertificate,
-  type NodeCertificatePolicy,
   type NodeIdentity,
   parseFingerprint,
 } from './node-certificate.js';
 export type { NodeCertificateRole } from './node-errors.js';
 export { holdsPrivateKey, isNodeKeyEncrypted, keyKindOf, RSA_BITS_MIN, readNodeKey } from './node-key.js';
 export { NODE_PEM_BLOCKS_MAX, NODE_PEM_BYTES_MAX, readNodeCertificates } from './node-pem.js';
-export { checkNodeHandshake, checkOpenSslVerdict, type NodeHandshake, trustedForNodes } from './openssl-verdict.js';
-export { isStrongSignature, unknownCritical } from './path-details.js';
+export { earliestEnd, isIssuedBy, isSelfSigned } from './one-certificate.js';
+export { askOpenSsl, guessVerdict, STRONG_CIPHERS, trustedForNodes, verdictOfSocket } from './openssl-verdict.js';
 export { checkPeerCertificate, type PeerCertificatePolicy } from './peer-certificate.js';
-export {
-  type AcceptedServerCertificate,
-  checkServerCertificate,
-  namesHost,
-  type ServerCertificatePolicy,
-} from './server-certificate.js';
+export { checkServerCertificate } from './server-certificate.js';
 export {
   type CheckedServerFiles,
   checkNodeServerFiles,

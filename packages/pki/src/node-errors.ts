@@ -23,8 +23,8 @@ export type NodePkiErrorDetail =
       readonly what: string;
       /** The issuer of the last certificate in the chain. */
       readonly issuer: string;
-      /** The names of the authorities in the verifier's file. */
-      readonly authorities: readonly string[];
+      /** The file of the trusted authorities. */
+      readonly caWhat: string;
       readonly reason: string;
     }
   /** The validity period is over. */
@@ -51,7 +51,7 @@ export type NodePkiErrorDetail =
       readonly fingerprint: string;
       readonly expected: readonly string[];
     }
-  /** OpenSSL refuses the certificate. Its code is for example `INVALID_PURPOSE`. */
+  /** OpenSSL refuses the certificate. Its code is for example `CERT_CHAIN_TOO_LONG`. */
   | { readonly code: 'NODE_OPENSSL'; readonly what: string; readonly openSslCode: string }
   /** The certificate is too weak, or of a kind that the other side does not read. */
   | { readonly code: 'NODE_WEAK'; readonly what: string; readonly expected: string; readonly found: string };
@@ -72,7 +72,7 @@ export function describeNodeError(detail: NodePkiErrorDetail): string {
     case 'NODE_KEY_PASSPHRASE':
       return `${what}: the passphrase does not open this private key; try again`;
     case 'NODE_CHAIN':
-      return `${what}: it does not chain to ${listOr(detail.authorities, 'a CA')}: ${detail.reason} (issued by ${quote(detail.issuer)}); use a certificate of that CA, or put its own CA into the file`;
+      return `${what}: it does not chain to a CA in ${detail.caWhat}: ${detail.reason} (issued by ${quote(detail.issuer)}); use a certificate of that CA, or put its own CA into the file`;
     case 'NODE_EXPIRED':
       return `${what}: it expired at ${detail.notAfter.toISOString()}, and the time is ${detail.now.toISOString()}; issue a new one, or check the clock`;
     case 'NODE_NOT_YET_VALID':
@@ -86,17 +86,10 @@ export function describeNodeError(detail: NodePkiErrorDetail): string {
     case 'NODE_NOT_ALLOWED':
       return `${what}: it is not on the allow-list (${detail.expected.join(', ')}): it has ${listOr(detail.found, 'no name')} with fingerprint ${detail.fingerprint}; add one of these to tls.allowed if this node shall be served`;
     case 'NODE_OPENSSL':
-      return `${what}: OpenSSL refuses it (${detail.openSslCode}). ${openSslAdvice(detail.openSslCode)}`;
+      return `${what}: OpenSSL refuses it (${detail.openSslCode}). For details, run openssl verify -CAfile CA -untrusted CERTIFICATE CERTIFICATE. Then issue a new certificate.`;
     case 'NODE_WEAK':
       return `${what}: expected ${detail.expected}, found ${detail.found}; issue a new one`;
   }
-}
-
-function openSslAdvice(openSslCode: string): string {
-  // Without a key identifier in the certificate, OpenSSL tries only the first CA of the right name.
-  if (openSslCode === 'CERT_SIGNATURE_FAILURE')
-    return 'If clientCa holds two CAs of the same name, issue the certificate again with an authority key identifier, or give the new CA another name.';
-  return 'For details, run openssl verify -purpose sslclient -CAfile CLIENT_CA -untrusted CERTIFICATE CERTIFICATE. Then issue a new certificate.';
 }
 
 function listOr(names: readonly string[], none: string): string {

@@ -11,6 +11,7 @@
 import { X509Certificate } from 'node:crypto';
 import { type CosignerIdentity, parseIdentityUri } from './cosigner-identity.js';
 import { PkiError } from './errors.js';
+import { isIssuedBy, oneLine } from './one-certificate.js';
 import { parseCertificateDer, parseCertificatesPem } from './pem.js';
 
 export interface PeerCertificatePolicy {
@@ -88,14 +89,6 @@ function checkChain(what: string, certificate: X509Certificate, { caPem, now }: 
   checkValidity({ what, authority: false }, certificate, now);
 }
 
-function isIssuedBy(certificate: X509Certificate, authority: X509Certificate): boolean {
-  try {
-    return certificate.checkIssued(authority) && certificate.verify(authority.publicKey);
-  } catch {
-    return false; // OpenSSL cannot use the key, so it has signed nothing.
-  }
-}
-
 function checkValidity(of: { what: string; authority: boolean }, certificate: X509Certificate, now: Date): void {
   const notBefore = new Date(certificate.validFrom);
   const notAfter = new Date(certificate.validTo);
@@ -113,8 +106,4 @@ function checkUsage(what: string, certificate: X509Certificate): void {
   ] as const) {
     if (!usages.includes(usage)) throw new PkiError({ code: 'USAGE', what, reason: `no ${name} authentication` });
   }
-}
-
-function oneLine(name: string): string {
-  return name.replaceAll('\n', ', ').slice(0, 200);
 }

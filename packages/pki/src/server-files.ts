@@ -10,11 +10,10 @@
 
 import type { X509Certificate } from 'node:crypto';
 import { keyFits } from './certificate-key.js';
-import { assertCertificateUsable, isSelfSigned, oneLine } from './certificate-path.js';
 import { PkiError } from './errors.js';
-import { earliestEnd } from './node-certificate.js';
 import { readNodeKey } from './node-key.js';
 import { readNodeCertificates } from './node-pem.js';
+import { assertCertificateUsable, earliestEnd, isSelfSigned, oneLine } from './one-certificate.js';
 import { commonNameOf, formatSubjectAltName, readSubjectAltNames } from './subject-alt-name.js';
 import { EXPIRY_WARNING_DAYS, type NamedText } from './tls-identity.js';
 
@@ -88,7 +87,7 @@ function checkClientCa({ what, text }: NamedText, now: Date): string | undefined
   if (usable.length === 0) {
     const issuer = oneLine(authorities[0]?.issuer);
     const reason = 'the file has no CA that signed itself';
-    throw new PkiError({ code: 'NODE_CHAIN', what, issuer, authorities: ['a root'], reason });
+    throw new PkiError({ code: 'NODE_CHAIN', what, caWhat: what, issuer, reason });
   }
   const ends = usable.map(({ validTo }) => Date.parse(validTo));
   const notAfter = new Date(Math.max(...ends));

@@ -41,10 +41,10 @@ describe('certificate details', () => {
 
   it('name unknown critical extensions, and show name constraints', async () => {
     const strange = read('x', (await make({ criticalUnknown: true })).certificate);
-    expect(unknownCritical(strange, 'node')).toEqual(['1.2.3.4.5']);
-    expect(unknownCritical(strange, 'signer')).toEqual(['1.2.3.4.5']);
+    expect(unknownCritical(strange)).toEqual(['1.2.3.4.5']);
+    expect(unknownCritical(strange)).toEqual(['1.2.3.4.5']);
     const constrained = read('x', (await make({ ca: true, nameConstraints: true })).certificate);
     expect(constrained.nameConstraints).toBe(true);
-    expect(unknownCritical(constrained, 'node')).toEqual([]);
+    expect(unknownCritical(constrained)).toEqual([]);
   });
 });

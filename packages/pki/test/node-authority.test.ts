@@ -6,8 +6,8 @@ import {
   createClusterAuthority,
   createNodeAuthority,
   describeParsedCertificate,
+  guessVerdict,
   issueNodeCertificate,
-  loadCertificateReader,
   PkiError,
   readNodeCertificates,
   readNodeKey,
@@ -15,8 +15,10 @@ import {
 import { letsClientIn } from './tls-handshake.js';
 
 const NOW = new Date('2026-03-01T12:00:00Z');
-const read = await loadCertificateReader();
+const JUDGED = { what: 'x.pem', caWhat: 'ca.pem', now: NOW };
 const authority = await createNodeAuthority({ name: 'sentries of U', now: NOW });
+const verdictOf = (chain: X509Certificate[]) =>
+  guessVerdict(chain, [new X509Certificate(authority.certificatePem)], NOW);
 const issue = (role: 'signer' | 'node', subjectAltNames: string[], more: { name?: string; days?: number } = {}) =>
   issueNodeCertificate({ authority, role, subjectAltNames, now: NOW, ...more });
 
@@ -69,10 +71,9 @@ describe('issueNodeCertificate', () => {
     const { certificatePem } = await issue('signer', ['signer.example', 'IP:10.0.1.5', '::1']);
     const chain = readNodeCertificates('x', certificatePem);
     for (const host of ['signer.example', '10.0.1.5', '::1']) {
-      const policy = { caPem: authority.certificatePem, host, now: NOW, read };
-      expect(checkServerCertificate(chain, policy).remarks).toEqual([]);
+      expect(() => checkServerCertificate(verdictOf(chain), host, JUDGED)).not.toThrow();
     }
-    const asNode = () => checkNodeCertificate(chain, { clientCaPem: authority.certificatePem, now: NOW, read });
+    const asNode = () => checkNodeCertificate(verdictOf(chain), undefined, JUDGED);
     expect(asNode).toThrow(/NODE_USAGE/);
     expect(describeParsedCertificate(new X509Certificate(certificatePem))).toMatchObject({
       commonName: 'signer.example',
@@ -86,7 +87,7 @@ describe('issueNodeCertificate', () => {
   it('makes a node’s certificate that a signer accepts, in the check and in a real handshake', async () => {
     const node = await issue('node', ['URI:https://example.org/sentry-0', 'sentry-0'], { name: 'Sentry 0' });
     const chain = readNodeCertificates('x', node.certificatePem);
-    const identity = checkNodeCertificate(chain, { clientCaPem: authority.certificatePem, now: NOW, read });
+    const identity = checkNodeCertificate(verdictOf(chain), undefined, JUDGED);
     expect(identity.subjectAltNames).toEqual(['URI:https://example.org/sentry-0', 'DNS:sentry-0']);
     expect(describeParsedCertificate(new X509Certificate(node.certificatePem)).commonName).toBe('Sentry 0');
     const server = await issue('signer', ['127.0.0.1']);

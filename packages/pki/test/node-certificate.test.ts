@@ -1,7 +1,7 @@
+import { createPrivateKey } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { type AllowedNodes, checkNodeCertificate, loadCertificateReader, PkiError } from '../src/index.js';
+import { type AllowedNodes, askOpenSsl, checkNodeCertificate, guessVerdict, PkiError } from '../src/index.js';
 import { ANY, CLIENT, FUTURE, type Made, make, NODE_NOW, PAST, SERVER, type Shape } from './node-certificates.js';
-import { letsClientIn } from './tls-handshake.js';
 
 const CERT_SIGN = 1 << 5;
 const KEY_ENCIPHERMENT = 1 << 2;
@@ -12,12 +12,11 @@ const NAMES = [
   { type: 'url', value: 'spiffe://example/sentry-0' },
 ] as const;
 
-const read = await loadCertificateReader();
+const JUDGED = { what: 'node.pem', caWhat: 'ca.pem', now: NODE_NOW };
 const root = await make({ subject: 'CN=root', ca: true, keyUsage: CERT_SIGN });
 const other = await make({ subject: 'CN=other', ca: true });
 const twin = await make({ subject: 'CN=root', ca: true });
 const intermediate = await make({ subject: 'CN=intermediate', ca: true }, root);
-const server = await make({ subject: 'CN=server' });
 
 interface Case {
   readonly title: string;
@@ -27,8 +26,8 @@ interface Case {
   /** Undefined: the certificate is accepted. */
   readonly code?: string;
   readonly message?: RegExp;
-  /** Set if TLS alone decides differently. TLS does not check names and allow-lists. */
-  readonly tlsAccepts?: boolean;
+  /** Set if only OpenSSL finds the mistake, and the guess without a key does not. */
+  readonly needsKey?: boolean;
 }
 
 const good = (shape: Shape = {}, issuer = root) => make({ usages: [CLIENT], names: NAMES, ...shape }, issuer);
@@ -44,6 +43,8 @@ const own = await make({ subject: 'CN=own', names: NAMES });
 const endedRoot = await make({ subject: 'CN=renewed', ca: true, ...PAST });
 const renewedRoot = await make({ subject: 'CN=renewed', ca: true, keyOf: endedRoot });
 const constrained = await make({ subject: 'CN=constrained', ca: true, nameConstraints: true });
+const weakRoot = await make({ subject: 'CN=weak', ca: true, key: 'rsa-1024' });
+const weakIntermediate = await make({ subject: 'CN=weak below', ca: true, key: 'rsa-1024' }, root);
 const crossed = await make({ subject: 'CN=root', ca: true, keyOf: root }, other);
 
 const CASES: readonly Case[] = [
@@ -82,34 +83,33 @@ const CASES: readonly Case[] = [
     title: 'one of another authority',
     chain: [await good({}, other)],
     code: 'NODE_CHAIN',
-    message:
-      /does not chain to "CN=root": there is no CA of that name in the client CA, and no intermediate beside .*issued by "CN=other"/,
+    message: /does not chain to a CA in ca.pem: its CA is missing.*issued by "CN=other"/,
   },
   {
     title: 'one of an authority of the same name, made anew',
     chain: [await good({}, twin)],
     code: 'NODE_CHAIN',
-    message: /of that name in .* has another key/,
+    message: /of that name has another key/,
   },
   { title: 'one that signed itself', chain: [own], code: 'NODE_CHAIN', message: /signed itself/ },
   {
     title: 'one whose intermediate is missing',
     chain: [await good({}, intermediate)],
     code: 'NODE_CHAIN',
-    message: /no intermediate beside the certificate.*issued by "CN=intermediate"/,
+    message: /an intermediate is missing.*issued by "CN=intermediate"/,
   },
   {
     title: 'one whose authority is there without its root',
     chain: [await good({}, intermediate)],
     authorities: [intermediate],
     code: 'NODE_CHAIN',
-    message: /its CA "CN=intermediate": .*the root is missing/,
+    message: /the root is missing/,
   },
   {
     title: 'one signed by something that is no authority',
     chain: [await good({}, pretender), pretender],
-    code: 'NODE_CHAIN',
-    message: /its issuer is not a CA/,
+    code: 'NODE_USAGE',
+    message: /an issuer that may not/,
   },
   { title: 'one that has ended', chain: [await good(PAST)], code: 'NODE_EXPIRED', message: /expired at 2021-01-01/ },
   {
@@ -128,8 +128,7 @@ const CASES: readonly Case[] = [
     title: 'one for servers only',
     chain: [await good({ usages: [SERVER] })],
     code: 'NODE_USAGE',
-    message:
-      /client authentication \(clientAuth\), but has extended key usage server authentication only; .*--for node/,
+    message: /clientAuth.*--for node/,
   },
   {
     title: 'one for "any usage", which OpenSSL does not take for clients',
@@ -140,51 +139,68 @@ const CASES: readonly Case[] = [
     title: 'one whose authority is for servers only',
     chain: [await good({}, serverAuthority), serverAuthority],
     code: 'NODE_USAGE',
-    message: /its CA "CN=web"/,
+    needsKey: true,
   },
   {
     title: 'one that may not sign',
     chain: [await good({ keyUsage: KEY_ENCIPHERMENT })],
     code: 'NODE_USAGE',
-    message: /key usage keyEncipherment only/,
+    needsKey: true,
   },
   {
     title: 'one signed with SHA-1',
     chain: [await good({ hash: 'SHA-1' })],
     code: 'NODE_WEAK',
-    message: /ECDSA with SHA-1/,
+    needsKey: true,
   },
   {
     title: 'one below an authority whose path length is used up',
     chain: [await good({}, below), below, shortIntermediate],
     code: 'NODE_WEAK',
-    message: /its CA "CN=short": expected at most 0 CAs below it/,
+    needsKey: true,
   },
   {
     title: 'one with a critical extension that nobody knows',
     chain: [await good({ criticalUnknown: true })],
     code: 'NODE_WEAK',
-    message: /1\.2\.3\.4\.5/,
+    needsKey: true,
   },
   {
-    title: 'one whose authority restricts names, which is not judged',
+    title: 'one with a name that its authority may not give',
     chain: [await good({}, constrained)],
     authorities: [constrained],
     code: 'NODE_WEAK',
-    message: /its CA "CN=constrained": .*found name constraints/,
+    needsKey: true,
+  },
+  {
+    title: 'one with a name that its authority may give',
+    chain: [await good({ names: [{ type: 'dns', value: 'sentry.example' }] }, constrained)],
+    authorities: [constrained],
+  },
+  { title: 'one with a small key', chain: [await good({ key: 'rsa-1024' })], code: 'NODE_WEAK' },
+  {
+    title: 'one whose root has a small key',
+    chain: [await good({}, weakRoot)],
+    authorities: [weakRoot],
+    code: 'NODE_WEAK',
+    needsKey: true,
+  },
+  {
+    title: 'one whose intermediate has a small key',
+    chain: [await good({}, weakIntermediate), weakIntermediate],
+    code: 'NODE_WEAK',
+    needsKey: true,
   },
   {
     title: 'one with a common name only',
     chain: [named],
     code: 'NODE_SAN_MISSING',
     message: /only the common name "sentry", which Go \(since 1\.15\) and this signer ignore/,
-    tlsAccepts: true,
   },
   {
     title: 'one with an e-mail address only',
     chain: [await good({ names: [{ type: 'email', value: 'a@example.org' }] })],
     code: 'NODE_SAN_MISSING',
-    tlsAccepts: true,
   },
   {
     title: 'one that is not in the allow-list',
@@ -192,23 +208,25 @@ const CASES: readonly Case[] = [
     allowed: { subjectAltNames: ['DNS:sentry-1'], fingerprints: ['00'.repeat(32)] },
     code: 'NODE_NOT_ALLOWED',
     message: /"DNS:sentry-0" or "IP:10\.0\.1\.9" or "IP:2001:db8::1" or "URI:spiffe:.*" with fingerprint [0-9A-F:]{95}/,
-    tlsAccepts: true,
   },
   {
     title: 'any, where the allow-list is empty',
     chain: [sentry],
     allowed: {},
     code: 'NODE_NOT_ALLOWED',
-    tlsAccepts: true,
   },
 ];
 
-function verdict({ chain, authorities = [root], allowed }: Case): PkiError | undefined {
+const certificatesOf = (all: readonly Made[]) => all.map(({ certificate }) => certificate);
+
+async function errorOf({ chain, authorities = [root], allowed }: Case, hasKey = true): Promise<PkiError | undefined> {
+  const [shown, trusted] = [certificatesOf(chain), certificatesOf(authorities)];
+  const key = createPrivateKey(chain[0]?.keyPem ?? '');
+  const verdict = hasKey
+    ? await askOpenSsl({ role: 'node', chain: shown, key, trusted })
+    : guessVerdict(shown, trusted, NODE_NOW);
   try {
-    checkNodeCertificate(
-      chain.map(({ certificate }) => certificate),
-      { clientCaPem: authorities.map(({ pem }) => pem).join(''), now: NODE_NOW, read, allowed },
-    );
+    checkNodeCertificate(verdict, allowed, JUDGED);
     return undefined;
   } catch (error) {
     if (error instanceof PkiError) return error;
@@ -218,37 +236,29 @@ function verdict({ chain, authorities = [root], allowed }: Case): PkiError | und
 
 describe('checkNodeCertificate', () => {
   for (const each of CASES) {
-    const alike = each.tlsAccepts === undefined;
-    it(`${each.code === undefined ? 'accepts' : 'refuses'} ${each.title}${alike ? ', as TLS does' : ''}`, async () => {
-      const error = verdict(each);
+    it(`${each.code === undefined ? 'accepts' : 'refuses'} ${each.title}`, async () => {
+      const error = await errorOf(each);
       expect(error?.code).toBe(each.code);
       if (error !== undefined) {
         expect(error.message).toMatch(/^[A-Z_]+: .+: .+[;,(]/);
         expect(error.message).toMatch(each.message ?? /./);
       }
-      const tls = await letsClientIn({
-        server: { certificatePem: server.pem, keyPem: server.keyPem },
-        client: { certificatePem: each.chain.map(({ pem }) => pem).join(''), keyPem: each.chain[0]?.keyPem ?? '' },
-        clientCaPem: (each.authorities ?? [root]).map(({ pem }) => pem).join(''),
-      });
-      expect(tls).toBe(each.tlsAccepts ?? each.code === undefined);
+      if (!each.needsKey) expect((await errorOf(each, false)) === undefined).toBe(each.code === undefined);
     });
   }
 
-  it('returns the node’s names, its path, and the earliest end of validity', () => {
-    const identity = checkNodeCertificate([sentry.certificate.raw], { clientCaPem: root.pem, now: NODE_NOW, read });
-    expect(identity).toMatchObject({
+  const accepted = { chain: [sentry.certificate], refusal: undefined };
+
+  it('returns the node’s names and fingerprint', () => {
+    expect(checkNodeCertificate(accepted, undefined, JUDGED)).toEqual({
       subjectAltNames: ['DNS:sentry-0', 'IP:10.0.1.9', 'IP:2001:db8::1', 'URI:spiffe://example/sentry-0'],
       fingerprint,
-      notAfter: new Date('2119-12-31T00:00:00Z'),
     });
-    expect(identity.path.map(({ subject }) => subject)).toEqual(['CN=odd', 'CN=root']);
   });
 
-  it('refuses a key that is too small, even if TLS accepts it', async () => {
-    const weak = verdict({ title: '', chain: [await good({ key: 'rsa-1024' })] });
-    expect(weak?.code).toBe('NODE_WEAK');
-    expect(weak?.message).toMatch(/found a key of kind RSA 1024/);
+  it('refuses for a reason of OpenSSL that it has no words for', () => {
+    const verdict = { ...accepted, refusal: 'CERT_REJECTED' };
+    expect(() => checkNodeCertificate(verdict, undefined, JUDGED)).toThrow(/^NODE_OPENSSL: .*CERT_REJECTED/);
   });
 
   it('terminates if authorities sign each other in a circle', async () => {
@@ -257,39 +267,16 @@ describe('checkNodeCertificate', () => {
     const back = await make({ subject: 'CN=left', ca: true, keyOf: left }, right);
     const again = await make({ subject: 'CN=right', ca: true, keyOf: right }, back);
     const chain = [await good({}, right), right, back, again, left];
-    expect(verdict({ title: '', chain })?.code).toBe('NODE_CHAIN');
-    expect(verdict({ title: '', chain, authorities: [left] })).toBeUndefined();
-  });
-
-  it('terminates soon if all certificates signed each other', async () => {
-    const first = await make({ subject: 'CN=all', ca: true });
-    const same = await Promise.all(
-      Array.from({ length: 14 }, () => make({ subject: 'CN=all', ca: true, keyOf: first })),
-    );
-    const chain = [await good({}, first), first, ...same];
-    const startMs = performance.now();
-    expect(verdict({ title: '', chain })?.code).toBe('NODE_CHAIN');
-    // This takes about ten milliseconds. Without a limit, these certificates have so many paths
-    // that it would take minutes.
-    expect(performance.now() - startMs).toBeLessThan(5_000);
-    expect(verdict({ title: '', chain, authorities: [first] })).toBeUndefined();
-  });
-
-  it('refuses an empty chain, a chain of more than 16 certificates, and bytes that are no certificate', () => {
-    const policy = { clientCaPem: root.pem, now: NODE_NOW, read };
-    const many = Array.from({ length: 17 }, () => sentry.certificate);
-    for (const chain of [[], many, [new Uint8Array([0x30, 0])]]) {
-      expect(() => checkNodeCertificate(chain, policy)).toThrow(/NODE_CERTIFICATE_MALFORMED: .*expected/);
+    for (const hasKey of [true, false]) {
+      expect((await errorOf({ title: '', chain }, hasKey))?.code).toBe('NODE_CHAIN');
+      expect(await errorOf({ title: '', chain, authorities: [left] }, hasKey)).toBeUndefined();
     }
-    expect(checkNodeCertificate(many.slice(0, 16), policy).fingerprint).toBe(fingerprint);
   });
 
   it.each([[{ subjectAltNames: ['CN=sentry'] }], [{ fingerprints: ['AB:CD'] }], [{ fingerprints: ['zz'.repeat(32)] }]])(
     'refuses an allow-list that cannot be read: %j',
     (allowed) => {
-      expect(() =>
-        checkNodeCertificate([sentry.certificate], { clientCaPem: root.pem, now: NODE_NOW, read, allowed }),
-      ).toThrow(/^ARGUMENT: .*expected .*, found/);
+      expect(() => checkNodeCertificate(accepted, allowed, JUDGED)).toThrow(/^ARGUMENT: .*expected .*, found/);
     },
   );
 });

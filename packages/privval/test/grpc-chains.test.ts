@@ -1,13 +1,11 @@
 import { once } from 'node:events';
 import { connect } from 'node:tls';
 import {
+  askOpenSsl,
   checkNodeCertificate,
-  checkNodeHandshake,
   createNodeAuthority,
-  loadCertificateReader,
   readNodeCertificates,
   readNodeKey,
-  trustedForNodes,
 } from '@quorumsign/pki';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { CLIENT, type Made, make, PAST, type Shape } from '../../pki/test/node-certificates.js';
@@ -42,12 +40,14 @@ async function trusting(clientCaPem: string): Promise<NodeServer> {
   return await lab.start(lab.tls('mutual'));
 }
 
-function inAdvance(own: Pair, clientCaPem: string): Promise<void> {
-  return checkNodeHandshake('node.pem', {
+async function inAdvance(own: Pair, clientCaPem: string): Promise<void> {
+  const verdict = await askOpenSsl({
+    role: 'node',
     chain: readNodeCertificates('node.pem', own.certificatePem),
     key: readNodeKey('node-key.pem', own.keyPem),
-    trusted: trustedForNodes('ca.pem', clientCaPem),
+    trusted: readNodeCertificates('ca.pem', clientCaPem),
   });
+  checkNodeCertificate(verdict, undefined, { what: 'node.pem', caWhat: 'ca.pem', now: new Date() });
 }
 
 async function replaceClientCa(clientCaPem: string): Promise<void> {
@@ -59,16 +59,17 @@ async function replaceClientCa(clientCaPem: string): Promise<void> {
 }
 
 describe('mode mutual', () => {
-  it('refuses a node that OpenSSL refuses although our path check accepts it', async () => {
+  it('refuses a node that OpenSSL refuses, and says why', async () => {
     const twin = await make({ subject: 'CN=root', ca: true });
+    const weak = await make({ subject: 'CN=weak', ca: true, key: 'rsa-1024' });
+    const weakMiddle = await make({ subject: 'CN=weak middle', ca: true, key: 'rsa-1024' }, root);
     const cases: [Pair, string, RegExp][] = [
-      [await node(root, [], { netscapeServer: true }), pem(root), /NODE_OPENSSL.*INVALID_PURPOSE.*openssl verify/],
-      [await node(twin), pem(root, twin), /NODE_OPENSSL.*CERT_SIGNATURE_FAILURE.*two CAs of the same name/],
+      [await node(root, [], { netscapeServer: true }), pem(root), /NODE_USAGE/],
+      [await node(twin), pem(root, twin), /NODE_CHAIN.*Two CAs of the same name/],
+      [await node(weak), pem(weak), /NODE_WEAK/],
+      [await node(weakMiddle), pem(weakMiddle, root), /NODE_WEAK/],
     ];
     for (const [own, clientCaPem, reason] of cases) {
-      const policy = { clientCaPem, now: new Date(), read: await loadCertificateReader() };
-      const ours = checkNodeCertificate(readNodeCertificates('node.pem', own.certificatePem), policy);
-      expect(ours.subjectAltNames).toEqual(['DNS:sentry-0']);
       const server = await trusting(clientCaPem);
       expect(await ask(server, own)).toHaveProperty('code');
       await until(() => server.status().refused > 0);

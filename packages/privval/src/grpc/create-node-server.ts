@@ -2,7 +2,6 @@
 
 import { Server, type ServerUnaryCall, type ServiceDefinition, status } from '@grpc/grpc-js';
 import { createSocketInjector, guardStreams, type SocketInjector } from '@quorumsign/grpc-guard';
-import { loadCertificateReader } from '@quorumsign/pki';
 import { parseHostPort } from '@quorumsign/runtime/internal';
 import { DEFAULT_REQUEST_BYTES_MAX } from '../dialer/dialer-options.js';
 import { PrivvalError } from '../errors.js';
@@ -100,7 +99,6 @@ class GrpcNodeServer implements NodeServer {
     const listener = new NodeListener(address, tls, this.#loaded, {
       ...this.#deps,
       keepaliveMs: this.#options.keepaliveMs ?? KEEPALIVE_MS,
-      read: tls.mode === 'mutual' ? await loadCertificateReader() : undefined,
       admit: (socket) => {
         this.#injector ??= createSocketInjector(this.#grpc);
         this.#injector.inject(socket);

@@ -6,9 +6,8 @@
  * there is only TLS 1.3, refusals have a reason in words, certificates can be replaced under live
  * connections, and there are limits.
  *
- * In mode `mutual` a node is served only if OpenSSL and `checkNodeCertificate` both accept it. Our
- * check adds refusals, such as the allow-list, and says in words what is wrong. That is why the
- * handshake finishes even if OpenSSL refuses the certificate.
+ * In mode `mutual` OpenSSL verifies a node's certificate, and `checkNodeCertificate` adds the
+ * allow-list. The handshake finishes even if OpenSSL refuses, so that the log can say what is wrong.
  */
 
 import { constants } from 'node:crypto';
@@ -19,13 +18,7 @@ import {
   type TLSSocket,
   type Server as TlsServer,
 } from 'node:tls';
-import {
-  type CertificateReader,
-  checkNodeCertificate,
-  checkOpenSslVerdict,
-  PkiError,
-  trustedForNodes,
-} from '@quorumsign/pki';
+import { checkNodeCertificate, PkiError, STRONG_CIPHERS, trustedForNodes, verdictOfSocket } from '@quorumsign/pki';
 import { ConnectionPlaces, peerKey } from '@quorumsign/port-guard';
 import type { Clock, Logger } from '@quorumsign/runtime';
 import { PrivvalError } from '../errors.js';
@@ -58,8 +51,6 @@ export interface NodeListenerDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly date: () => Date;
-  /** Reads a node's certificate. Undefined if nodes are not asked for one. */
-  readonly read: CertificateReader | undefined;
   /** Takes an admitted connection. From then on it must be pinged every `keepaliveMs`. */
   readonly admit: (socket: Socket) => void;
   readonly keepaliveMs: number;
@@ -73,7 +64,6 @@ export class NodeListener {
   readonly #server: Server | TlsServer;
   readonly #places: ConnectionPlaces;
   readonly #admitted = new Set<Socket>();
-  #loaded: LoadedTls | undefined;
   #turnAway = { left: 0, untilMs: 0 };
 
   /** @param loaded - undefined for mode `none`, and only then */
@@ -81,7 +71,6 @@ export class NodeListener {
     this.#listen = listen;
     this.#tls = tls;
     this.#deps = deps;
-    this.#loaded = loaded;
     this.refusals = new Refusals(deps);
     this.#server = loaded === undefined ? this.#plainServer() : this.#tlsServer(loaded);
     this.#places = new ConnectionPlaces(SOCKETS_MAX, (from) =>
@@ -122,7 +111,6 @@ export class NodeListener {
   /** New connections use these files. Live connections keep the old ones. */
   reload(loaded: LoadedTls): void {
     if ('setSecureContext' in this.#server) this.#server.setSecureContext(contextOf(loaded));
-    this.#loaded = loaded;
   }
 
   /** Accepts no more connections. Open ones stay until {@link close}. */
@@ -219,17 +207,16 @@ export class NodeListener {
   }
 
   #whyNot(socket: TLSSocket): string | undefined {
-    const { clientCaPem } = this.#loaded ?? {};
     if (this.#tls.mode === 'mutual') {
-      const chain = chainOf(socket);
-      if (chain.length === 0) return NO_CERTIFICATE;
+      const verdict = verdictOfSocket(socket);
+      if (verdict.chain.length === 0) return NO_CERTIFICATE;
       const { allowed, clientCaFile } = this.#tls;
-      const { read, date } = this.#deps;
-      if (read === undefined) throw new Error('impossible: mutual TLS without a reader of certificates');
       try {
-        const policy = { clientCaPem: clientCaPem ?? '', clientCaWhat: clientCaFile, allowed, now: date(), read };
-        checkNodeCertificate(chain, policy);
-        checkOpenSslVerdict('node certificate', socket);
+        checkNodeCertificate(verdict, allowed, {
+          what: 'node certificate',
+          caWhat: clientCaFile,
+          now: this.#deps.date(),
+        });
       } catch (error) {
         if (error instanceof PkiError) return error.message;
         throw error;
@@ -281,27 +268,15 @@ export class NodeListener {
 
 function contextOf({ certificatePem, keyPem, clientCaPem }: LoadedTls): SecureContextOptions {
   return {
-    // Without `allowPartialTrustChain`: a chain must end at a root, as in our own check.
+    // Without `allowPartialTrustChain`: a chain must end at a root.
     ...(clientCaPem === undefined ? {} : { ca: trustedForNodes('tls.clientCa', clientCaPem) }),
     cert: certificatePem,
     key: keyPem,
+    ciphers: STRONG_CIPHERS,
     minVersion: 'TLSv1.3',
     maxVersion: 'TLSv1.3',
     // TLS sessions are not resumed. Every connection must show its certificate, so a changed
     // allow-list or CA applies to the next one.
     secureOptions: constants.SSL_OP_NO_TICKET,
   };
-}
-
-/** The certificates that the node sent: its own, then the others. */
-function chainOf(socket: TLSSocket): Uint8Array[] {
-  const chain: Uint8Array[] = [];
-  const seen = new Set<string>();
-  let next = socket.getPeerCertificate(true);
-  while (next?.raw !== undefined && !seen.has(next.fingerprint256)) {
-    seen.add(next.fingerprint256);
-    chain.push(next.raw);
-    next = next.issuerCertificate;
-  }
-  return chain;
 }

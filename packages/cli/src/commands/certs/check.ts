@@ -9,13 +9,14 @@ import type { KeyObject, X509Certificate } from 'node:crypto';
 import { resolve } from 'node:path';
 import { type NodeConfig, readChain, readPemText } from '@quorumsign/home';
 import {
+  askOpenSsl,
   checkNodeCertificate,
-  checkNodeHandshake,
   checkServerCertificate,
+  earliestEnd,
+  guessVerdict,
   keyFits,
-  loadCertificateReader,
   PkiError,
-  trustedForNodes,
+  readNodeKey,
   warnOfNodeExpiry,
 } from '@quorumsign/pki';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
@@ -115,21 +116,16 @@ async function checkNode({ file, chain, key, entry, home }: NodeToCheck, context
     return yes(about, 'no certificate is asked for; the node must name its three TLS files all the same');
   return await verdictOf(about, async () => {
     const now = context.now();
-    const clientCaWhat = resolve(home, tls.clientCa);
-    const clientCaPem = await readPemText(clientCaWhat);
-    const { subjectAltNames, fingerprint, notAfter } = checkNodeCertificate(chain, {
-      clientCaPem,
-      clientCaWhat,
-      allowed: tls.allowed,
-      now,
-      read: await loadCertificateReader(),
-      what: file,
-    });
-    if (key !== undefined)
-      await checkNodeHandshake(file, { chain, key, trusted: trustedForNodes(clientCaWhat, clientCaPem) });
-    const expiry = warnOfNodeExpiry(file, notAfter, now);
+    const caWhat = resolve(home, tls.clientCa);
+    const trusted = await readChain(caWhat);
+    const verdict =
+      key === undefined ? guessVerdict(chain, trusted, now) : await askOpenSsl({ role: 'node', chain, key, trusted });
+    const { subjectAltNames, fingerprint } = checkNodeCertificate(verdict, tls.allowed, { what: file, caWhat, now });
+    const unasked =
+      key === undefined ? ["OpenSSL has the last word, and is asked only with the certificate's --key"] : [];
+    const expiry = warnOfNodeExpiry(file, earliestEnd(verdict.chain), now) ?? [];
     const who = subjectAltNames.join(', ') || `fingerprint ${fingerprint}`;
-    return yes(about, `recognised as ${who}`, expiry === undefined ? [] : [expiry]);
+    return yes(about, `recognised as ${who}`, unasked.concat(expiry));
   });
 }
 
@@ -143,9 +139,7 @@ async function checkKey(
   let fitting: KeyObject | undefined;
   const verdict = await verdictOf(about, async () => {
     const { key, encrypted } = await openKey(file, await readPemText(file), flags, context);
-    const [certificate] = chain;
-    if (certificate === undefined || !keyFits(certificate, key))
-      throw new PkiError({ code: 'KEY_MISMATCH', what: file });
+    assertKeyFits(file, chain, key);
     fitting = key;
     if (encrypted) {
       const reason = `${file} belongs to the certificate. But it needs a passphrase, and a node cannot ask for one; store it without: openssl pkey -in ${file} -out PLAIN.pem`;
@@ -179,15 +173,20 @@ async function checkOwn(
   return await verdictOf({ ...about, file }, async () => {
     const now = context.now();
     const chain = await readChain(file);
-    const caPem = await readPemText(caWhat);
-    const read = await loadCertificateReader();
-    const { notAfter, remarks } = checkServerCertificate(chain, { caPem, caWhat, host, now, read, what: file });
-    const expiry = warnOfNodeExpiry(file, notAfter, now);
+    const keyFile = resolve(home, tls.key);
+    const key = readNodeKey(keyFile, await readPemText(keyFile));
+    assertKeyFits(keyFile, chain, key);
+    const verdict = await askOpenSsl({ role: 'signer', chain, key, trusted: await readChain(caWhat) });
+    checkServerCertificate(verdict, host, { what: file, caWhat, now });
+    const expiry = warnOfNodeExpiry(file, earliestEnd(verdict.chain), now) ?? [];
     const assumed =
       rootCa === undefined ? [`taken for the node's root-ca-file: ${caWhat}; --root-ca names another`] : [];
-    const all = [...assumed, ...remarks, ...(expiry === undefined ? [] : [expiry])];
-    return yes({ ...about, file }, `a node that dials ${host} and trusts ${caWhat} accepts it`, all);
+    return yes({ ...about, file }, `a node that dials ${host} and trusts ${caWhat} accepts it`, assumed.concat(expiry));
   });
+}
+
+function assertKeyFits(what: string, [certificate]: readonly X509Certificate[], key: KeyObject): void {
+  if (certificate === undefined || !keyFits(certificate, key)) throw new PkiError({ code: 'KEY_MISMATCH', what });
 }
 
 type About = Pick<Verdict, 'of' | 'file' | 'listen' | 'mode' | 'host'>;

@@ -136,10 +136,9 @@ function remarksOf(description: CertificateDescription, details: CertificateDeta
     remarks.push(
       `signed with ${details.signatureAlgorithm}, which TLS libraries do not accept; issue it again with SHA-256`,
     );
-  const unknown = unknownCritical(details, 'node');
+  const unknown = unknownCritical(details);
   if (unknown.length > 0) remarks.push(`critical extensions that TLS libraries refuse: ${unknown.join(', ')}`);
-  if (details.nameConstraints)
-    remarks.push('restricts names (name constraints), which this signer does not judge and so refuses');
+  if (details.nameConstraints) remarks.push('restricts the names of the certificates below it (name constraints)');
   if (identity !== undefined)
     remarks.push(`cosigner ${identity.cosigner} of cluster ${identity.cluster}; not for nodes`);
   return remarks;
