@@ -6,11 +6,11 @@
  * The ASN.1 library is loaded when it is first needed. Only commands need it.
  */
 
-import { webcrypto } from 'node:crypto';
+import { KeyObject, webcrypto, X509Certificate } from 'node:crypto';
 import type { JsonGeneralNames, JsonName } from '@peculiar/x509';
 import { checkPrivateKey } from './certificate-key.js';
 import { PkiError } from './errors.js';
-import { encodePem, parseCertificatePem, parsePrivateKeyPem } from './pem.js';
+import { encodePrivateKey, parseCertificatePem, parsePrivateKeyPem } from './pem.js';
 import { installReflectMetadata } from './reflect-metadata.js';
 
 /** A certificate and its private key; `keyPem` is secret (PKCS #8, unencrypted). */
@@ -73,7 +73,7 @@ export async function makeAuthority(name: string | JsonName, now: Date, years: n
     },
     webcrypto,
   );
-  return await exportPair(certificate.rawData, keys);
+  return exportPair(certificate.rawData, keys);
 }
 
 /** Issues a certificate that is no authority, with a new key. */
@@ -101,7 +101,7 @@ export async function makeLeaf(signing: LoadedAuthority, leaf: Leaf): Promise<Ce
     },
     webcrypto,
   );
-  return await exportPair(certificate.rawData, keys);
+  return exportPair(certificate.rawData, keys);
 }
 
 async function generateKeys(): Promise<webcrypto.CryptoKeyPair> {
@@ -148,11 +148,11 @@ function leafLifetime(now: Date, days: number, authority: LoadedAuthority): { no
 }
 
 /** The PEM of a new certificate and its key. */
-async function exportPair(rawData: ArrayBuffer, keys: webcrypto.CryptoKeyPair): Promise<CertificateWithKey> {
-  const der = new Uint8Array(await webcrypto.subtle.exportKey('pkcs8', keys.privateKey));
-  const keyPem = encodePem('PRIVATE KEY', der);
-  der.fill(0);
-  return { certificatePem: encodePem('CERTIFICATE', new Uint8Array(rawData)), keyPem };
+function exportPair(der: ArrayBuffer, keys: webcrypto.CryptoKeyPair): CertificateWithKey {
+  return {
+    certificatePem: new X509Certificate(Buffer.from(der)).toString(),
+    keyPem: encodePrivateKey(KeyObject.from(keys.privateKey)),
+  };
 }
 
 /**

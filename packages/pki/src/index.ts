@@ -35,7 +35,7 @@ export {
 } from './node-certificate.js';
 export type { NodeCertificateRole } from './node-errors.js';
 export { holdsPrivateKey, isNodeKeyEncrypted, keyKindOf, RSA_BITS_MIN, readNodeKey } from './node-key.js';
-export { NODE_PEM_BLOCKS_MAX, NODE_PEM_BYTES_MAX, readNodeCertificates } from './node-pem.js';
+export { NODE_PEM_BYTES_MAX, readNodeCertificates } from './node-pem.js';
 export { earliestEnd, isIssuedBy, isSelfSigned } from './one-certificate.js';
 export { askOpenSsl, guessVerdict, STRONG_CIPHERS, trustedForNodes, verdictOfSocket } from './openssl-verdict.js';
 export { checkPeerCertificate, type PeerCertificatePolicy } from './peer-certificate.js';

@@ -9,7 +9,8 @@
 
 import { createPrivateKey, type KeyObject } from 'node:crypto';
 import { PkiError } from './errors.js';
-import { type PemBlock, readPemBlocks } from './node-pem.js';
+import { readPemBlocks } from './node-pem.js';
+import { type PemBlock, pemBlocks } from './pem.js';
 
 /**
  * Smallest RSA key, in bits. Go, and OpenSSL at its usual level, accept this size without a
@@ -29,15 +30,11 @@ const KEY_LABELS = ['PRIVATE KEY', 'ENCRYPTED PRIVATE KEY', 'RSA PRIVATE KEY', '
  */
 export function readNodeKey(what: string, text: string, passphrase?: string): KeyObject {
   const block = keyBlock(what, text);
-  if (isProtected(block)) {
-    if (passphrase === undefined) throw new PkiError({ code: 'NODE_KEY_ENCRYPTED', what });
-    return checkKind(what, decrypt(what, block, passphrase));
-  }
-  try {
-    return checkKind(what, createPrivateKey(block.text));
-  } catch (error) {
-    throw error instanceof PkiError ? error : malformed(what, 'bytes that do not decode');
-  }
+  if (isProtected(block) && passphrase === undefined) throw new PkiError({ code: 'NODE_KEY_ENCRYPTED', what });
+  const key = decode(what, block, passphrase);
+  const problem = keyProblem(key);
+  if (problem !== undefined) throw malformed(what, problem);
+  return key;
 }
 
 /** Whether the only key in a text needs a passphrase. @throws PkiError `NODE_KEY_MALFORMED` */
@@ -47,8 +44,7 @@ export function isNodeKeyEncrypted(what: string, text: string): boolean {
 
 /** Whether a text contains a private key. The key may still be unreadable. */
 export function holdsPrivateKey(text: string): boolean {
-  const blocks = readPemBlocks(text);
-  return typeof blocks !== 'string' && blocks.some(({ label }) => KEY_LABELS.includes(label));
+  return pemBlocks(text).some(({ label }) => KEY_LABELS.includes(label));
 }
 
 /**
@@ -87,14 +83,16 @@ function keyBlock(what: string, text: string): PemBlock {
   throw malformed(what, keys.length === 0 ? `only ${labels}` : `${keys.length} keys in one file`);
 }
 
-function isProtected({ label, headers }: PemBlock): boolean {
-  return label === 'ENCRYPTED PRIVATE KEY' || headers.some((line) => /^Proc-Type:\s*4\s*,\s*ENCRYPTED\s*$/.test(line));
+function isProtected({ label, text }: PemBlock): boolean {
+  return label === 'ENCRYPTED PRIVATE KEY' || /^Proc-Type:\s*4\s*,\s*ENCRYPTED\s*$/m.test(text);
 }
 
-function decrypt(what: string, block: PemBlock, passphrase: string): KeyObject {
+function decode(what: string, block: PemBlock, passphrase: string | undefined): KeyObject {
   try {
     return createPrivateKey({ key: block.text, passphrase });
   } catch (error) {
+    if (!isProtected(block) || !block.text.includes(`-----END ${block.label}-----`))
+      throw malformed(what, 'bytes that do not decode: half a file, or damaged lines');
     const code = error instanceof Error && 'code' in error ? String(error.code) : '';
     // Only this code means that the cipher is not supported. About one in 256 wrong passphrases
     // gives ERR_OSSL_UNSUPPORTED, without EVP.
@@ -106,12 +104,6 @@ function decrypt(what: string, block: PemBlock, passphrase: string): KeyObject {
     }
     throw new PkiError({ code: 'NODE_KEY_PASSPHRASE', what });
   }
-}
-
-function checkKind(what: string, key: KeyObject): KeyObject {
-  const problem = keyProblem(key);
-  if (problem !== undefined) throw malformed(what, problem);
-  return key;
 }
 
 function malformed(what: string, found: string): PkiError {

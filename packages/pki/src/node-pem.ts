@@ -2,33 +2,15 @@
  * Reads PEM files that other tools have written. They may have `openssl … -text` output before a
  * block, Windows line ends, several certificates, or an EC key after its parameters. This is only
  * for files between a node and this signer. The cluster's own files go through the strict reader in
- * `pem.ts`, which accepts only one spelling.
- *
- * The reader accepts any text around a block, but the block itself must be correct. Its base64 must
- * be complete, and its end must match its beginning.
+ * `pem.ts`.
  */
 
-import { X509Certificate } from 'node:crypto';
+import type { X509Certificate } from 'node:crypto';
 import { PkiError } from './errors.js';
+import { decodeCertificate, type PemBlock, pemBlocks } from './pem.js';
 
 /** Largest text that is read. A chain with `-text` before each certificate has about 40 KiB. */
 export const NODE_PEM_BYTES_MAX = 256 * 1024;
-/** The most blocks in one file. This is enough for a bundle of authorities and a chain. */
-export const NODE_PEM_BLOCKS_MAX = 64;
-
-export interface PemBlock {
-  /** For example `CERTIFICATE`. */
-  readonly label: string;
-  /**
-   * Empty if the block has headers (an encrypted key). Then the bytes mean nothing without the
-   * headers.
-   */
-  readonly der: Buffer;
-  /** For example `Proc-Type: 4,ENCRYPTED`. */
-  readonly headers: readonly string[];
-  /** Only the block, with line feeds. */
-  readonly text: string;
-}
 
 /** The blocks of a text in order, or the problem in words. */
 export function readPemBlocks(text: string): PemBlock[] | string {
@@ -39,21 +21,7 @@ export function readPemBlocks(text: string): PemBlock[] | string {
   // may be for either of them.
   if (/^(?:\ufeff|\u00ef\u00bb\u00bf)-----BEGIN/.test(text))
     return 'a byte order mark before the first block, which Go does not skip; save the file as UTF-8 without it';
-  const lines = text.split(/\r?\n/);
-  const blocks: PemBlock[] = [];
-  for (let at = 0; at < lines.length; at++) {
-    const label = /^-----BEGIN ([A-Z0-9 ]{1,40})-----\s*$/.exec(lines[at] ?? '')?.[1];
-    if (label === undefined) continue;
-    const end = lines.findIndex((line, index) => index > at && /^-----/.test(line));
-    if (end < 0) return `a block "${label}" at line ${at + 1} that does not end: half a file`;
-    if (lines[end]?.trimEnd() !== `-----END ${label}-----`)
-      return `a block "${label}" at line ${at + 1} that ends wrongly`;
-    const block = readBlock(label, lines.slice(at + 1, end));
-    if (block === undefined) return `damaged base64 in the block "${label}" at line ${at + 1}`;
-    blocks.push(block);
-    if (blocks.length > NODE_PEM_BLOCKS_MAX) return `more than ${NODE_PEM_BLOCKS_MAX} blocks`;
-    at = end;
-  }
+  const blocks = pemBlocks(text);
   return blocks.length > 0 ? blocks : notText(text);
 }
 
@@ -66,42 +34,18 @@ export function readPemBlocks(text: string): PemBlock[] | string {
 export function readNodeCertificates(what: string, text: string): X509Certificate[] {
   const blocks = readPemBlocks(text);
   if (typeof blocks === 'string') throw malformed(what, blocks);
-  const certificates = blocks
-    .filter(({ label }) => label === 'CERTIFICATE' || label === 'X509 CERTIFICATE')
-    .map(({ label, der }) => {
-      if (label === 'CERTIFICATE') return parseDer(what, der);
-      throw malformed(what, `a block "${label}", which Go does not read; write it again with openssl x509 -in ${what}`);
-    });
+  if (blocks.some(({ label }) => label === 'X509 CERTIFICATE'))
+    throw malformed(
+      what,
+      `a block "X509 CERTIFICATE", which Go does not read; write it again with openssl x509 -in ${what}`,
+    );
+  const certificates = blocks.filter(({ label }) => label === 'CERTIFICATE');
   if (certificates.length === 0) throw malformed(what, noCertificate(blocks));
-  return certificates;
-}
-
-function parseDer(what: string, der: Buffer): X509Certificate {
-  let certificate: X509Certificate;
-  try {
-    certificate = new X509Certificate(der);
-    // OpenSSL parses the public key only on demand. If it cannot use the key, it must throw here
-    // and not later.
-    void certificate.publicKey;
-  } catch (cause) {
-    throw malformed(what, 'a block that does not decode as a certificate', cause);
-  }
-  if (!certificate.raw.equals(der)) throw malformed(what, 'bytes behind a certificate that do not belong to it');
-  return certificate;
-}
-
-function readBlock(label: string, body: readonly string[]): PemBlock | undefined {
-  const headers = body.slice(0, body.findLastIndex((line) => line.includes(':')) + 1).filter((line) => line !== '');
-  const base64 = body
-    .slice(body.findLastIndex((line) => line.includes(':')) + 1)
-    .map((line) => line.trim())
-    .join('');
-  if (!/^[A-Za-z0-9+/]+={0,2}$/.test(base64) || base64.length % 4 !== 0) return undefined;
-  const der = Buffer.from(base64, 'base64');
-  if (der.toString('base64') !== base64) return undefined;
-  const head = headers.length === 0 ? '' : `${headers.join('\n')}\n\n`;
-  const text = `-----BEGIN ${label}-----\n${head}${base64.replace(/.{1,64}/g, '$&\n')}-----END ${label}-----\n`;
-  return { label, der: headers.length === 0 ? der : Buffer.alloc(0), headers, text };
+  return certificates.map((block, at) => {
+    const certificate = decodeCertificate(block.text);
+    if (certificate !== undefined) return certificate;
+    throw malformed(what, `that certificate ${at + 1} does not decode: half a file, or damaged or indented lines`);
+  });
 }
 
 function noCertificate(blocks: readonly PemBlock[]): string {
@@ -124,6 +68,6 @@ function notText(text: string): string {
   return 'no PEM block (-----BEGIN …-----)';
 }
 
-function malformed(what: string, found: string, cause?: unknown): PkiError {
-  return new PkiError({ code: 'NODE_CERTIFICATE_MALFORMED', what, found }, { cause });
+function malformed(what: string, found: string): PkiError {
+  return new PkiError({ code: 'NODE_CERTIFICATE_MALFORMED', what, found });
 }

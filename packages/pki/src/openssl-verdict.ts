@@ -20,6 +20,7 @@ import {
   isSelfSigned,
   oneLine,
 } from './one-certificate.js';
+import { encodePrivateKey } from './pem.js';
 
 /**
  * The `ciphers` option of a side that verifies. At this level OpenSSL refuses RSA below 2048 bits and
@@ -95,7 +96,7 @@ export async function askOpenSsl({ role, chain, key, trusted }: Handshake): Prom
   // Only one side judges. So both can show the same certificate.
   const shows = {
     cert: chain.join(''),
-    key: key.export({ type: 'pkcs8', format: 'pem' }),
+    key: encodePrivateKey(key),
     minVersion: 'TLSv1.3',
     ciphers: STRONG_CIPHERS,
     rejectUnauthorized: false,

@@ -1,7 +1,7 @@
 /**
- * Reads PEM strictly, and the DER inside it. (RFC 7468, "strict" grammar: 64 columns, and only
- * blank lines outside the blocks. Spaces at the end of a line do not count.) Each certificate and key has only one accepted spelling. So a
- * damaged file is always found, by comparing.
+ * Reads the cluster's own PEM files strictly. OpenSSL skips what it does not understand, so a file
+ * counts only if it is what OpenSSL would write, apart from white space. So damage is always found,
+ * and no key travels unnoticed in a file of certificates.
  */
 
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
@@ -15,6 +15,33 @@ export const PEM_BYTES_MAX = 64 * 1024;
  */
 export const AUTHORITIES_MAX = 4;
 
+export interface PemBlock {
+  /** For example `CERTIFICATE`. */
+  readonly label: string;
+  /** From its first line to the next block. OpenSSL ignores what follows its last line. */
+  readonly text: string;
+}
+
+/** Cuts a text into its blocks, because Node reads only the first one of a text. */
+export function pemBlocks(pem: string): PemBlock[] {
+  return pem.split(/^(?=-----BEGIN )/m).flatMap((text) => {
+    const label = /^-----BEGIN ([A-Z0-9 ]{1,40})-----/.exec(text)?.[1];
+    return label === undefined ? [] : { label, text };
+  });
+}
+
+/** @param encoded - PEM or DER. @returns undefined if OpenSSL cannot read it */
+export function decodeCertificate(encoded: string | Uint8Array): X509Certificate | undefined {
+  try {
+    const certificate = new X509Certificate(encoded);
+    // OpenSSL parses the public key only on demand, and may throw then.
+    void certificate.publicKey;
+    return certificate;
+  } catch {
+    return undefined;
+  }
+}
+
 /**
  * Parses exactly one certificate.
  *
@@ -22,8 +49,8 @@ export const AUTHORITIES_MAX = 4;
  * @throws PkiError `CERTIFICATE_MALFORMED`
  */
 export function parseCertificatePem(what: string, pem: string): X509Certificate {
-  const [certificate, ...more] = parseCertificatesPem(what, pem, 1);
-  if (certificate === undefined || more.length > 0) throw malformed(what, 'not exactly one certificate');
+  const [certificate] = parseCertificatesPem(what, pem, 1);
+  if (certificate === undefined) throw new Error('impossible: a file without a certificate');
   return certificate;
 }
 
@@ -33,11 +60,15 @@ export function parseCertificatePem(what: string, pem: string): X509Certificate 
  * @throws PkiError `CERTIFICATE_MALFORMED`
  */
 export function parseCertificatesPem(what: string, pem: string, countMax = AUTHORITIES_MAX): X509Certificate[] {
-  const blocks = decodePem('CERTIFICATE', pem);
-  if (typeof blocks === 'string') throw malformed(what, blocks);
+  if (pem.trim() === '') throw malformed(what, 'an empty file');
+  const blocks = pemBlocks(pem);
+  const other = blocks.find(({ label }) => label !== 'CERTIFICATE');
+  if (other !== undefined) throw malformed(what, `a block "${other.label}"`);
   if (blocks.length > countMax)
     throw malformed(what, `${blocks.length} certificates, where at most ${countMax} belong`);
-  return blocks.map((der) => parseCertificateDer(what, der));
+  const certificates = blocks.flatMap(({ text }) => decodeCertificate(text) ?? []);
+  if (!isSameText(pem, certificates.join(''))) throw malformed(what, 'a damaged PEM block, or other text');
+  return certificates;
 }
 
 /**
@@ -46,15 +77,8 @@ export function parseCertificatesPem(what: string, pem: string, countMax = AUTHO
  * @throws PkiError `CERTIFICATE_MALFORMED`
  */
 export function parseCertificateDer(what: string, der: Uint8Array): X509Certificate {
-  let certificate: X509Certificate;
-  try {
-    certificate = new X509Certificate(der);
-    // OpenSSL parses the public key only on demand, and may throw then.
-    void certificate.publicKey;
-  } catch (cause) {
-    throw malformed(what, 'bytes that do not decode', cause);
-  }
-  if (!certificate.raw.equals(der)) throw malformed(what, 'bytes around or inside it that do not belong');
+  const certificate = decodeCertificate(der);
+  if (!certificate?.raw.equals(der)) throw malformed(what, 'bytes that do not decode, or do not belong to it');
   return certificate;
 }
 
@@ -64,59 +88,33 @@ export function parseCertificateDer(what: string, der: Uint8Array): X509Certific
  * @throws PkiError `KEY_MALFORMED`
  */
 export function parsePrivateKeyPem(what: string, pem: string): KeyObject {
-  const blocks = decodePem('PRIVATE KEY', pem);
-  if (typeof blocks === 'string') throw new PkiError({ code: 'KEY_MALFORMED', what, reason: blocks });
-  const [der] = blocks;
-  if (der === undefined || blocks.length !== 1) {
-    throw new PkiError({ code: 'KEY_MALFORMED', what, reason: `${blocks.length} keys` });
-  }
+  const refuse = (reason: string): PkiError => new PkiError({ code: 'KEY_MALFORMED', what, reason });
+  if (pem.trim() === '') throw refuse('an empty file');
+  const other = pemBlocks(pem).find(({ label }) => label !== 'PRIVATE KEY');
+  if (other !== undefined) throw refuse(`a block "${other.label}"`);
   let key: KeyObject;
   try {
-    key = createPrivateKey({ key: der, format: 'der', type: 'pkcs8' });
+    key = createPrivateKey(pem);
   } catch {
     // No `cause`: OpenSSL's error does not help the reader, and nothing about the key's bytes may
     // leave this function.
-    throw new PkiError({ code: 'KEY_MALFORMED', what, reason: 'bytes that do not decode' });
+    throw refuse('text that does not decode');
   }
-  if (key.asymmetricKeyType !== 'ec' || key.asymmetricKeyDetails?.namedCurve !== 'prime256v1') {
-    throw new PkiError({ code: 'KEY_MALFORMED', what, reason: `a key of type ${key.asymmetricKeyType}` });
-  }
-  if (!key.export({ format: 'der', type: 'pkcs8' }).equals(der)) {
-    throw new PkiError({ code: 'KEY_MALFORMED', what, reason: 'an unusual or damaged encoding' });
-  }
+  if (key.asymmetricKeyDetails?.namedCurve !== 'prime256v1') throw refuse(`a key of type ${key.asymmetricKeyType}`);
+  if (!isSameText(pem, encodePrivateKey(key))) throw refuse('a damaged PEM block, or other text');
   return key;
 }
 
-/** Encodes DER as one PEM block, in the only spelling that the parser accepts. */
-export function encodePem(label: string, der: Uint8Array): string {
-  const base64 = Buffer.from(der).toString('base64');
-  return `-----BEGIN ${label}-----\n${base64.replace(/.{1,64}/g, '$&\n')}-----END ${label}-----\n`;
+/** As unencrypted PKCS #8 in PEM. */
+export function encodePrivateKey(key: KeyObject): string {
+  return key.export({ format: 'pem', type: 'pkcs8' }).toString();
 }
 
-/** The DER of every block, or the problem in words. */
-function decodePem(label: string, pem: string): Buffer[] | string {
-  if (pem.length > PEM_BYTES_MAX) return `more than ${PEM_BYTES_MAX} bytes`;
-  if (pem.trim() === '') return 'an empty file';
-  const text = pem
-    .split('\n')
-    .map((line) => line.trimEnd())
-    .join('\n');
-  const pattern = new RegExp(`-----BEGIN ${label}-----\n([A-Za-z0-9+/=\n]+)-----END ${label}-----(?:\n+|$)`, 'y');
-  const blocks: Buffer[] = [];
-  let offset = text.length - text.replace(/^\n+/, '').length;
-  while (offset < text.length) {
-    pattern.lastIndex = offset;
-    const match = pattern.exec(text);
-    if (match?.[1] === undefined) return `text that is not a PEM block "${label}" at character ${offset}`;
-    const der = Buffer.from(match[1], 'base64');
-    if (!`${match[0].trimEnd()}\n`.endsWith(encodePem(label, der)))
-      return `damaged base64 in the block at character ${offset}`;
-    blocks.push(der);
-    offset = pattern.lastIndex;
-  }
-  return blocks;
+function isSameText(one: string, other: string): boolean {
+  const space = /[ \t\r\n]/g;
+  return one.replace(space, '') === other.replace(space, '');
 }
 
-function malformed(what: string, reason: string, cause?: unknown): PkiError {
-  return new PkiError({ code: 'CERTIFICATE_MALFORMED', what, reason }, { cause });
+function malformed(what: string, reason: string): PkiError {
+  return new PkiError({ code: 'CERTIFICATE_MALFORMED', what, reason });
 }

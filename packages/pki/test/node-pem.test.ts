@@ -6,7 +6,6 @@ import {
   isNodeKeyEncrypted,
   keyFits,
   keyKindOf,
-  NODE_PEM_BLOCKS_MAX,
   NODE_PEM_BYTES_MAX,
   PkiError,
   readNodeCertificates,
@@ -85,19 +84,15 @@ describe('readNodeCertificates', () => {
   const refused: [string, string, RegExp][] = [
     ['an empty file', ' \n', /an empty file/],
     ['text without a block', TEXT, /no PEM block/],
-    ['half a file', one.pem.slice(0, -40), /does not end: half a file|ends wrongly/],
-    ['a block whose end is another', one.pem.replace('END CERTIFICATE', 'END PRIVATE KEY'), /ends wrongly/],
+    ['half a file', one.pem.slice(0, -40), /half a file/],
+    ['a block whose end is another', one.pem.replace('END CERTIFICATE', 'END PRIVATE KEY'), /does not decode/],
     [
       'a block that begins inside another',
       one.pem.replace(body, `-----BEGIN CERTIFICATE-----\n${body}`),
-      /ends wrongly/,
+      /does not decode/,
     ],
-    ['a missing line', one.pem.replace(`${body}\n`, ''), /does not decode|damaged base64|do not belong/],
-    [
-      'a character that is no base64',
-      one.pem.replace(body, `${body.slice(0, 10)}!${body.slice(11)}`),
-      /damaged base64/,
-    ],
+    ['a missing line', one.pem.replace(`${body}\n`, ''), /does not decode/],
+    ['a character that is no base64', one.pem.replace(body, `${body.slice(0, 10)}!${body.slice(11)}`), /damaged/],
     ['a request', one.pem.replaceAll('CERTIFICATE', 'CERTIFICATE REQUEST'), /a certificate request/],
     ['what only OpenSSL reads', one.pem.replaceAll('CERTIFICATE', 'TRUSTED CERTIFICATE'), /openssl x509/],
     ['a label that Go does not read', one.pem.replaceAll('CERTIFICATE', 'X509 CERTIFICATE'), /Go does not read/],
@@ -106,11 +101,10 @@ describe('readNodeCertificates', () => {
     ['UTF-16', `\u00ff\u00fe${[...one.pem].map((each) => `${each}\0`).join('')}`, /UTF-16/],
     ['a byte order mark before a block', `\ufeff${one.pem}`, /byte order mark.*Go/],
     ['the bytes of one, read as Latin-1', `\u00ef\u00bb\u00bf${one.pem}`, /byte order mark/],
-    ['carriage returns alone', one.pem.replaceAll('\n', '\r'), /no PEM block/],
-    ['lines that are indented', one.pem.replaceAll('\n', '\n  '), /does not end/],
+    ['carriage returns alone', one.pem.replaceAll('\n', '\r'), /does not decode/],
+    ['lines that are indented', one.pem.replaceAll('\n', '\n  '), /indented/],
     ['an SSH key', 'ssh-ed25519 AAAAC3Nza user@host', /SSH/],
-    ['a certificate with bytes behind it', withTail(one.pem), /do not belong/],
-    ['one block too many', one.pem.repeat(NODE_PEM_BLOCKS_MAX + 1), /more than 64 blocks|more than 262144 bytes/],
+    ['half of a second certificate', one.pem + two.pem.slice(0, -40), /certificate 2 does not decode/],
     ['one byte too many', one.pem + 'x'.repeat(NODE_PEM_BYTES_MAX - one.pem.length + 1), /more than 262144 bytes/],
   ];
   for (const [title, text, message] of refused) {
@@ -121,7 +115,6 @@ describe('readNodeCertificates', () => {
   }
 
   it('reads texts that are exactly at the limits', () => {
-    expect(readNodeCertificates('x', one.pem.repeat(NODE_PEM_BLOCKS_MAX)).length).toBe(NODE_PEM_BLOCKS_MAX);
     expect(readNodeCertificates('x', one.pem + 'x'.repeat(NODE_PEM_BYTES_MAX - one.pem.length)).length).toBe(1);
   });
 
@@ -139,12 +132,6 @@ describe('readNodeCertificates', () => {
     );
   });
 });
-
-function withTail(pem: string): string {
-  const der = Buffer.from(pem.replace(/-----[^-]+-----|\n/g, ''), 'base64');
-  const base64 = Buffer.concat([der, Buffer.from([0])]).toString('base64');
-  return `-----BEGIN CERTIFICATE-----\n${base64}\n-----END CERTIFICATE-----\n`;
-}
 
 describe('readNodeKey', () => {
   const kinds: [string, string, string][] = [
@@ -215,8 +202,9 @@ describe('readNodeKey', () => {
     ],
     ['a key on another curve', exportedKey(ec('secp256k1'), 'sec1'), /secp256k1/],
     ['a key for agreement', exportedKey(generateKeyPairSync('x25519').privateKey, 'pkcs8'), /x25519/],
-    ['damaged base64', good.replace(/\n./, '\n!'), /damaged base64/],
+    ['damaged base64', good.replace(/\n./, '\n!'), /damaged/],
     ['bytes that are no key', '-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n', /do not decode/],
+    ['half a protected key', exportedKey(p256, 'pkcs8', protect).slice(0, -60), /half a file/],
     ['an SSH key', '-----BEGIN OPENSSH PRIVATE KEY-----\nAAAA\n-----END OPENSSH PRIVATE KEY-----\n', /SSH/],
     ['protection by a cipher that OpenSSL no longer has', WITH_DES, /protect it again with openssl pkcs8 -topk8/],
   ];

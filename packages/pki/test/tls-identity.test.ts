@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createSecureContext } from 'node:tls';
 import { afterAll, beforeEach, describe, expect, it } from 'vitest';
 import { issueCosignerCertificate, loadTlsIdentity, PkiError, warnOfExpiry } from '../src/index.js';
 import { AUTHORITY, CLUSTER, issueOdd, NOW } from './certificates.js';
@@ -46,9 +47,28 @@ describe('loadTlsIdentity', () => {
     });
   });
 
-  it('accepts Windows line ends', async () => {
-    await write('cert.pem', alpha.certificatePem.replaceAll('\n', '\r\n'));
-    expect(await codeOf()).toBe('accepted');
+  it.each([
+    ['Windows line ends', (text: string) => text.replaceAll('\n', '\r\n')],
+    ['a byte order mark', (text: string) => `\u00ef\u00bb\u00bf${text}`],
+    [
+      'blank lines around the block, and blanks behind its lines',
+      (text: string) => `\n${text.replaceAll('\n', ' \n')}\n`,
+    ],
+  ])('accepts %s, and so does TLS', async (_, save) => {
+    for (const [name, content] of Object.entries(FILES)) await write(name, save(content));
+    const { caPem, certificatePem, keyPem } = await loadTlsIdentity(directory, EXPECTED);
+    expect(() => createSecureContext({ ca: caPem, cert: certificatePem, key: keyPem })).not.toThrow();
+  });
+
+  it.each([
+    ['ca.pem', `Certificate:\n${AUTHORITY.certificatePem}`, 'or other text'],
+    ['ca.pem', AUTHORITY.certificatePem + AUTHORITY.keyPem, 'a block "PRIVATE KEY"'],
+    ['cert.pem', alpha.certificatePem + AUTHORITY.certificatePem, '2 certificates'],
+    ['key.pem', alpha.keyPem + beta.keyPem, 'or other text'],
+    ['key.pem', alpha.certificatePem + alpha.keyPem, 'a block "CERTIFICATE"'],
+  ])('refuses more in %s than belongs there, and says what', async (name, content, cause) => {
+    await write(name, content);
+    await expect(loadTlsIdentity(directory, EXPECTED)).rejects.toThrow(cause);
   });
 
   it.each([
