@@ -25,7 +25,7 @@ it.each([
 });
 
 it.each([
-  ['start', 'frost', ['cluster-file', 'relay', 'redis', 'smol-toml', '@peculiar', 'protobufjs']],
+  ['start', 'frost', ['cluster-file', 'relay', 'redis', 'smol-toml', '@peculiar', 'reflect-metadata', 'protobufjs']],
   ['relay', 'relay', ['frost', 'keystore', 'cosigner', '@grpc']],
 ])('%s loads %s, and none of %j', (line, needed, foreign) => {
   const { ours, libraries } = loadedBy(line);

@@ -11,7 +11,6 @@ import type { JsonGeneralNames, JsonName } from '@peculiar/x509';
 import { checkPrivateKey } from './certificate-key.js';
 import { PkiError } from './errors.js';
 import { encodePrivateKey, parseCertificatePem, parsePrivateKeyPem } from './pem.js';
-import { installReflectMetadata } from './reflect-metadata.js';
 
 /** A certificate and its private key; `keyPem` is secret (PKCS #8, unencrypted). */
 export interface CertificateWithKey {
@@ -50,7 +49,7 @@ const DAY_MS = 86_400_000;
 
 /** Loads the ASN.1 library. First installs the `Reflect` functions that it needs. */
 export async function loadX509() {
-  installReflectMetadata();
+  await import('reflect-metadata/lite');
   return await import('@peculiar/x509');
 }
 

@@ -1,8 +1,8 @@
 /** Certificates for tests: a good authority, and certificates with any one mistake. */
 
 import { webcrypto } from 'node:crypto';
+import { loadX509 } from '../src/certificate-making.js';
 import { createClusterAuthority } from '../src/index.js';
-import { installReflectMetadata } from '../src/reflect-metadata.js';
 
 export const NOW = new Date('2026-03-01T12:00:00Z');
 export const CLUSTER = 'my-validator';
@@ -25,8 +25,7 @@ export async function issueOdd(
   odd: OddCertificate,
   authority = AUTHORITY,
 ): Promise<{ certificatePem: string; keyPem: string }> {
-  installReflectMetadata();
-  const x509 = await import('@peculiar/x509');
+  const x509 = await loadX509();
   const der = Buffer.from(authority.keyPem.replace(/-----[^-]+-----|\n/g, ''), 'base64');
   const keys = await webcrypto.subtle.generateKey(P256, true, ['sign', 'verify']);
   const names = [

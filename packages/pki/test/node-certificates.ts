@@ -4,7 +4,7 @@
  */
 
 import { type KeyObject, webcrypto, X509Certificate } from 'node:crypto';
-import { installReflectMetadata } from '../src/reflect-metadata.js';
+import { loadX509 } from '../src/certificate-making.js';
 
 /** Every good certificate here is valid at this time, and at any real time in this century. */
 export const NODE_NOW = new Date('2026-03-01T12:00:00Z');
@@ -51,8 +51,7 @@ export interface Made {
 
 /** Makes and signs a certificate as described. Without an issuer, it is self-signed. */
 export async function make(shape: Shape, issuer?: Made): Promise<Made> {
-  installReflectMetadata();
-  const x509 = await import('@peculiar/x509');
+  const x509 = await loadX509();
   const keys = shape.keyOf?.keys ?? (await generate(shape.key ?? 'ec'));
   const signer = issuer?.keys.privateKey ?? keys.privateKey;
   const signingAlgorithm = { name: signer.algorithm.name, hash: shape.hash ?? 'SHA-256' };
