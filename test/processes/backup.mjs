@@ -67,17 +67,12 @@ await validator.pending;
 // The survivors' homes go too, so that no machine of epoch 2 can sign beside the recovered ones.
 for (const name of ALL) await cluster.kill(name);
 chain.height += 2n;
-const flags = [
-  '--floor',
-  `${chain.height}`,
-  '--yes',
-  ...ALL.flatMap((name) => ['--restored', name, '--destroyed', name]),
-];
+const flags = ['--floor', `${chain.height}`, ...ALL.flatMap((name) => ['--restored', name, '--destroyed', name])];
 for (const name of ALL) {
   rmSync(cluster.home(name), { recursive: true });
   await cluster.must(name, 'backup', 'restore', backupOf(name, 1), '--identity', keyFile(name));
-  await cluster.must(name, 'members', 'recover', ...flags);
 }
+await Promise.all(ALL.map((name, at) => cluster.must(name, 'recover', '--yes', ...(at === 0 ? flags : []))));
 await cluster.startAll();
 await contest('the recovery from backups');
 await vote(10);

@@ -19,7 +19,7 @@ const SLOW: Record<string, string[]> = {
     // An operator's procedures, with a new running cluster for each.
     ...files('cli', 'backup', 'backup-running', 'keys-export', 'keys-rescue', 'keys-rotation', 'later-epochs'),
     ...files('cli', 'members-recover', 'migrate-home', 'pause-stopped', 'reset-and-recover', 'resume'),
-    ...files('cli', 'old-heights', 'unlisted-keys', 'way-out'),
+    ...files('cli', 'old-heights', 'recovered-marks', 'unlisted-keys', 'way-out'),
     ...files('chaos', 'command'),
     // Many seeds, or hours of simulated time.
     ...files('cosigner', 'epochs/every-step', 'height-budget', 'heights-used-up'),

@@ -104,7 +104,7 @@ describe('the check of advice', () => {
     [template('quorumsign state reset #{id} --to 5'), 'state reset has no --to'],
     [template("quorumsign status#{id ? ' --follow' : ''}"), 'status has no --follow'],
     ["'see history --watch'", 'history has no --watch'],
-    ["'quorumsign state export ID --to ledger'", 'state export --to cannot be ledger'],
+    ["'quorumsign keys export --to ledger'", 'keys export --to cannot be ledger'],
     ["'give --forcefully as well'", 'no command has --forcefully'],
     ["'read docs/operation/nothing.md'", 'no page: docs/operation/nothing.md'],
   ])('finds the planted fault in %s', (message, problem) => {

@@ -5,7 +5,7 @@
 
 import { join } from 'node:path';
 import { LOG_FORMATS, LOG_LEVELS } from '@quorumsign/home';
-import { Argument, Command, CommanderError, type CommandOptions, Option } from 'commander';
+import { Argument, Command, CommanderError, type CommandOptions } from 'commander';
 import { addBackup } from './commands/backup/define.js';
 import { addCerts } from './commands/certs/define.js';
 import { addChainIdFlags } from './commands/chain-id-flag.js';
@@ -42,7 +42,6 @@ const { pause } = onDemand(() => import('./commands/pause.js'));
 const { resume } = onDemand(() => import('./commands/resume.js'));
 const { rollout } = onDemand(() => import('./commands/rollout.js'));
 const { start } = onDemand(() => import('./commands/start.js'));
-const { stateExport } = onDemand(() => import('./commands/state-export.js'));
 const { stateAllowJump } = onDemand(() => import('./commands/state-overrides.js'));
 const { stateReset } = onDemand(() => import('./commands/state-reset.js'));
 const { stateShow } = onDemand(() => import('./commands/state-show.js'));
@@ -170,14 +169,6 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
   verb(state, 'show', 'highest height, round and step for each chain').action(
     async (_flags: object, command: Command) => stateShow(globals(command), context),
   );
-  verb(state, 'export', 'what was signed of a chain, for another signer; on the last cosigner, stopped')
-    .argument('<chain-id>', 'the chain')
-    .addOption(
-      new Option('--to <signer>', 'who reads it').choices(['tmkms', 'cometbft', 'horcrux']).makeOptionMandatory(),
-    )
-    .action(async (chainId: string, { to }: { to: 'tmkms' | 'cometbft' | 'horcrux' }, command: Command) =>
-      stateExport(chainId, to, globals(command), context),
-    );
   verb(state, 'allow-jump', 'tell the running cosigner how high a chain really is')
     .argument('<chain-id>', 'the chain')
     .requiredOption('--to <height>', 'where the chain is, read from a node that you trust')
@@ -218,9 +209,8 @@ export function build(context: CommandContext, end: (code: ExitCode) => void): C
     .action(async (chainId: string, flags: ResumeFlags, command: Command) =>
       resume(chainId, flags, globals(command), context),
     );
-  const members = verb(program, 'members', 'the cosigners: who is in, and how that changes');
-  addMembers(members, { verb, globals }, context);
-  addRecover({ program, members }, { verb, globals }, context);
+  addMembers(verb(program, 'members', 'the cosigners: who is in, and how that changes'), { verb, globals }, context);
+  addRecover(program, { verb, globals }, context);
   verb(program, 'explain', 'what happened at a height, from all cosigners that answer')
     .argument('<height>', 'height of the chain')
     .option('--chain <id>', 'needed if this cosigner signs for several chains')

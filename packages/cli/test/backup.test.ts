@@ -11,6 +11,7 @@ import { generateHomeKey } from '../../keystore/src/home-key.js';
 import { run } from '../src/program.js';
 import { type Lab, makeLab, treeOf } from './backup-lab.js';
 import { testContext } from './context.js';
+import { NO_OLD_DISKS } from './recover-together.js';
 
 const NOT_COPIED = /^(store|audit|last-backup\.json|backup\.json)/;
 type Entry = Awaited<ReturnType<typeof unpackTar>>[number];
@@ -234,8 +235,8 @@ describe('backup restore', () => {
     await lab.cluster.must('new', 'backup', 'restore', await lab.backUp(), ...lab.key);
     expect((await readdir(lab.cluster.home('new'))).sort()).toEqual(['quorumsign.yaml', 'shares', 'tls']);
     expect((await lab.cluster.command('new', 'start')).code).toBe(3);
-    const flags = ['--floor', '9', '--restored', 'alpha', '--destroyed', 'alpha', '--yes'];
-    await lab.cluster.must('new', 'members', 'recover', ...flags);
+    const flags = ['--floor', '9', ...NO_OLD_DISKS];
+    expect(await lab.cluster.recover(['new', 'beta'], ...flags)).toMatchObject({ code: 0 });
   });
 
   it("never writes into a home that has a store or shares, or is another cosigner's", async () => {

@@ -21,20 +21,15 @@ async function chainOf(line: string): Promise<unknown> {
 afterEach(() => vi.unstubAllEnvs());
 
 describe('--chain-id', () => {
-  it.each([
-    'pause',
-    'resume',
-    'state reset --reset-number 1',
-    'state export --to tmkms',
-    'state allow-jump --to 5',
-    'status',
-    'explain 5',
-  ])('names the chain of %s', async (command) => {
-    const other = /^(status|explain)/.test(command) ? '--chain b-1' : 'b-1';
-    expect(await chainOf(`${command} --chain-id a-1`)).toBe('a-1');
-    expect(await chainOf(`${command} ${other}`)).toBe('b-1');
-    await expect(chainOf(`${command} ${other} --chain-id a-1`)).rejects.toThrow('two chains, b-1 and a-1');
-  });
+  it.each(['pause', 'resume', 'state reset --reset-number 1', 'state allow-jump --to 5', 'status', 'explain 5'])(
+    'names the chain of %s',
+    async (command) => {
+      const other = /^(status|explain)/.test(command) ? '--chain b-1' : 'b-1';
+      expect(await chainOf(`${command} --chain-id a-1`)).toBe('a-1');
+      expect(await chainOf(`${command} ${other}`)).toBe('b-1');
+      await expect(chainOf(`${command} ${other} --chain-id a-1`)).rejects.toThrow('two chains, b-1 and a-1');
+    },
+  );
 
   it('never comes from the environment', async () => {
     vi.stubEnv('QUORUMSIGN_CHAIN', 'b-1').stubEnv('QUORUMSIGN_CHAIN_ID', 'c-1');

@@ -1,4 +1,4 @@
-/** `keys export` and `state export`: the way back to one signer. */
+/** `keys export`: the way back to one signer. */
 
 import { execFileSync } from 'node:child_process';
 import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
@@ -10,7 +10,6 @@ import { clampedFromSecret, loadFrost } from '@quorumsign/frost';
 import {
   addressOf,
   createHomeKey,
-  importValidatorState,
   keepSealedSeed,
   listDiskShares,
   readHorcruxShard,
@@ -129,7 +128,6 @@ describe('keys export', () => {
   it('refuses a cosigner that is not alone, and says how it becomes that', async () => {
     expect(await exportKeys('--yes')).toBe(1);
     expect(context.err).toContain('quorumsign members change --remove beta --remove gamma --threshold 1');
-    expect(await command('state', 'export', 'one', '--to', 'cometbft')).toBe(1);
     expect(await sharesLeft()).toBeGreaterThan(0);
   });
 
@@ -190,7 +188,8 @@ describe('keys export', () => {
     await removeAllShares(join(home, 'shares'));
     expect(await exportKeys('--yes')).toBe(3);
     expect(context.err).toContain(`Z to ${out}`);
-    expect(await command('state', 'export', 'one', '--to', 'tmkms'), context.err).toBe(0);
+    expect(await command('state', 'show'), context.err).toBe(0);
+    expect(context.out).toMatch(/one.* 9 /);
   });
 
   it('goes on if it was killed before the files were written', async () => {
@@ -285,23 +284,31 @@ it('git leaves out every secret directory', async () => {
   expect(git('add', '--all', '--dry-run')).toBe("add 'notes'\n");
 });
 
-describe('state export', () => {
-  it('prints what was signed, in the form of the other signer', async () => {
+describe('the state of an export', () => {
+  it('is shown for a chain id that gets no files, but not while the home can sign', async () => {
     await alone({ one: seeded() });
-    expect(await command('state', 'export', 'one', '--to', 'cometbft'), context.err).toBe(0);
-    expect(JSON.parse(context.out)).toEqual({ height: '9', round: 1, step: 2 });
-    await writeFile(out, context.out, { mode: 0o600 });
-    expect(await importValidatorState(out)).toMatchObject({ height: 9n, floor: 9n });
-    expect(await command('state', 'export', 'other', '--to', 'tmkms')).toBe(2);
+    const store = await openStore(join(home, 'store'), { cluster: 'one', cosigner: 'alpha' });
+    await store.append([markRecord({ ...last, chainId: 'gone', height: 4n, signBytes: undefined })]);
+    await store.close();
+    expect(await exportKeys('--dry-run'), context.err).toBe(0);
+    expect(context.err).not.toContain('The state of gone');
+    expect(await exportKeys('--yes'), context.err).toBe(0);
+    expect(context.err).toContain('The state of gone: {"height":"4"');
+    expect(await command('pause', 'gone'), context.err).toBe(0);
+    expect(context.out).toContain('{"height":"4"');
   });
 
   it('counts a floor of quorumsign.yaml that no start has seen yet', async () => {
     await alone({ one: seeded() });
     const file = join(home, 'quorumsign.yaml');
     await writeFile(file, (await readFile(file, 'utf8')).replace('chainId: "one"', 'chainId: "one"\n    floor: "70"'));
-    expect(await command('state', 'export', 'one', '--to', 'tmkms')).toBe(0);
+    expect(await exportKeys('--yes')).toBe(0);
     const { height, round } = floorMark(70n, 'one', 0);
-    expect(JSON.parse(context.out)).toMatchObject({ height: `${height}`, round: `${round}`, step: 2 });
+    expect(JSON.parse(await readFile(join(out, 'one-state.json'), 'utf8'))).toMatchObject({
+      height: `${height}`,
+      round: `${round}`,
+      step: 2,
+    });
   });
 });
 
@@ -358,8 +365,8 @@ describe('keys export never leaves two signers, nor none', () => {
   it('the last signed state can be read later too', async () => {
     await alone({ one: seeded() });
     expect(await exportKeys('--yes')).toBe(0);
-    expect(await command('state', 'export', 'one', '--to', 'tmkms'), context.err).toBe(0);
-    expect(JSON.parse(context.out)).toMatchObject({ height: '9' });
+    expect(await command('pause', 'one'), context.err).toBe(0);
+    expect(context.out).toContain('{"height":"9","round":1,"step":2}');
   });
 });
 

@@ -66,7 +66,7 @@ it('start never advises removing the last shares of a key', async () => {
     expect((await cluster.command('alpha', ...args)).err, args.join(' ')).toMatch(advice);
   await cluster.have(ALL, ['1 side-1', '2 main-1']);
   await cluster.stop();
-  const { err } = await cluster.command('beta', 'members', 'recover', '--epoch', '2', '--floor', '9', '--yes');
+  const { err } = await cluster.recover(ALL, '--epoch', '2', '--floor', '9');
   expect(err).toMatch(/does not have the key of side-1.*keep it/);
   expect(await cluster.onDisk('beta')).toContain('1 side-1');
 });

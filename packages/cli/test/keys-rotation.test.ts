@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { loadConfig, readKnowledge } from '@quorumsign/home';
 import { halfRemovedTexts } from '@quorumsign/home/internal';
 import { afterEach, expect, it, vi } from 'vitest';
+import { NO_OLD_DISKS } from './recover-together.js';
 import { ALL, PATIENCE, RunningCluster } from './running-cluster.js';
 import { KEY } from './validator-key.js';
 
@@ -117,11 +118,13 @@ it('a key from a file replaces that of a validator that does not vote, through a
   await cluster.must('alpha', 'backup', '--out', backup, ...pass);
   await cluster.must('restored', 'backup', 'restore', join(backup, (await readdir(backup))[0] ?? ''), ...pass);
   expect((await json('restored', 'keys', 'show'))[0].next.address).toBe(KEY.address);
-  const recover = ['members', 'recover', '--floor', 'main-1=10', '--floor', 'side-1=10', '--yes'];
-  for (const name of ALL) await cluster.must(name, ...recover);
-  await cluster.start();
+  // Without gamma, no refresh begins by itself and destroys the copies.
+  const left = ['alpha', 'beta'];
+  const floors = ['--floor', 'main-1=10', '--floor', 'side-1=10'];
+  expect(await cluster.recover(left, ...NO_OLD_DISKS, ...floors)).toMatchObject({ code: 0 });
+  await cluster.start(left);
   await cluster.must('alpha', 'keys', 'switch', ...SIDE, '--height', 'now');
-  for (const name of ALL)
+  for (const name of left)
     await eventually(() =>
       cluster.must(name, ...removal(cluster.address), '--without-votes', '--even-if-active', cluster.address),
     );

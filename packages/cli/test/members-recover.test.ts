@@ -24,6 +24,9 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { readOldStores } from '../../home/src/recovery/old-stores.js';
 import { run } from '../src/program.js';
 import { type TestContext, testContext } from './context.js';
+import { freePort } from './ports.js';
+import { NO_OLD_DISKS, recoverTogether } from './recover-together.js';
+import { ALL } from './running-cluster.js';
 import { isStuckAsRoot, NOBODY, unprivileged } from './unprivileged.js';
 
 let directory: string;
@@ -31,9 +34,10 @@ let context: TestContext;
 beforeEach(async () => {
   directory = await mkdtemp(join(tmpdir(), 'quorumsign-store-'));
   context = testContext(directory);
+  const ports = await Promise.all(ALL.map(freePort));
   const made = await quorumsign(
     ...['cluster', 'create', '--chain-id', 'one', '--threshold', '2', '--plaintext-shares', '--floor', '50'],
-    ...['alpha=127.0.0.1:7070', 'beta=127.0.0.1:7071', 'gamma=127.0.0.1:7072'].flatMap((each) => ['--cosigner', each]),
+    ...ALL.flatMap((name, at) => ['--cosigner', `${name}=127.0.0.1:${ports[at]}`]),
     ...['--out', join(directory, 'cluster')],
   );
   expect(made).toBe(0);
@@ -44,19 +48,21 @@ afterEach(() => rm(directory, { recursive: true, force: true }));
 const quorumsign = (...args: string[]) => run(args, context);
 const home = () => join(directory, 'cluster', 'alpha');
 const store = () => join(home(), 'store');
-const recover = (...more: string[]) => quorumsign('members', 'recover', '--home', home(), '--yes', ...more);
+const homes = () => [home(), join(directory, 'cluster', 'beta')];
+const recoverWith = async (...flags: string[]) => (await recoverTogether(homes(), ['--yes', ...flags], context)).code;
+const recover = (...more: string[]) => recoverWith(...NO_OLD_DISKS, ...more);
 const ALPHA = { cluster: 'one', cosigner: 'alpha' };
 const isRoot = process.getuid?.() === 0;
 if (!isRoot) console.warn('!! SKIPPED root in the home of another user: only root can give files away');
 
 const marks = async () => foldRecords((await readStore(store())).records);
 
-describe('members recover', () => {
+describe('recover', () => {
   it('replaces the old store with a new one, and keeps the old one', async () => {
     const before = (await readStore(store())).position.storeId;
     expect(await recover('--floor', '77')).toBe(0);
     expect(context.out).toMatch(/kept in .*store\.retired-1.*height 77 is ever signed by alpha/s);
-    expect(context.err).toContain('Height 77 must be one that the chain has committed after the last cosigner');
+    expect(context.err).toContain('can double sign if a height is too low');
     expect((await readStore(store())).position.storeId).not.toBe(before);
     expect((await readStore(`${store()}.retired-1`)).position.storeId).toBe(before);
     expect(await marks()).toMatchObject({
@@ -160,11 +166,11 @@ describe('members recover', () => {
       const open = await openStore(store(), ALPHA);
       await open.append(newStoreRecords([mark]));
       await open.close();
-      return 'one';
+      return 'alpha';
     };
     const asked = testContext(directory, { prompt });
     const shares = await readdir(join(home(), 'shares'));
-    expect(await run(['members', 'recover', '--home', home(), '--floor', '77'], asked)).toBe(1);
+    expect((await recoverTogether(homes(), [...NO_OLD_DISKS, '--floor', '77'], asked)).code).toBe(1);
     expect(asked.err).toContain('alpha had to stay stopped');
     expect((await marks()).marks).toMatchObject([{ height: 90n }]);
     expect(await readdir(join(home(), 'shares'))).toEqual(shares);
@@ -174,7 +180,7 @@ describe('members recover', () => {
     const mark = { chainId: 'one', round: 0, step: 'prevote', signBytes: undefined, timeMs: 0 } as const;
     for (const height of [900n, 7n])
       await replaceStore(store(), ALPHA, async () => newStoreRecords([{ ...mark, height }]));
-    expect(await recover('--floor', '9')).toBe(0);
+    expect(await recover('--floor', '9', '--accept-floor', '9'), context.err).toBe(0);
   });
 
   it('works if the store is damaged or missing', async () => {
@@ -183,43 +189,27 @@ describe('members recover', () => {
     expect(await recover('--floor', '77')).toBe(0);
     expect(context.err).toContain('store cannot be read (STORE_DAMAGED). What it has signed does not count.');
     await rm(store(), { recursive: true });
-    expect(await recover('--floor', '78', '--restored', 'alpha')).toBe(0);
+    expect(await recover('--floor', '78')).toBe(0);
     expect((await marks()).marks).toMatchObject([{ height: 78n }]);
   });
 
   it('does not take a home without a store for the only one of its cosigner', async () => {
     await rm(store(), { recursive: true });
-    expect(await recover('--floor', '77', '--lost', 'gamma')).toBe(2);
-    expect(context.err).toContain('give --restored alpha, on every machine');
+    expect(await recoverWith('--floor', '77', '--lost', 'gamma')).toBe(2);
+    expect(context.err).toMatch(/alpha +takes part from a copy \(it has no store.*otherwise --restored alpha/s);
     expect(existsSync(store())).toBe(false);
   });
 
   it('does not take a home with a refused store for it either', async () => {
     await replaceStore(store(), ALPHA, async () => [admissionRecord(Admission.REFUSED)]);
-    expect(await recover('--floor', '77', '--lost', 'gamma')).toBe(2);
-    expect(context.err).toContain('give --restored alpha, on every machine');
-  });
-
-  it('does not forget a restored cosigner when it is run again', async () => {
-    expect(await recover('--floor', '77', '--restored', 'beta')).toBe(0);
-    expect(await recover('--floor', '78', '--lost', 'gamma')).toBe(2);
-    expect(context.err).toContain('give --restored beta, on every machine, because an earlier run had it');
-    expect(await recover('--floor', '78', '--lost', 'beta')).toBe(0);
-  });
-
-  it.each([
-    ['--restored beta --destroyed gamma', ['gamma']],
-    ['--restored beta --destroyed beta --lost gamma', ['gamma']],
-    ['--restored alpha --restored beta --destroyed alpha', []],
-  ])('goes on if too few old machines can come back: %s', async (flags, absent) => {
-    expect(await recover('--floor', '77', ...flags.split(' ')), context.err).toBe(0);
-    expect((await marks()).lost).toEqual(absent);
+    expect(await recoverWith('--floor', '77', '--lost', 'gamma')).toBe(2);
+    expect(context.err).toContain('otherwise --restored alpha');
   });
 
   it('continues after a crash in the middle', async () => {
     await rm(store(), { recursive: true });
     await writeFile(`${store()}.new`, 'remains');
-    expect(await recover('--floor', '77', '--restored', 'alpha')).toBe(0);
+    expect(await recover('--floor', '77')).toBe(0);
   });
 
   it('follows a link: the old and the new store stay on the linked volume', async () => {
@@ -240,9 +230,9 @@ describe('members recover', () => {
     await mkdir(volume);
     await rename(store(), join(volume, 'alpha.retired-1'));
     await symlink('../../volume/alpha', store());
-    expect(await recover('--floor', '77', '--restored', 'alpha')).toBe(1);
+    expect(await recover('--floor', '77')).toBe(1);
     expect(context.err).toContain('has signed at 90');
-    expect(await recover('--floor', '95', '--restored', 'alpha')).toBe(0);
+    expect(await recover('--floor', '95')).toBe(0);
     expect((await readdir(volume)).sort()).toEqual(['alpha', 'alpha.retired-1']);
   });
 
@@ -253,7 +243,7 @@ describe('members recover', () => {
     if (!isPossible) return; // This system does not have this mount point.
     await rename(store(), join(directory, 'away'));
     await symlink(target, store());
-    expect(await recover('--floor', '77', '--restored', 'alpha'), context.err).toBe(2);
+    expect(await recover('--floor', '77'), context.err).toBe(2);
     expect(context.err).toMatch(`is ${found}, so it cannot be renamed; nothing was changed`);
     expect(await readlink(store())).toBe(target);
     expect((await readdir(home())).filter((name) => name.startsWith('store'))).toEqual(['store']);
@@ -268,30 +258,10 @@ describe('members recover', () => {
   });
 
   it.each([
-    ['no floor', [], 2, /--floor is missing for one/],
     ['a floor that is no height', ['--floor', '0'], 2, /--floor: expected a height/],
     ['a chain that is not there', ['--floor', 'two=7'], 2, /two is none of the chains one/],
     ['itself as lost', ['--floor', '77', '--lost', 'alpha'], 2, /--lost, --destroyed: this is the home of alpha/],
     ['a stranger as lost', ['--floor', '77', '--lost', 'delta'], 2, /--restored: delta is none of alpha, beta, gamma/],
-    [
-      'a lost machine and the old one of a restored cosigner, which could sign together',
-      ['--floor', '77', '--restored', 'beta', '--lost', 'gamma'],
-      1,
-      /beta, gamma could sign beside the recovered cosigners/,
-    ],
-    [
-      'two restored cosigners whose old machines could sign together',
-      ['--floor', '77', '--restored', 'beta', '--restored', 'gamma'],
-      1,
-      /Destroy the disks of at least 1 of them/,
-    ],
-    ['a cosigner as lost and restored', ['--floor', '77', '--lost', 'beta', '--restored', 'beta'], 2, /cannot be both/],
-    [
-      'fewer cosigners than sign',
-      ['--floor', '77', '--lost', 'beta', '--lost', 'gamma'],
-      1,
-      /2 cosigners with their shares are needed, and only alpha would be left/,
-    ],
     ['an epoch without shares', ['--floor', '77', '--epoch', '3'], 1, /--epoch must name one of 1, not 3/],
   ])('refuses %s and changes nothing', async (_name, args, exit, message) => {
     expect(await recover(...args)).toBe(exit);
@@ -300,30 +270,11 @@ describe('members recover', () => {
     expect((await marks()).epoch).toEqual({ number: 1, name: '' });
   });
 
-  it('asks for the chain id, and changes nothing without it', async () => {
+  it('asks for the name of the cosigner, and changes nothing without it', async () => {
     const asked = testContext(directory, { prompt: async () => 'two' });
-    expect(await run(['members', 'recover', '--home', home(), '--floor', '77'], asked)).toBe(2);
-    expect(asked.err).toContain('not one; nothing was changed');
+    expect((await recoverTogether(homes(), [...NO_OLD_DISKS, '--floor', '77'], asked)).code).toBe(2);
+    expect(asked.err).toContain('not alpha; nothing was changed');
     expect((await marks()).epoch.number).toBe(1);
-  });
-
-  it('makes the same epoch on every machine that gets the same command, and another one for another command', async () => {
-    const epochs = new Map<string, string>();
-    for (const line of ['alpha', 'beta', 'beta --lost gamma', 'alpha --lost gamma', 'beta --restored beta']) {
-      const [name, ...more] = line.split(' ');
-      const at = join(directory, 'cluster', name ?? '');
-      context.out = '';
-      const args = ['--floor', '77', '--yes', '--output', 'json', '--home', at, ...more];
-      expect(await quorumsign('members', 'recover', ...args), context.err).toBe(0);
-      const { epoch } = JSON.parse(context.out) as { epoch: string };
-      epochs.set(line, epoch);
-      expect(await readdir(join(at, 'shares', epoch))).toEqual(['@epoch.json', 'one.json', 'one.share']);
-      expect(await quorumsign('config', 'check', '--home', at), context.err).toBe(0);
-    }
-    expect(epochs.get('alpha')).toBe(epochs.get('beta'));
-    expect(epochs.get('alpha --lost gamma')).toBe(epochs.get('beta --lost gamma'));
-    expect(new Set(epochs.values()).size).toBe(3);
-    expect((await marks()).lost).toEqual(['gamma']);
   });
 
   it('removes no shares, and takes along those of a chain that was added after an earlier recovery', async () => {
@@ -334,8 +285,12 @@ describe('members recover', () => {
     const two = join(directory, 'two');
     const made = ['--chain-id', 'two', '--plaintext-shares', '--out', two, '--home', home()];
     expect(await quorumsign('keys', 'generate', ...made), context.err).toBe(0);
-    for (const name of ['two.json', 'two.share'])
-      await cp(await find(join(two, 'alpha', 'shares'), name), join(shares, earlier, name));
+    for (const each of ['alpha', 'beta'])
+      for (const name of ['two.json', 'two.share'])
+        await cp(
+          await find(join(two, each, 'shares'), name),
+          join(directory, 'cluster', each, 'shares', earlier, name),
+        );
     context.out = '';
     expect(await recover('--floor', 'one=99', '--floor', 'two=99', '--output', 'json'), context.err).toBe(0);
     const { epoch } = JSON.parse(context.out) as { epoch: string };
@@ -347,33 +302,26 @@ describe('members recover', () => {
   });
 
   it('wants a floor for a chain with keyOf of which the shares know nothing', async () => {
-    const file = join(home(), 'quorumsign.yaml');
     const entry = 'chains:\n  - { chainId: two, keyOf: one, floor: 5 }';
-    await writeFile(file, (await readFile(file, 'utf8')).replace(/^chains:$/m, entry));
+    for (const file of homes().map((each) => join(each, 'quorumsign.yaml')))
+      await writeFile(file, (await readFile(file, 'utf8')).replace(/^chains:$/m, entry));
     expect(await recover('--floor', 'one=77')).toBe(2);
-    expect(context.err).toContain('--floor is missing for two');
+    expect(context.err).toContain('--floor two=HEIGHT');
     expect(await recover('--floor', 'one=77', '--floor', 'two=99'), context.err).toBe(0);
     expect((await marks()).marks).toMatchObject([{ height: 77n }, { chainId: 'two', height: 99n }]);
   });
 
-  it('can be repeated, until the cosigner has taken part', async () => {
+  it('refuses old machines that could sign together', async () => {
+    const disks = ['--restored', 'alpha', '--destroyed', 'alpha', '--restored', 'beta', '--lost', 'gamma'];
+    expect(await recoverWith('--floor', '77', ...disks)).toBe(1);
+    expect(context.err).toContain('beta, gamma could sign beside the recovered cosigners');
+  });
+
+  it('can be repeated at the same height, and then makes another epoch', async () => {
     expect(await recover('--floor', '77')).toBe(0);
     const { epoch } = await marks();
-    expect(await recover('--floor', '77')).toBe(0);
-    expect((await marks()).epoch).toEqual(epoch);
-    await replaceStore(store(), ALPHA, async () => [epochRecord(epoch)]);
-    expect(await recover('--floor', '77')).toBe(1);
-    expect(context.err).toContain('was recovered with this command already, and has taken part since');
-    expect(await recover('--floor', '99')).toBe(0);
+    expect(await recover('--floor', '77'), context.err).toBe(0);
     expect((await marks()).epoch).not.toEqual(epoch);
-    expect(await recover('--floor', '77'), 'by way of another height').toBe(1);
-    expect(context.err).toContain('keep the height, and add --attempt 2 on every machine');
-    expect(await recover('--floor', '77', '--attempt', '2', '--accept-floor', '77')).toBe(0);
-    const { epoch: second } = await marks();
-    expect(second).not.toEqual(epoch);
-    await replaceStore(store(), ALPHA, async () => [epochRecord(second)]);
-    expect(await recover('--floor', '77')).toBe(1);
-    expect(context.err).toContain('add --attempt 3');
   });
 
   it('leaves a home in which config check misses nothing but a store that is removed later', async () => {
@@ -429,13 +377,12 @@ it.skipIf(!isRoot)('certs renew refuses root if only tls/ belongs to another use
 it
   .skipIf(!isRoot)
   .each([
-    ['members recover --floor 77'],
+    ['recover --floor 77'],
     ['state reset one --reset-number 1'],
     ['store init'],
     ['keys rotate-passphrase'],
     ['keys import --from horcrux nowhere'],
     ['keys export --to tmkms --out nowhere'],
-    ['state export one --to tmkms'],
     ['start'],
     ['certs renew'],
     ['certs renew --from nowhere'],

@@ -1,4 +1,4 @@
-/** `members recover` in the home of a cosigner that was not needed for the last signature. */
+/** `recover` in the home of a cosigner that was not needed for the last signature. */
 
 import { generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -13,6 +13,9 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { run } from '../src/program.js';
 import { testContext } from './context.js';
 import { makeOnce } from './make-once.js';
+import { freePort } from './ports.js';
+import { NO_OLD_DISKS, recoverTogether } from './recover-together.js';
+import { ALL } from './running-cluster.js';
 
 const { privateKey } = generateKeyPairSync('ed25519');
 const stranger = generateKeyPairSync('ed25519').privateKey;
@@ -41,9 +44,10 @@ beforeEach(async () => {
   await writeFile(join(directory, 'key.json'), JSON.stringify(key), { mode: 0o600 });
   await makeOnce('cluster', join(directory, 'cluster'), async () => {
     const context = testContext(directory);
+    const ports = await Promise.all(ALL.map(freePort));
     const args = [
       ...['cluster', 'create', '--chain-id', 'one', '--threshold', '2', '--plaintext-shares', '--floor', '50'],
-      ...['alpha', 'beta', 'gamma'].flatMap((name, at) => ['--cosigner', `${name}=127.0.0.1:${7070 + at}`]),
+      ...ALL.flatMap((name, at) => ['--cosigner', `${name}=127.0.0.1:${ports[at]}`]),
       ...['--key', join(directory, 'key.json'), '--out', join(directory, 'cluster')],
     ];
     expect(await run(args, context), context.err).toBe(0);
@@ -52,10 +56,10 @@ beforeEach(async () => {
 afterEach(() => rm(directory, { recursive: true }));
 
 async function recover(floor: number, ...more: string[]) {
-  const context = testContext(directory);
-  const exit = await run(['members', 'recover', '--home', inHome(), '--yes', '--floor', `${floor}`, ...more], context);
+  const homes = ['alpha', 'beta'].map((name) => join(directory, 'cluster', name));
+  const { code: exit, err } = await recoverTogether(homes, [...NO_OLD_DISKS, '--yes', '--floor', `${floor}`, ...more]);
   const [mark] = foldRecords((await readStore(inHome('store'))).records).marks;
-  return { exit, err: context.err, mark };
+  return { exit, err, mark };
 }
 
 async function writeLog(kind: EntryData['kind']): Promise<void> {

@@ -92,7 +92,7 @@ describe.each(['5b62f30d', 'bd15f6e1'].filter((commit) => !isLeftToLongForm(comm
     }
     await moveHere(released, cluster, { [CHAIN]: listen });
     const homes = ALL.flatMap((name) => ['--restored', name, '--destroyed', name]);
-    for (const name of ALL) await cluster.must(name, 'members', 'recover', '--floor', '110', '--yes', ...homes);
+    expect(await cluster.recover(ALL, '--floor', '110', ...homes)).toMatchObject({ code: 0 });
     await expectSignsOn(110n);
   });
 });

@@ -10,7 +10,7 @@ import { encodeVoteSignBytes, parseSignBytes } from '@quorumsign/sign-state';
 import { readStore } from '@quorumsign/store';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { MockChain, MockEndpoint, type MockInclusion } from '../../../test/support/mock-rpc.mjs';
-import { RunningCluster } from './running-cluster.js';
+import { ALL, RunningCluster } from './running-cluster.js';
 
 const chainId = 'main-1';
 const { privateKey } = generateKeyPairSync('ed25519');
@@ -83,9 +83,10 @@ it('a backup brings the reset number and the hold into a recovery, which checks 
   await cluster.must('new', 'backup', 'restore', file, ...pass);
   expect(JSON.parse(await readFile(join(cluster.home('new'), 'backup.json'), 'utf8')).version).toBe(2);
   await cluster.configure('new', (text) => text.replace(/^ *standBy:.*\n/m, ''));
-  const recover = ['members', 'recover', '--restored', 'beta', '--yes', '--floor', '900000'];
-  expect((await cluster.command('new', ...recover)).err).toContain('--accept-floor 900000');
-  expect((await cluster.command('new', ...recover, '--accept-floor', '900000')).err).toContain('main-1 IS NOT SIGNED');
+  const disks = ['--restored=beta', '--restored=gamma', ...ALL.map((name) => `--destroyed=${name}`)];
+  const recover = (...more: string[]) => cluster.recover(['new', 'gamma'], ...disks, '--floor', '900000', ...more);
+  expect((await recover()).err).toContain('--accept-floor 900000');
+  expect((await recover('--accept-floor', '900000')).err).toContain('main-1 IS NOT SIGNED');
   const { lives, pauses } = foldRecords((await readStore(join(cluster.home('new'), 'store'))).records);
   expect([lives?.get(chainId)?.life, pauses?.get(chainId)?.hold]).toEqual([1, 'standby']);
 }, 60_000);

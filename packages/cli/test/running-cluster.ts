@@ -13,6 +13,7 @@ import { checked } from './checksum.js';
 import { type TestContext, testContext } from './context.js';
 import { makeOnce } from './make-once.js';
 import { freePort } from './ports.js';
+import { recoverTogether } from './recover-together.js';
 
 export const ALL = ['alpha', 'beta', 'gamma'];
 export const PATIENCE = { timeout: 60_000, interval: 50 };
@@ -115,6 +116,12 @@ export class RunningCluster {
     const { code, out, err } = await this.command(name, ...args);
     expect(code, `${args.join(' ')} on ${name}: ${err}`).toBe(0);
     return out;
+  }
+
+  /** Runs `recover` in these homes at once. The first one gets the flags. */
+  recover(names: readonly string[], ...flags: string[]): Promise<{ code: number; out: string; err: string }> {
+    const homes = names.map((name) => this.home(name));
+    return recoverTogether(homes, ['--yes', ...flags], testContext(this.folder, { every }));
   }
 
   async configure(name: string, change: (text: string) => string): Promise<void> {

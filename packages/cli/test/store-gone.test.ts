@@ -28,7 +28,7 @@ it('a cosigner whose store is removed stops', async () => {
   await rm(folder, { recursive: true });
 });
 
-it.each(['members recover --floor 60 --yes', 'store init --never-signed', 'state reset one --reset-number 1 --yes'])(
+it.each(['recover --floor 60 --yes', 'store init --never-signed', 'state reset one --reset-number 1 --yes'])(
   '%s makes no store while a cosigner runs in the home, even if its store was removed',
   async (command) => {
     const { folder, home, context } = await createHome();

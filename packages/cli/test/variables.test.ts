@@ -63,7 +63,7 @@ it.each([
   ['QUORUMSIGN_STATE', '--state', create('new', '--key', key)],
   ['QUORUMSIGN_FLOOR', '--floor', ['keys', 'import', '--from', 'horcrux', folder]],
   ['QUORUMSIGN_FLOOR', '--floor', ['state', 'reset', 'c', '--reset-number', '1', '--yes', '-f', 'cluster.yaml']],
-  ['QUORUMSIGN_RESET_NUMBER', '--reset-number', ['members', 'recover', '--yes']],
+  ['QUORUMSIGN_RESET_NUMBER', '--reset-number', ['recover', '--yes']],
 ])('%s in place of %s does not fall away silently', async (name, flag, args) => {
   const { code, err } = await runWith({ [name]: '5' }, args);
   expect({ code, err }).toEqual({ code: 2, err: expect.stringMatching(`${name} is set.*Type ${flag}`) });

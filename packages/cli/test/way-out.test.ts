@@ -80,9 +80,6 @@ it('the exported state is not below any vote', async () => {
   await cluster.stop();
   expect((await cluster.command('alpha', ...exporting())).err).toContain('side-1 is paused or stands by');
   expect(JSON.parse(await exported('priv_validator_state.json'))).toEqual({ height: '7', round: 0, step: 2 });
-  const stateFor = async (to: string) =>
-    JSON.parse(await cluster.must('alpha', 'state', 'export', 'side-1', '--to', to));
-  expect(await stateFor('horcrux')).toMatchObject({ height: '7', round: '0', step: 2 });
 });
 
 it('the seed survives a refresh, a change of all members, and a recovery from backups', async () => {

@@ -143,7 +143,6 @@ export {
   writeSwitchRecords,
 } from './shares/next-keys.js';
 export { staleFileWarnings } from './shares/stale-files.js';
-export { exportState } from './state/export-state.js';
 export { chooseFloor, type FloorRequest, type GivenFloor, STANDBY } from './state/first-floor.js';
 export { handOverStates } from './state/hand-over.js';
 export { type PausedHome, pauseHome } from './state/pause-home.js';

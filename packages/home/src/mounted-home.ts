@@ -84,7 +84,7 @@ export async function copyMountedFiles(from: string, home: string): Promise<bool
  * emptied gets a new store here too. Its peers remember the old one, and refuse it.
  *
  * If all volumes are emptied at once, nobody remembers. So this works only for some days after the
- * mounted files were made. Later an operator has to say so (`store init`, `members recover`).
+ * mounted files were made. Later an operator has to say so (`store init`, `recover`).
  *
  * @returns a function that undoes it, for a start that fails; undefined: the home had a store
  * @throws HomeError `HOME` if there is nothing mounted to begin with, or it is too old,

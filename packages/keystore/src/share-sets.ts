@@ -59,9 +59,9 @@ export interface EpochDescription {
   readonly epoch: EpochName;
   readonly threshold: number;
   readonly members: readonly { readonly name: string; readonly identifier: number; readonly address: string }[];
-  /** `members recover` made this epoch. These are over since. */
+  /** `recover` made this epoch. These are over since. */
   readonly recoveredFrom?: readonly EpochName[] | undefined;
-  /** Members that `members recover` took from backups. Their old machines may still exist. */
+  /** Members that `recover` took from backups. Their old machines may still exist. */
   readonly restored?: readonly string[] | undefined;
 }
 

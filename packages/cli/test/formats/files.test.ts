@@ -36,7 +36,7 @@ interface Case {
   make?(home: Home): Promise<void>;
 }
 
-const RECOVER = 'members recover --floor 100 --yes';
+const RECOVER = 'recover --floor 100 --yes';
 const ALL = ['start', 'config check', RECOVER];
 const CASES: readonly Case[] = [
   { format: 'configuration', file: 'quorumsign.yaml', commands: [...ALL, 'audit verify', 'history'] },

@@ -33,7 +33,7 @@ describe('history event', () => {
     ['audit verify', 2],
     ['history', 0],
     ['explain 5', 0],
-    ['members recover --floor 100 --yes', 2],
+    ['recover --floor 100 --yes', 2],
   ])('of a newer release is called that by %s', async (line, expected) => {
     // The second newer one would pass for a signature of this release.
     const home = await homeWith([SIGNED, NEWER, { ...SIGNED, node: 'misread', version: NEWER.version }]);

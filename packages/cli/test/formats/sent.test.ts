@@ -45,7 +45,7 @@ describe('admin message', () => {
       expect(code, line).toBe(1);
       expectNewer(said, FORMATS.admin.title);
     }
-    expect((await home.command('members recover --floor 5 --yes')).code).toBe(5);
+    expect((await home.command('recover --floor 5 --yes')).code).toBe(5);
   });
 
   it('of a newer release is called that: a request', async () => {

@@ -63,8 +63,8 @@ const COMMANDS = {
   'config check': 2,
   'keys show': 3,
   'state reset main-1 --reset-number 1 --yes': 3,
-  'state export main-1 --to cometbft': 3,
-  'members recover --floor 100 --yes': 2,
+  'pause main-1': 3,
+  'recover --floor 100 --yes': 2,
 };
 
 for (const { format, by, make } of CASES) {

@@ -14,7 +14,7 @@ export const FIRST_EPOCH: Epoch = { number: 1, name: '' };
 export const NO_EPOCH: Epoch = { number: 0, name: '' };
 
 /**
- * The epoch that `members recover` makes out of another one. It has the same shares and members.
+ * The epoch that `recover` makes out of another one. It has the same shares and members.
  * Only new stores are of it, so nothing that is left of an old epoch counts in it.
  *
  * @param terms - what the operators must have typed on all machines alike

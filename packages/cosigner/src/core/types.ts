@@ -51,7 +51,7 @@ export interface KeyShareSet {
   readonly members: readonly EpochMember[];
   readonly threshold: number;
   readonly chains: readonly SharedChain[];
-  /** `members recover` made this epoch. These are over since. */
+  /** `recover` made this epoch. These are over since. */
   readonly recoveredFrom?: readonly Epoch[] | undefined;
 }
 
@@ -279,7 +279,7 @@ export type CoreEvent =
   | { readonly kind: 'resumed' | 'signed-before'; readonly chainId: string; readonly height: bigint }
   | { readonly kind: 'hedged'; readonly chainId: string; readonly label: string }
   /**
-   * With a new store this cosigner waits for these others. `isRecovered`: `members recover` made
+   * With a new store this cosigner waits for these others. `isRecovered`: `recover` made
    * it.
    */
   | { readonly kind: 'waits'; readonly others: readonly string[]; readonly isRecovered: boolean }

@@ -163,7 +163,7 @@ export interface HomeKnowledge extends Omit<HomeContents, 'stores' | 'history' |
   readonly standings?: readonly ChainStanding[] | undefined;
 }
 
-/** What the operator says. The flags of `members recover` are these answers. */
+/** What the operator says. The flags of `recover` are these answers. */
 export interface RecoveryAnswers {
   /** By chain: a height that it has committed after the last cosigner had stopped. */
   readonly heights: ReadonlyMap<string, bigint>;

@@ -94,7 +94,7 @@ export class CoreEvents {
           'warn',
           'self',
           { others: event.others },
-          `this cosigner has a new store, and waits to hear from these cosigners before it takes part${event.isRecovered ? '; if one of them is gone for good, stop all, and run members recover again with --lost; if one is in another epoch, compare the names that members recover printed' : ''}`,
+          `this cosigner has a new store, and waits to hear from these cosigners before it takes part${event.isRecovered ? '; if one of them is gone for good, stop all, and run recover again with --lost; if one is in another epoch, compare the names that recover printed' : ''}`,
         );
         return;
       case 'epoch':

@@ -229,7 +229,7 @@ export class EpochCluster {
   }
 
   /**
-   * Does what `members recover` does on the machine of a cosigner that is down.
+   * Does what `recover` does on the machine of a cosigner that is down.
    *
    * @param height - the floor that the operator gives
    * @param older - marks that the old store still has

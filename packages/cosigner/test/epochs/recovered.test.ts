@@ -1,4 +1,4 @@
-/** All stores are gone or older, and the operators run `members recover`. */
+/** All stores are gone or older, and the operators run `recover`. */
 
 import { floorMark } from '@quorumsign/sign-state';
 import { expect, it } from 'vitest';

@@ -43,6 +43,6 @@ export class PartJoiner {
 
 function tooLong(): Error {
   return new Error(
-    `the machines of a recovery exchange at most ${MESSAGE_BYTES_MAX} bytes at once, and these homes know more. Use quorumsign members recover, where each machine plans alone`,
+    `the machines of a recovery exchange at most ${MESSAGE_BYTES_MAX} bytes at once, and these homes know more. Let only t machines take part, and name the others with --lost`,
   );
 }

@@ -6,7 +6,6 @@ import { chainOfKeyId, isNextKeyId } from '@quorumsign/sign-state';
 import { readStandings } from '../backup/standings.js';
 import { HomeError, usageError } from '../errors.js';
 import type { CurrentEpoch } from '../shares/current-epoch.js';
-import { shellWord } from '../shares/keys-aside.js';
 import type { StoppedSigner } from '../store/last-signer.js';
 
 const SIGNS: Readonly<Record<LiveSign, string>> = {
@@ -17,7 +16,7 @@ const SIGNS: Readonly<Record<LiveSign, string>> = {
 
 /**
  * @param only - undefined: all chains of this home
- * @returns `warnings` say where the exported state may say less than the key has signed
+ * @returns `warnings` say where the exported state may say less than the key has signed. `leftOut` get no files
  * @throws HomeError `USAGE`, `REFUSED`; KeystoreError
  */
 export async function chooseChains(
@@ -25,7 +24,7 @@ export async function chooseChains(
   { directory }: CurrentEpoch,
   only: string | undefined,
   to: StateForm,
-): Promise<{ chainIds: readonly string[]; warnings: string[] }> {
+): Promise<{ chainIds: readonly string[]; leftOut: string[]; warnings: string[] }> {
   const keys = new Map<string, string>();
   for (const { chainId } of await listShares(directory))
     keys.set(chainId, Buffer.from((await readGroup(directory, chainId)).groupKey).toString('hex'));
@@ -56,14 +55,14 @@ export async function chooseChains(
     ),
     ...verdict.leftOut.map(
       (chain) =>
-        `${aboutChain(chain, chain.key === undefined ? 'has no key share here' : 'has the same key')}. Its state is not written. If that chain still runs, ${to} needs it: quorumsign state export ${shellWord(chain.chainId)} --to ${to}`,
+        `${aboutChain(chain, chain.key === undefined ? 'has no key share here' : 'has the same key')}. Its state is not written, but shown when this home is retired. If that chain still runs, ${to} needs it.`,
     ),
     ...blank.map(
       (chainId) =>
         `${chainId} is not in quorumsign.yaml, and its state will say that nothing was signed. If its key has signed elsewhere, first add the chain with a floor.`,
     ),
   ];
-  return { chainIds: verdict.exported, warnings };
+  return { chainIds: verdict.exported, leftOut: verdict.leftOut.map(({ chainId }) => chainId), warnings };
 }
 
 function errorOf(refusal: ExportRefusal, to: StateForm): Error {

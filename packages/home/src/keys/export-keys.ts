@@ -19,6 +19,7 @@ import { assertNotRetired, type Retirement, readRetirement, writeRetirement } fr
 import type { CurrentEpoch } from '../shares/current-epoch.js';
 import { findLeftBehind, keyName, leftBehindText } from '../shares/keys-aside.js';
 import { restoredText } from '../shares/stale-files.js';
+import { stateLine } from '../state/hand-over.js';
 import {
   asIfStopped,
   assertLast,
@@ -71,7 +72,7 @@ async function exportFrom(signer: StoppedSigner, request: ExportRequest, context
   await assertNotEmptied(home);
   const current = await assertLast(signer);
   for (const stale of await restoreKeys(shares)) warn(restoredText(stale));
-  const { out, chains } = await prepare({ signer, current, format, tools }, request, context);
+  const { out, chains, leftOut } = await prepare({ signer, current, format, tools }, request, context);
   for (const { chainId, address } of chains) await request.approve({ chainId, address, out });
   // A killed run may have left the whole key. The shares were just opened, so that is not its last
   // copy.
@@ -92,6 +93,7 @@ async function exportFrom(signer: StoppedSigner, request: ExportRequest, context
       path: out,
       problem: "the key that was read back is not the validator's key; export it again, to another directory",
     });
+  for (const chainId of leftOut) warn(`The state of ${chainId}: ${stateLine(signer.markOf(chainId), format.signer)}`);
   const files = exported.map((each) => {
     const { keys, states } = format.paths(each.chainId);
     return { ...each, key: join(out, keys[0] ?? ''), state: join(out, states[0] ?? '') };
@@ -142,10 +144,10 @@ async function prepare(
   { signer, current, format, tools }: Source,
   request: Omit<ExportRequest, 'approve'>,
   context: HomeContext,
-): Promise<{ out: string; chains: ExportedChain[] }> {
+): Promise<{ out: string; chains: ExportedChain[]; leftOut: string[] }> {
   const { home, config } = signer;
   await assertNoneLeftBehind(homePaths(home).shares, current);
-  const { chainIds, warnings } = await chooseChains(signer, current, request.chainId, format.signer);
+  const { chainIds, leftOut, warnings } = await chooseChains(signer, current, request.chainId, format.signer);
   const out = resolve(request.out);
   await assertNothingThere(out);
   await assertOutside(home, out);
@@ -158,7 +160,7 @@ async function prepare(
     request.warn(
       `The key was exported on ${earlier.at} to ${earlier.to}, and the state will have only what this home has signed. If another signer has had the key meanwhile, stop that one, and use ITS state.`,
     );
-  return { out, chains };
+  return { out, chains, leftOut };
 }
 
 async function toolsOf(context: HomeContext): Promise<FormatTools> {

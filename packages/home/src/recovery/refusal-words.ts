@@ -59,7 +59,7 @@ export function refusalText(refusal: RecoveryRefusal): string {
         : gateText(chainId, found);
     }
     case 'attempt-used':
-      return `this cosigner was recovered with this command already, and has taken part since. After another disaster, give the height of today. If the chain has stood still since, keep the height, and add --attempt ${refusal.attempt} on every machine`;
+      return 'this cosigner was recovered with this plan already, and has taken part since. Run the command again on every machine';
     case 'other-cluster':
       return `${refusal.cosigner} is of the cluster ${refusal.cluster}, not ${refusal.expected}`;
     case 'home-twice':

@@ -247,7 +247,7 @@ export async function loadAddedChain(
 
 /**
  * Chains with shares of the first epoch that may still be there in a later one. Only those that a
- * change or `members recover` passed on count: others were copied there for later.
+ * change or `recover` passed on count: others were copied there for later.
  */
 async function leftOfFirstEpoch(
   directory: string,

@@ -3,6 +3,9 @@ import type { MarkRecord } from '@quorumsign/sign-state';
 
 /** The state of a paused chain for each kind of signer, as one line of JSON. */
 export function handOverStates(mark: MarkRecord | undefined): { readonly cometbft: string; readonly tmkms: string } {
-  const stateOf = (form: StateForm): string => JSON.stringify(JSON.parse(renderSignerState(mark, form)));
-  return { cometbft: stateOf('cometbft'), tmkms: stateOf('tmkms') };
+  return { cometbft: stateLine(mark, 'cometbft'), tmkms: stateLine(mark, 'tmkms') };
+}
+
+export function stateLine(mark: MarkRecord | undefined, form: StateForm): string {
+  return JSON.stringify(JSON.parse(renderSignerState(mark, form)));
 }

@@ -35,7 +35,8 @@ export async function pauseHome(
   await assertNotRootIn(home);
   return await editHomeStore(home, config, async (restored, append) => {
     // A chain that has left the file may come back.
-    const known = new Set([...config.chains.map((each) => each.chainId), ...(restored.pauses?.keys() ?? [])]);
+    const known = new Set([...config.chains, ...restored.marks].map((each) => each.chainId));
+    for (const recorded of restored.pauses?.keys() ?? []) known.add(recorded);
     if (!known.has(chainId)) throw usageError(`there is no chain ${chainId}; this home has ${[...known].join(', ')}`);
     const verdict = pauseStopped(restored, chainId, context.now().getTime());
     if (verdict.kind === 'refused') throw refused(verdict.code);

@@ -5,7 +5,7 @@
  *
  * An epoch begins when one member more than the threshold has its new share. So the cluster can do
  * without one machine from the first moment. If two are lost before the other members have their
- * shares, too few can be left. Then only `members recover` helps, and no simulated operator knows
+ * shares, too few can be left. Then only `recover` helps, and no simulated operator knows
  * it.
  */
 

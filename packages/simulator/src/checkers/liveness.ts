@@ -1,7 +1,7 @@
 /**
  * Rule 7: the cluster signs again after the faults have stopped. A cosigner is useful if it is up
  * and still has everything it ever wrote. A first store is not useful while it waits for a member
- * that is down: then only `members recover` helps.
+ * that is down: then only `recover` helps.
  *
  * - Every honest cosigner that has its store is up.
  * - If at least t cosigners are useful, each of them gets a signature for a new height.

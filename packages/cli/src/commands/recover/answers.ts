@@ -1,4 +1,4 @@
-/** What `recover` and `members recover` make of their flags on one machine. */
+/** What `recover` makes of its flags on one machine. */
 
 import { assertNotRetired, assertNotRootIn, assertStopped, loadConfig, type RecoveringHome } from '@quorumsign/home';
 import { type AnswerFlags, assertPlaceForStore } from '@quorumsign/home/internal';

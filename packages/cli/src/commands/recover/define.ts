@@ -1,38 +1,15 @@
-/** The flags of `quorumsign recover` and `quorumsign members recover`. */
+/** The flags of `quorumsign recover`. */
 
 import type { Command } from 'commander';
 import type { CommandContext } from '../../context.js';
 import { onDemand } from '../../on-demand.js';
 import { type CommandMaker, listOption } from '../command-maker.js';
-import type { AloneFlags } from './alone.js';
 import type { RecoverFlags } from './session.js';
 
-const { membersRecover } = onDemand(() => import('./alone.js'));
 const { recover } = onDemand(() => import('./recover.js'));
 
-export function addRecover(
-  { program, members }: { readonly program: Command; readonly members: Command },
-  { verb, globals }: CommandMaker,
-  context: CommandContext,
-): void {
-  withAnswers(
-    verb(program, 'recover', 'sign again when too few stores are left; with --file, or on each stopped machine'),
-  )
-    .option('--wait <duration>', 'longest wait for the other machines', '30m')
-    .option(
-      '--rehearse',
-      'with --file: open the backups, show the plan for the loss of the named disks or of all, and change nothing',
-    )
-    .option('--dry-run', 'show the plan and its id, and write nothing; on every machine, its cosigner stopped')
-    .option('--plan-id <id>', 'refuse any plan but the one that --dry-run has shown on this machine')
-    .action(async (flags: RecoverFlags, command: Command) => recover(flags, globals(command), context));
-  withAnswers(verb(members, 'recover', 'as quorumsign recover, but each machine plans alone, from the same flags'))
-    .option('--attempt <number>', '2, 3, … for each further recovery at the same height')
-    .action(async (flags: AloneFlags, command: Command) => membersRecover(flags, globals(command), context));
-}
-
-function withAnswers(command: Command): Command {
-  return command
+export function addRecover(program: Command, { verb, globals }: CommandMaker, context: CommandContext): void {
+  verb(program, 'recover', 'sign again when too few stores are left; with --file, or on each stopped machine')
     .addOption(
       listOption('--floor <height>', 'committed after the last cosigner had stopped; CHAIN=HEIGHT for each of several'),
     )
@@ -52,5 +29,13 @@ function withAnswers(command: Command): Command {
     .option('--older-shares', 'the key shares are older than a store, and no later epoch can sign any more')
     .addOption(
       listOption('--unreadable <dir>', 'a last resort: go on without this old store or history of this machine'),
-    );
+    )
+    .option('--wait <duration>', 'longest wait for the other machines', '30m')
+    .option(
+      '--rehearse',
+      'with --file: open the backups, show the plan for the loss of the named disks or of all, and change nothing',
+    )
+    .option('--dry-run', 'show the plan and its id, and write nothing; on every machine, its cosigner stopped')
+    .option('--plan-id <id>', 'refuse any plan but the one that --dry-run has shown on this machine')
+    .action(async (flags: RecoverFlags, command: Command) => recover(flags, globals(command), context));
 }

@@ -5,7 +5,7 @@
  * Shares wait a moment after the start, so that a peer that knows better is heard first. A new
  * store takes part by the rule in `fence-rule.ts`.
  *
- * `members recover` makes new stores on all machines at once, when too few old ones are left. Each
+ * `recover` makes new stores on all machines at once, when too few old ones are left. Each
  * begins at the highest mark that any of the others still has. Members that were lost for good are
  * not waited for.
  */

@@ -195,7 +195,7 @@ export function newStoreRecords(
   return [epochRecord(epoch), ...marks.map(markRecord), admissionRecord(Admission.FIRST, { lost })];
 }
 
-/** The same for a store that `members recover` makes. */
+/** The same for a store that `recover` makes. */
 export function recoveredStoreRecords(
   marks: readonly MarkRecord[],
   epoch: Epoch,

@@ -20,7 +20,7 @@ export const Admission = {
   FIRST: 1,
   /** REFUSED - The others have refused its store. It never takes part again. */
   REFUSED: 3,
-  /** RECOVERED - It waits, with the store that `members recover` made. All others have such a store too. */
+  /** RECOVERED - It waits, with the store that `recover` made. All others have such a store too. */
   RECOVERED: 4,
   UNRECOGNIZED: -1,
 } as const;
