@@ -1,4 +1,7 @@
-/** An encrypted home of the first release has no `shares/home.key`, and gets one when it is opened. */
+/**
+ * The migrations that write at a start. An encrypted home of the first release gets `shares/home.key`, and
+ * the removal of an old key that release 0.2.0 has begun is finished.
+ */
 
 import fs from 'node:fs';
 import { chmod, cp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
@@ -7,6 +10,8 @@ import { join } from 'node:path';
 import { loadFrost } from '@quorumsign/frost';
 import { copyMountedFiles, loadConfig, openHome } from '@quorumsign/home';
 import { readGroup, readHomeKey, readShare } from '@quorumsign/keystore';
+import { nextKeyId } from '@quorumsign/sign-state';
+import { readStore } from '@quorumsign/store';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { testContext } from './context.js';
 import { moveHere, readReleased, unpack } from './released-homes.js';
@@ -67,6 +72,28 @@ function restoreDisk(): void {
   syncBuiltinESMExports();
 }
 
+/** @returns a copy of each state in which a kill during `work` could leave the folder, by its files and their sizes */
+async function statesOfKills(folder: string, work: () => Promise<unknown>): Promise<Map<string, string>> {
+  const left = new Map<string, string>();
+  watchDisk(folder, () => {
+    const sizeOf = (name: string) => fs.statSync(join(folder, name), { throwIfNoEntry: false })?.size;
+    const state = fs.readdirSync(folder).map((name) => `${name} ${sizeOf(name)}`);
+    const copy = join(cluster.folder, `killed-${left.size}`);
+    if (left.has(state.join())) return;
+    fs.cpSync(folder, copy, { recursive: true });
+    left.set(state.join(), copy);
+  });
+  await work();
+  restoreDisk();
+  return left;
+}
+
+async function putBack(copy: string, folder: string): Promise<void> {
+  await rm(folder, { recursive: true });
+  await cp(copy, folder, { recursive: true });
+  await chmod(folder, 0o700);
+}
+
 it('adds one file, and config check says before and after what is so', async () => {
   const before = await contents('alpha');
   expect(await cluster.must('alpha', 'config', 'check')).toMatch(/warning: .*no .*home.key yet.*next start makes it/);
@@ -89,28 +116,46 @@ it('a wrong passphrase changes nothing', async () => {
 it('a kill at any step leaves a home that opens, and ends with one key', async () => {
   const shares = cluster.shares('alpha');
   const before = await contents('alpha');
-  const left = new Map<string, string>();
-  watchDisk(shares, () => {
-    const state = fs.readdirSync(shares).map((name) => `${name} ${fs.statSync(join(shares, name)).size}`);
-    const copy = join(cluster.folder, `killed-${left.size}`);
-    if (left.has(state.join())) return;
-    fs.cpSync(shares, copy, { recursive: true });
-    left.set(state.join(), copy);
-  });
-  const first = await open('alpha');
-  restoreDisk();
+  const left = await statesOfKills(shares, () => open('alpha'));
+  const made = await readHomeKey({ directory: shares, passphrase });
   // Nothing yet; an empty temporary file; a full one; that and the key; the key alone.
   expect(left.size).toBe(5);
   for (const [state, copy] of left) {
-    await rm(shares, { recursive: true });
-    await cp(copy, shares, { recursive: true });
-    await chmod(shares, 0o700);
+    await putBack(copy, shares);
     const { homeKey, chains } = await open('alpha');
     expect([chains, await files('alpha')], state).toEqual([2, ['home.key', ...OLD_FILES]]);
     expect(await readHomeKey({ directory: shares, passphrase })).toEqual(homeKey);
-    if (state.includes('home.key ')) expect(homeKey).toEqual(first.homeKey);
+    if (state.includes('home.key ')) expect(homeKey).toEqual(made);
     expect(await contents('alpha')).toEqual(before);
   }
+});
+
+it('writes nothing to the store, so the fence sees the batches that the release has left', async () => {
+  const stored = async () => (await readStore(join(cluster.home('alpha'), 'store'))).position;
+  const before = await stored();
+  expect((await open('alpha')).homeKey).toBeDefined();
+  expect(await stored()).toEqual(before);
+});
+
+it('a removal that release 0.2.0 has begun is finished after a kill at any step, and keeps the next key', async () => {
+  const rotating = readReleased('5b62f30d', 'states/rotating');
+  await cluster.end();
+  cluster = await RunningCluster.empty(rotating.passphrase !== null);
+  await unpack(rotating, cluster);
+  await moveHere(rotating, cluster);
+  const shares = cluster.shares('alpha');
+  const stored = async () => (await readStore(join(cluster.home('alpha'), 'store'))).position;
+  const [next, before] = [await readGroup(shares, nextKeyId('main-1')), await stored()];
+  await writeFile(join(shares, '@main-1@replacing'), '', { mode: 0o600 });
+  const left = await statesOfKills(shares, () => open('alpha'));
+  expect(left.size).toBeGreaterThan(8);
+  for (const [state, copy] of left) {
+    await putBack(copy, shares);
+    expect((await open('alpha')).chains, state).toBe(1);
+    expect((await readGroup(shares, 'main-1')).groupKey, state).toEqual(next.groupKey);
+    expect((await files('alpha')).join(), state).not.toMatch(/replacing|\.tmp/);
+  }
+  expect(await stored()).toEqual(before);
 });
 
 it('mounted shares stay as they are, and the home gets the key', async () => {

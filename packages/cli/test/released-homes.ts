@@ -72,11 +72,6 @@ export function readReleased(commit: string, name: string): Released {
   return releasedSchema.parse(JSON.parse(readFileSync(join(DATA, commit, `${name}.json`), 'utf8')));
 }
 
-/** The dotted paths of the settings that a release knows. */
-export function settingsOfRelease(commit: string): string[] {
-  return JSON.parse(readFileSync(join(DATA, commit, SETTINGS), 'utf8')).settings;
-}
-
 /** Writes the homes exactly as they were, with the modes that the program gives them. */
 export async function unpack({ homes }: Released, cluster: RunningCluster): Promise<void> {
   for (const [name, { files }] of Object.entries(homes)) {

@@ -4,6 +4,7 @@ export { isInside } from './backup/contents.js';
 export { readPemText } from './certs/pem-files.js';
 export { assertPlaceForHomes, assertPlaceForStore, fileSystemFault } from './checks/check-file-system.js';
 export { receiverEntries, withReceiverFiles } from './config/notify-entry.js';
+export { tildeWarnings } from './migrate/tilde-directory.js';
 export { type Names, openNames } from './names.js';
 export { ASK_AT_TERMINAL, findOfflinePassphrase, offlinePassphraseOf } from './offline-passphrase.js';
 export { readReceivers } from './receivers.js';

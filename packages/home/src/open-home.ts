@@ -28,13 +28,14 @@ import type { HomeContext } from './context.js';
 import { HomeError, usageError } from './errors.js';
 import { homePaths } from './home-paths.js';
 import { checkCertificates, loadHome } from './load-home.js';
+import { migrateHome } from './migrate/home-key.js';
+import { finishReplacing } from './migrate/replacing-marker.js';
 import { beginMountedHome, copyAddedShares, type UndoIfLocked } from './mounted-home.js';
 import { findPassphrase, passphraseCommandOf } from './passphrase.js';
 import { assertNotRetired } from './retired.js';
 import { waitingText } from './shares/further-chains.js';
 import { assertNotLeftBehind, findUnrecovered, keptText } from './shares/keys-aside.js';
 import { type LoadedShares, loadShares, needsPassphrase } from './shares/load-shares.js';
-import { migrateHome } from './shares/migrate-home.js';
 import { restoredText, staleFileWarnings } from './shares/stale-files.js';
 
 export interface OpenHomeOptions {
@@ -76,6 +77,7 @@ export async function openHome(options: OpenHomeOptions, context: HomeContext): 
   try {
     // The key may have been exported while this command waited for the store.
     await assertNotRetired(home);
+    await finishReplacing(homePaths(home).shares);
     for (const stale of await finishKeyRemovals(homePaths(home).shares)) logger.warn(restoredText(stale));
     for (const warning of await staleFileWarnings(homePaths(home).shares)) logger.warn(warning);
     const { epoch, changes, marks } = foldRecords(store.recovered.records);

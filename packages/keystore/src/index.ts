@@ -16,7 +16,6 @@ export {
 } from './home-key.js';
 export { type HorcruxShard, readHorcruxHeight, readHorcruxShard } from './horcrux-files.js';
 export { isKeyRemoved } from './key-records.js';
-export { findMissingHomeKey, type MissingHomeKey } from './missing-home-key.js';
 export { readBackupKey } from './offline-key.js';
 export { type PreparedHomeKey, placeHomeKey, prepareHomeKey, readPreparedHomeKey } from './prepared-home-key.js';
 export {

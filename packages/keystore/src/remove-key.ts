@@ -7,19 +7,16 @@
 
 import { join } from 'node:path';
 import { nextKeyId } from '@quorumsign/sign-state';
-import { addressIn, copyDiskShare, epochsOnDisk, listDiskShares } from './disk-shares.js';
+import { addressIn, epochsOnDisk, listDiskShares } from './disk-shares.js';
 import { KeystoreError } from './errors.js';
 import { listKeyRecords, recordPath } from './key-records.js';
 import { readPrivateFolder, removePrivate, replacePrivateFile, UNFINISHED } from './private-file.js';
 import { restoreKeys } from './restore-keys.js';
 import { removeSpentSeeds } from './seed-files.js';
-import { chainFileName, chainIdOf, listShares, lookForShare } from './share-files.js';
-import { removeShareFiles, shareSetFolder } from './share-sets.js';
+import { lookForShare } from './share-files.js';
+import { shareSetFolder } from './share-sets.js';
 import { makeSpare } from './spare-shares.js';
 import type { StaleKey } from './stale-keys.js';
-
-/** Release 0.2.0 has this empty file while the next key takes the place of the old one. */
-const REPLACING = /^@(.+)@replacing$/;
 
 /**
  * Looks in every epoch's folder, because a recovery leaves copies in the earlier ones. Another chain
@@ -61,27 +58,10 @@ export async function finishKeyRemovals(directory: string): Promise<StaleKey[]> 
     for (const name of await readPrivateFolder(folder)) {
       // A copy that a crash has left half made may have a share in it.
       if (name.endsWith(UNFINISHED)) await removePrivate([join(folder, name)]);
-      const chainId = chainIdOf(REPLACING.exec(name)?.[1] ?? '/');
-      if (chainId !== undefined) await replaceByNext(folder, chainId);
     }
   }
   const stale = await restoreKeys(directory);
   const removed = (await listKeyRecords(directory)).flatMap(({ role, address }) => (role === 'removed' ? address : []));
   await removeSpentSeeds(directory, removed);
   return stale;
-}
-
-/** The share of the next key is removed only when its copy is whole. So this can always run again. */
-async function replaceByNext(folder: string, chainId: string): Promise<void> {
-  const next = (await listShares(folder)).find((share) => share.chainId === nextKeyId(chainId));
-  if (next !== undefined) {
-    await removeShareFiles(folder, [chainId]);
-    await copyDiskShare({ ...next, folder }, folder, chainId);
-  }
-  await removeShareFiles(folder, [nextKeyId(chainId)]);
-  await removePrivate([markerOf(folder, chainId)]);
-}
-
-function markerOf(folder: string, chainId: string): string {
-  return join(folder, `@${chainFileName(chainId)}@replacing`);
 }

@@ -3,7 +3,6 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { loadFrost } from '@quorumsign/frost';
-import { nextKeyId } from '@quorumsign/sign-state';
 import { Decrypter, generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 
@@ -190,47 +189,6 @@ describe('a process that is killed', () => {
     for (const each of files) {
       expect(await opens(each, { ...homeKey })).toBe(true);
       expect(await opens(each, { ...lost })).toBe(false);
-    }
-  });
-});
-
-describe('a removal of an old key that release 0.2.0 has begun', () => {
-  const deal = () =>
-    frost.deal({ secret: frost.randomSecret(random), threshold: 2, identifiers: [1, 4], epoch: 1, random });
-
-  it('is finished by the next start, wherever it was interrupted, and never loses the next key', async () => {
-    const [old, next] = [deal(), deal()];
-    let isInterrupted = true;
-    for (let step = 1; isInterrupted; step++) {
-      expect(step).toBeLessThan(50);
-      const directory = await mkdtemp(join(tmpdir(), 'quorumsign-remove-'));
-      for (const [id, { group, shares }] of [
-        [chainId, old],
-        ['two', old],
-        [nextKeyId(chainId), next],
-      ] as const)
-        await writeShare({ directory, chainId: id }, group, shares[0] ?? expect.fail());
-      await writeFile(join(directory, '@one@replacing'), '');
-      let removals = 0;
-      hooks.rm = async (path) => {
-        if (/(\.age|\.share|\.json|@replacing)$/.test(path) && ++removals === step) throw new Error('killed');
-      };
-      isInterrupted = await keystore.finishKeyRemovals(directory).then(
-        () => false,
-        () => true,
-      );
-      hooks.rm = undefined;
-      await keystore.finishKeyRemovals(directory);
-      expect((await readdir(directory)).sort(), `step ${step}`).toEqual([
-        'one.json',
-        'one.share',
-        'two.json',
-        'two.share',
-      ]);
-      const group = await readGroup(directory, chainId);
-      expect(Buffer.from(group.groupKey)).toEqual(Buffer.from(next.group.groupKey));
-      (await keystore.readShare({ directory, chainId, identifier: 1, group }, frost)).destroy();
-      await rm(directory, { recursive: true });
     }
   });
 });

@@ -1,9 +1,6 @@
 /** The runner: it observes, plans, takes the first steps, and begins again until no step is left. */
 
-import { existsSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
-import { shellWord } from '@quorumsign/home';
-import { receiverEntries } from '@quorumsign/home/internal';
+import { receiverEntries, tildeWarnings } from '@quorumsign/home/internal';
 import { type ClusterContext, refused } from '../context.js';
 import { assertNotInGit, ignoreSecrets } from '../file/git-ignore.js';
 import { loadFile, withAddresses, withTokens } from '../file/load.js';
@@ -121,11 +118,7 @@ async function begin(
   session.readsFitness = true;
   session.reads = { offline: true, backups: true };
   session.keyring = keyring ?? session.keyring;
-  const stray = resolve(dirname(file), '~');
-  if (existsSync(stray))
-    context.tell(
-      `!! ${stray} may have keys and backups: release 0.3.0 took ~ for a name. Move its content into your home directory, and remove it with rmdir ${shellWord(stray)}`,
-    );
+  for (const warning of tildeWarnings(file)) context.tell(`!! ${warning}`);
   await look();
   const renew = renewCertificates ? session.observed.seen.flatMap(({ certificate }) => certificate ?? []) : [];
   const planNow = (isLocked: boolean): Plan =>

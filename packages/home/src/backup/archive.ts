@@ -15,6 +15,7 @@ import type { BadChain } from '../bad-chains.js';
 import { hasShareAmong } from '../config/load-config.js';
 import { parseUsableConfig } from '../config/parse-config.js';
 import type { Config } from '../config/schema.js';
+import { FIRST_MANIFEST_VERSION } from '../migrate/backup-manifest.js';
 import { type HomeFiles, IN_HOME, isBackupPath, MANIFEST_FILE, namedFiles } from './contents.js';
 import { BackupError } from './errors.js';
 import { BACKUP_FILES_MAX, type Snapshot } from './snapshot.js';
@@ -24,7 +25,7 @@ import { manifestPart, standingsIn } from './standings.js';
 const MAGIC_OFFSET = 257;
 
 const manifestSchema = z.object({
-  version: z.literal([1, FORMATS.backup.version]),
+  version: z.literal([FIRST_MANIFEST_VERSION, FORMATS.backup.version]),
   madeAt: z.iso.datetime(),
   /** Where the home was. The configuration may name its files by absolute paths. */
   home: z.string(),

@@ -7,10 +7,10 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ChainStanding, decodeStandings, encodeStandings, standingsOf } from '@quorumsign/cosigner';
 import { assertKnownVersion, FORMATS, versionKey } from '@quorumsign/runtime';
-import { z } from 'zod';
 import type { Config } from '../config/schema.js';
 import { HomeError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
+import { chainsIn } from '../migrate/backup-manifest.js';
 import { readOldStore } from '../recovery/old-stores.js';
 import { readTextFile } from '../text-file.js';
 import { MANIFEST_FILE } from './contents.js';
@@ -27,7 +27,7 @@ export function manifestPart(all: readonly ChainStanding[]): { readonly version:
 
 /** @returns undefined if they are malformed */
 export function standingsIn(manifest: unknown): readonly ChainStanding[] | undefined {
-  return decodeStandings(z.object({ chains: z.unknown().default([]) }).safeParse(manifest).data?.chains);
+  return decodeStandings(chainsIn(manifest));
 }
 
 /** @throws HomeError `FILE`; NewerFormatError */

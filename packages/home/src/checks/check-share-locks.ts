@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { chainFileName, sharesWithoutBackup } from '@quorumsign/keystore';
 import type { ConfiguredHome } from '../context.js';
 import { homePaths } from '../home-paths.js';
+import { checkHomeKey } from '../migrate/home-key.js';
 import type { CurrentEpoch } from '../shares/current-epoch.js';
 import { checkBackupKeys } from '../shares/home-shares.js';
-import { checkHomeKey } from '../shares/migrate-home.js';
 
 /** @returns a warning. @throws as `checkHomeKey`, for the shares of the chains in quorumsign.yaml */
 export async function checkListedHomeKey(

@@ -11,6 +11,7 @@ import { type Document, isMap, isScalar, isSeq, LineCounter, visit } from 'yaml'
 import { z } from 'zod';
 import { BadChains } from '../bad-chains.js';
 import { HomeError } from '../errors.js';
+import { isRetiredSetting } from '../migrate/settings.js';
 import { readYaml } from '../read-yaml.js';
 import { checkConfig, type HasShare } from './check-config.js';
 import { knownKeysAt } from './known-keys.js';
@@ -180,7 +181,7 @@ function groupedNumbers({ document, place }: Source): Problem[] {
   const entries: readonly unknown[] = isSeq(chains) ? chains.items : [];
   visit(document, {
     Pair(_key, { key, value }, ancestors) {
-      if (!isScalar(value) || typeof value.value !== 'number' || String(key) === 'heightsPerSecond') return;
+      if (!isScalar(value) || typeof value.value !== 'number' || isRetiredSetting(String(key))) return;
       const { source = '', range } = value;
       if (!/^\+?[0-9]+\.[0-9]{3}$/.test(source)) return;
       const around = new Set<unknown>(ancestors);

@@ -11,6 +11,7 @@ import { NAME_BYTES_MAX } from '@quorumsign/pki';
 import { FORMATS } from '@quorumsign/runtime';
 import { CHAIN_ID_BYTES_MAX, isNextKeyId } from '@quorumsign/sign-state';
 import { z } from 'zod';
+import { RETIRED_LIMITS } from '../migrate/settings.js';
 import { formatDuration, parseDurationMs } from './duration.js';
 import { HEIGHT_MAX } from './height.js';
 import { nodeEntry } from './node-entry.js';
@@ -91,8 +92,7 @@ function integer(min: number, max: number) {
 const limits = z
   .strictObject({
     heightJump: integer(1, 1_000_000).default(DEFAULT_LIMITS.heightJump),
-    /** Without effect. Homes of release 3d3ecd5 have it. */
-    heightsPerSecond: z.unknown().optional(),
+    ...RETIRED_LIMITS,
     roundMax: integer(0, 2_147_483_647).default(DEFAULT_LIMITS.roundMax),
   })
   .prefault({});

@@ -8,6 +8,7 @@
 import { type Document, parse, parseDocument } from 'yaml';
 import { isPlainEndpoint } from '../config/rpc-entry.js';
 import { HomeError } from '../errors.js';
+import { isRetiredSetting } from '../migrate/settings.js';
 import type { ClusterPlan, PlannedCosigner } from './cluster-plan.js';
 import { helmDocument, helmYaml } from './helm-yaml.js';
 import { renderConfig } from './render-config.js';
@@ -61,7 +62,7 @@ export function renderNewcomerValues(name: string, config: string): string {
   const settings = Object.entries(parse(config) as object).filter(([key]) => !OF_CHART.includes(key));
   const json = JSON.stringify(Object.fromEntries(settings), (key, value: unknown) => {
     // It is ignored, so nothing has checked what it holds.
-    if (key === 'heightsPerSecond') return undefined;
+    if (isRetiredSetting(key)) return undefined;
     if (![key, value].some((each) => typeof each === 'string' && INVISIBLE.test(each))) return value;
     const problem = `${name}/quorumsign.yaml: the settings of the change have an invisible character. The cosigner that proposed it may be compromised. Nothing was written`;
     throw new HomeError({ code: 'CONFIG', problems: [problem] });

@@ -13,9 +13,10 @@ import type { HomeContext, Warn } from '../context.js';
 import { assertMakeable, assertNothingThere, unfinishedFolders, writeFreshFolder } from '../create/fresh-folder.js';
 import { HomeError, usageError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
+import { assertNotEmptied } from '../migrate/emptied-home.js';
 import { findPassphrase, passphraseCommandOf } from '../passphrase.js';
 import type { PassphraseCommand } from '../passphrase-command.js';
-import { assertNotRetired, type Retirement, readRetirement, writeRetirement } from '../retired.js';
+import { type Retirement, readRetirement, writeRetirement } from '../retired.js';
 import type { CurrentEpoch } from '../shares/current-epoch.js';
 import { findLeftBehind, keyName, leftBehindText } from '../shares/keys-aside.js';
 import { restoredText } from '../shares/stale-files.js';
@@ -165,11 +166,6 @@ async function prepare(
 
 async function toolsOf(context: HomeContext): Promise<FormatTools> {
   return { frost: await loadFrost(), randomBytes: (length) => context.randomBytes(length) };
-}
-
-/** An export of release 0.4.0 has destroyed the shares. The error says where the key went. */
-async function assertNotEmptied(home: string): Promise<void> {
-  if ((await listDiskShares(homePaths(home).shares)).length === 0) await assertNotRetired(home);
 }
 
 /** A retired home can rescue no key, and its operator is about to destroy it. @throws HomeError `REFUSED` */

@@ -8,9 +8,10 @@
 import { access, constants } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { KeyShareSet } from '@quorumsign/cosigner';
-import { findMissingHomeKey, KeystoreError, listDiskShares } from '@quorumsign/keystore';
+import { KeystoreError, listDiskShares } from '@quorumsign/keystore';
 import { HomeError } from '../errors.js';
-import type { HomeShares } from './home-shares.js';
+import type { HomeShares } from '../shares/home-shares.js';
+import { findMissingHomeKey } from './missing-home-key.js';
 
 const NO_CHANGES = 'Member changes and refreshes are refused';
 

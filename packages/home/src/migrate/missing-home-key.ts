@@ -4,9 +4,8 @@
  * key it cannot store the shares of a new epoch.
  */
 
-import { listDiskShares } from './disk-shares.js';
-import { readEncryptedShares } from './encrypt-shares.js';
-import { hasHomeKey, hasPassphrase } from './home-key.js';
+import { hasHomeKey, listDiskShares } from '@quorumsign/keystore';
+import { hasPassphrase, readEncryptedShares } from '@quorumsign/keystore/internal';
 
 export type MissingHomeKey =
   /** Every encrypted share has the passphrase itself. The home can get a new key. */

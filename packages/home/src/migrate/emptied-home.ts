@@ -1,0 +1,10 @@
+/** Up to release 0.4.0, `keys export` has destroyed the shares of the home that it retired. */
+
+import { listDiskShares } from '@quorumsign/keystore';
+import { homePaths } from '../home-paths.js';
+import { assertNotRetired } from '../retired.js';
+
+/** @throws HomeError `RETIRED`, which says where the key went */
+export async function assertNotEmptied(home: string): Promise<void> {
+  if ((await listDiskShares(homePaths(home).shares)).length === 0) await assertNotRetired(home);
+}
