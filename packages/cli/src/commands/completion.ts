@@ -8,14 +8,17 @@ import type { Command, Option } from 'commander';
 export const SHELLS = ['bash', 'zsh'] as const;
 
 export function completionScript(program: Command, shell: (typeof SHELLS)[number]): string {
-  const cases = wordsOf(program, '', []).map(([path, words]) => `    '${path}') words='${words.join(' ')}' ;;`);
+  const all = wordsOf(program, '', []);
+  // Any other word is a flag or an argument.
+  const commands = all.map(([path]) => `'${path}'`);
+  const cases = all.map(([path, words]) => `    '${path}') words='${words.join(' ')}' ;;`);
   const withValue = optionsOf(program).filter((option) => !option.isBoolean());
   const flags = [...new Set(withValue.flatMap(({ long, short }) => [long, short]).filter((flag) => flag))];
   return `${shell === 'zsh' ? 'autoload -U +X bashcompinit && bashcompinit\n' : ''}_quorumsign() {
   local current=\${COMP_WORDS[COMP_CWORD]} path= before= word words=
   for word in "\${COMP_WORDS[@]:1:COMP_CWORD-1}"; do
     case $before in ${flags.join('|')}) before= ; continue ;; esac
-    case $word in -*) ;; *) path="$path $word" ;; esac
+    case "$path $word" in ${commands.join('|')}) path="$path $word" ;; esac
     before=$word
   done
   case $before in ${flags.join('|')}) return ;; esac

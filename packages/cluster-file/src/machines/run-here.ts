@@ -1,6 +1,6 @@
 /** Runs a program on this computer to its end, such as ssh with one of root's scripts. */
 
-import { spawn } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { LINE_CHARACTERS_MAX as ANSWER_BYTES_MAX } from '@quorumsign/home/channel';
 
 /** The exit code of ssh for its own errors. Here it is also that of any program that gives no answer. */
@@ -23,36 +23,20 @@ export interface Outcome {
 export function runHere([program = '', ...args]: readonly string[], options: RunOptions): Promise<Outcome> {
   const { stdin, timeoutMs, signal } = options;
   return new Promise((resolve) => {
-    if (signal?.aborted) return resolve({ code: NO_ANSWER, stdout: '', stderr: 'interrupted' });
-    const child = spawn(program, args);
-    const chunks: Record<'stdout' | 'stderr', Buffer[]> = { stdout: [], stderr: [] };
-    let bytes = 0;
-    const end = (outcome: Outcome): void => {
-      clearTimeout(timer);
-      signal?.removeEventListener('abort', interrupt);
-      resolve(outcome);
-    };
-    const giveUp = (stderr: string): void => {
-      child.kill('SIGKILL');
-      for (const stream of [child.stdin, child.stdout, child.stderr]) stream.destroy();
-      end({ code: NO_ANSWER, stdout: '', stderr });
-    };
-    const interrupt = (): void => giveUp('interrupted');
-    const timer = setTimeout(() => giveUp(`no answer within ${timeoutMs / 1000} s`), timeoutMs);
-    signal?.addEventListener('abort', interrupt);
-    for (const name of ['stdout', 'stderr'] as const)
-      child[name].on('data', (chunk: Buffer) => {
-        bytes += chunk.length;
-        if (bytes > ANSWER_BYTES_MAX) return giveUp(`its answer is longer than ${ANSWER_BYTES_MAX} bytes`);
-        chunks[name].push(chunk);
-      });
-    child.on('error', (error) => giveUp(`${program} cannot be run on this computer (${error.message})`));
-    child.on('close', (code) => {
-      const [stdout, stderr] = [String(Buffer.concat(chunks.stdout)), String(Buffer.concat(chunks.stderr))];
-      end({ code: code ?? NO_ANSWER, stdout, stderr });
+    const giveUp = (why: string): void => resolve({ code: NO_ANSWER, stdout: '', stderr: why });
+    if (signal?.aborted) return giveUp('interrupted');
+    const limits = { timeout: timeoutMs, maxBuffer: ANSWER_BYTES_MAX, killSignal: 'SIGKILL' } as const;
+    const child = execFile(program, args, { ...limits, signal }, (error, stdout, stderr) => {
+      const code = error === null ? 0 : (error.code ?? NO_ANSWER);
+      if (code === 'ABORT_ERR') giveUp('interrupted');
+      else if (code === 'ERR_CHILD_PROCESS_STDIO_MAXBUFFER')
+        giveUp(`its answer is longer than ${ANSWER_BYTES_MAX} bytes`);
+      else if (typeof code === 'string') giveUp(`${program} cannot be run on this computer (${error?.message})`);
+      else if (error?.killed) giveUp(`no answer within ${timeoutMs / 1000} s`);
+      else resolve({ code, stdout, stderr });
     });
     // A program may end without reading its input. Its exit code says why.
-    child.stdin.on('error', () => {});
-    child.stdin.end(stdin);
+    child.stdin?.on('error', () => {});
+    child.stdin?.end(stdin);
   });
 }
