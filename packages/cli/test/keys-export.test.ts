@@ -13,7 +13,6 @@ import {
   keepSealedSeed,
   listDiskShares,
   readHorcruxShard,
-  removeAllShares,
   sealSeed,
   writeShare,
   writeShareSet,
@@ -58,6 +57,11 @@ const last: MarkRecord = {
   ),
 };
 
+async function emptyShares(): Promise<void> {
+  const directory = join(home, 'shares');
+  for (const name of await readdir(directory)) await rm(join(directory, name), { recursive: true });
+}
+
 /** The home of a cosigner that signs alone. @returns the addresses of its keys */
 async function alone(secrets: Record<string, Uint8Array>, passphrase?: string): Promise<string[]> {
   const chains = Object.entries(secrets).map(([chainId, secret]) => {
@@ -67,7 +71,7 @@ async function alone(secrets: Record<string, Uint8Array>, passphrase?: string): 
     return { chainId, group, share };
   });
   const directory = join(home, 'shares');
-  await removeAllShares(directory);
+  await emptyShares();
   const homeKey = passphrase === undefined ? undefined : await createHomeKey({ directory, passphrase, workFactor: 4 });
   await writeShareSet({ directory, homeKey }, { cluster: 'one', epoch: EPOCH, threshold: 1, members }, chains);
   await replaceStore(join(home, 'store'), { cluster: 'one', cosigner: 'alpha' }, async () => [
@@ -185,7 +189,7 @@ describe('keys export', () => {
   it('a retired home without shares says where its key went, and still has its state', async () => {
     await alone({ one: seeded() });
     expect(await exportKeys('--yes')).toBe(0);
-    await removeAllShares(join(home, 'shares'));
+    await emptyShares();
     expect(await exportKeys('--yes')).toBe(3);
     expect(context.err).toContain(`Z to ${out}`);
     expect(await command('state', 'show'), context.err).toBe(0);

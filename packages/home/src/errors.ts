@@ -82,3 +82,8 @@ export function describeHomeError(detail: HomeErrorDetail): string {
       );
   }
 }
+
+/** For a refusal that comes before the first write. */
+export function refused(problem: string): HomeError {
+  return new HomeError({ code: 'REFUSED', problem: `${problem}. Nothing was changed` });
+}

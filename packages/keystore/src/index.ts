@@ -86,7 +86,7 @@ export {
   writeShareSet,
 } from './share-sets.js';
 export { keepSpares, type OpenedKey } from './spare-shares.js';
-export { removeAllShares, removeShareSet, removeSpentShares } from './spent-shares.js';
+export { removeShareSet, removeSpentShares } from './spent-shares.js';
 export { type StaleKey, staleFileSources, surveyKeys } from './stale-keys.js';
 export { addressOf, importValidatorKey, type ValidatorKey } from './validator-key.js';
 export { importValidatorState, type ValidatorState } from './validator-state.js';

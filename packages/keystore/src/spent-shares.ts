@@ -10,7 +10,6 @@
 import { join } from 'node:path';
 import { type DiskShare, epochsOnDisk, listDiskShares } from './disk-shares.js';
 import { removeHeldShares } from './held-shares.js';
-import { HOME_KEY_FILE } from './home-key.js';
 import { listKeyRecords } from './key-records.js';
 import { readPrivateFolder, removePrivate, UNFINISHED } from './private-file.js';
 import { restoreKeys } from './restore-keys.js';
@@ -89,17 +88,6 @@ export async function removeSpentShares(directory: string, safe: readonly string
   await removeUnfinishedShareSets(directory);
   await removeSpentSeeds(directory, safe);
   return await listDiskShares(directory);
-}
-
-/**
- * Removes the shares of all epochs, spent or not. No command does that: see
- * {@link removeSpentShares}.
- *
- * @throws KeystoreError
- */
-export async function removeAllShares(directory: string): Promise<void> {
-  const all = (await readPrivateFolder(directory)).filter((name) => name !== HOME_KEY_FILE);
-  await removePrivate(all.map((name) => join(directory, name)));
 }
 
 async function removeSpentSpares(folder: string, safe: readonly string[]): Promise<void> {

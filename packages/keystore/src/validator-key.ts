@@ -14,7 +14,6 @@ import { checkFields, fields, readJson, shortText } from './json.js';
 import { CHECK_THE_PATH, readSavedFile } from './private-file.js';
 import { sealSeed } from './sealed-seed.js';
 import { halfOf, publicKeyOf } from './seed.js';
-import { checkState, type ValidatorState } from './validator-state.js';
 
 const ED25519 = 'tendermint/PrivKeyEd25519';
 
@@ -48,10 +47,6 @@ export interface ValidatorKey {
   readonly half: Uint8Array;
   /** Upper-case hexadecimal. Undefined if the file does not say whose key it is. */
   readonly address: string | undefined;
-  /**
-   * Undefined if the file has only the key, or says that nothing was signed when it was written.
-   */
-  readonly state: ValidatorState | undefined;
   /** Undefined for an expanded key, which has lost its seed. */
   readonly sealedSeed?: Uint8Array | undefined;
 }
@@ -82,7 +77,7 @@ function tmkmsKey(key: Buffer): ValidatorKey {
   const sealedSeed = seed && sealSeed(seed);
   seed?.fill(0);
   key.fill(0);
-  return { half, address, state: undefined, sealedSeed };
+  return { half, address, sealedSeed };
 }
 
 /**
@@ -100,7 +95,6 @@ function cometKey(file: string, content: Buffer): ValidatorKey {
     throw wrongForm(file, { expected: 'key', found, remedy: REMEDIES[found] ?? CHECK_THE_PATH });
   const read = takeApart(found, readJson(file, content));
   const { address, pub_key, priv_key } = checkFields(file, gnoKey.safeParse(read.key).data ?? read.key, keySchema);
-  const state = read.state === undefined ? undefined : checkState(file, read.state);
   if (priv_key.type !== ED25519) throw new KeystoreError({ code: 'KEY_TYPE_UNSUPPORTED', file, found: priv_key.type });
   const secret = Buffer.from(priv_key.value, 'base64');
   if (secret.length !== 64) {
@@ -122,8 +116,7 @@ function cometKey(file: string, content: Buffer): ValidatorKey {
     const problem = `the private key belongs to address ${own}, but the file says ${address} or another public key; is it damaged?`;
     throw new KeystoreError({ code: 'KEY_FILE_MISMATCH', file, problem });
   }
-  // A new key was written with height 0, and may have signed since.
-  return { half, address: own, state: state?.height === 0n ? undefined : state, sealedSeed };
+  return { half, address: own, sealedSeed };
 }
 
 /** First 20 bytes of the SHA-256 of the public key, upper-case hexadecimal. */

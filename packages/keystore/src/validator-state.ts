@@ -87,7 +87,7 @@ export async function importValidatorState(file: string): Promise<ValidatorState
 }
 
 /** Checks a state of CometBFT. @throws KeystoreError `KEY_FILE_MALFORMED`, `KEY_FILE_MISMATCH` */
-export function checkState(file: string, value: unknown): ValidatorState {
+function checkState(file: string, value: unknown): ValidatorState {
   const read = checkFields(file, value, cometbftSchema);
   const height = checkedHeight(file, read);
   if ((read.signature === undefined) !== (read.signbytes === undefined)) {

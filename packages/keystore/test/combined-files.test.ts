@@ -24,20 +24,22 @@ describe('a file with key and state in one', () => {
     const file = await write(files.old);
     const height = BigInt(files.old.last_height);
     const state = { writtenBy: 'CometBFT', height, floor: height, last: undefined };
-    expect(await importValidatorKey(file)).toMatchObject({ address: files.old.address, state });
+    expect(await importValidatorKey(file)).toMatchObject({ address: files.old.address });
     expect(await importValidatorState(file)).toMatchObject(state);
   });
 
-  it('from gen-validator gives the key, and no state: the key may have signed since', async () => {
+  it('from gen-validator gives the key', async () => {
     const file = await write(files['gen-validator']);
     const { address } = files['gen-validator'].Key;
-    expect(await importValidatorKey(file)).toMatchObject({ address, state: undefined });
+    expect(await importValidatorKey(file)).toMatchObject({ address });
     await expect(importValidatorState(file)).rejects.toThrow(/but a validator's new key .*; give a height/);
   });
 
   it('is refused if its key or its state is damaged', async () => {
     const { last_height: _, ...headless } = files.old;
-    await expect(importValidatorKey(await write({ ...files.old, last_height: 5 }))).rejects.toThrow(/height: expected/);
+    await expect(importValidatorState(await write({ ...files.old, last_height: 5 }))).rejects.toThrow(
+      /height: expected/,
+    );
     await expect(importValidatorKey(await write(headless))).rejects.toThrow(/KEY_FILE_MALFORMED/);
     await expect(importValidatorKey(await write({ ...files.old, address: '00' }))).rejects.toThrow(/KEY_FILE_MISMATCH/);
   });

@@ -29,7 +29,7 @@ import { hasStore } from '@quorumsign/store';
 import { assertPlaceForStore } from '../checks/check-file-system.js';
 import { loadConfig } from '../config/load-config.js';
 import type { HomeContext } from '../context.js';
-import { HomeError } from '../errors.js';
+import { refused } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import { writeNodeIdentity } from '../node-identity.js';
 import { readCurrentEpoch } from '../shares/current-epoch.js';
@@ -145,8 +145,4 @@ async function makeHome(
 
 async function writeIfMissing(file: string, content: Uint8Array): Promise<void> {
   if (!existsSync(file)) await writePrivateFile(file, content);
-}
-
-function refused(problem: string): HomeError {
-  return new HomeError({ code: 'REFUSED', problem: `${problem}. Nothing was written` });
 }

@@ -1,6 +1,5 @@
 /** On the operator's computer: the whole key of one chain from t backups, as the files of another signer. No home changes. */
 
-import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type Frost, type GroupPublic, loadFrost, type SigningShare } from '@quorumsign/frost';
 import {
@@ -18,7 +17,7 @@ import type { MarkRecord } from '@quorumsign/sign-state';
 import { isOfEpoch, shareCopyOf } from '../backup/contents.js';
 import { type OpenedBackup, openBackup } from '../backup/open.js';
 import type { HomeContext } from '../context.js';
-import { assertMakeable, assertNothingThere, unfinishedFolders, writeFreshFolder } from '../create/fresh-folder.js';
+import { assertMakeable, assertNothingThere, writeFreshFolder } from '../create/fresh-folder.js';
 import { HomeError } from '../errors.js';
 import { chooseFormat, type FormatRequest } from '../keys/export-formats.js';
 import type { ExportedKeys } from '../keys/export-keys.js';
@@ -79,8 +78,6 @@ export async function prepareWholeKey(
   }
   return async (mark) => {
     const chain = { chainId, address, keys, unchecked: [], state: renderSignerState(mark, format.signer) };
-    // A killed run may have left the whole key there.
-    for (const left of await unfinishedFolders(out)) await rm(left, { recursive: true });
     await writeFreshFolder(out, context, async (building) => {
       await writePrivateFile(join(building, EXPORTED_STATE_FILE), chain.state);
       await writeChains(building, [chain], format);

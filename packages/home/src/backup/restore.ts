@@ -23,7 +23,7 @@ import { asUtf8 } from '@quorumsign/runtime';
 import { assertNotRootIn } from '../checks/assert-not-root.js';
 import { loadUsableConfig } from '../config/load-config.js';
 import { withoutPassphraseCommand } from '../config/without-command.js';
-import { HomeError } from '../errors.js';
+import { HomeError, refused } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import { assertNotRetired } from '../retired.js';
 import { fileProblem } from '../text-file.js';
@@ -133,8 +133,4 @@ async function namesIn(folder: string): Promise<string[]> {
     if (cause instanceof Error && 'code' in cause && cause.code === 'ENOENT') return [];
     throw new HomeError({ code: 'FILE', path: folder, problem: `It cannot be read: ${fileProblem(cause)}` }, { cause });
   });
-}
-
-function refused(problem: string): HomeError {
-  return new HomeError({ code: 'REFUSED', problem: `${problem}. Nothing was restored` });
 }

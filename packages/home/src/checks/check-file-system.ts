@@ -7,7 +7,7 @@
 
 import { access, constants, statfs } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { HomeError } from '../errors.js';
+import { refused } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 
 /**
@@ -80,8 +80,4 @@ async function faultOf(path: string): Promise<Fault | undefined> {
   if (network === undefined) return undefined;
   const text = `${path} is on ${network}, where a lock or a synced write can get lost, which risks a double sign`;
   return { isMemory: false, text };
-}
-
-function refused(problem: string): HomeError {
-  return new HomeError({ code: 'REFUSED', problem: `${problem}. Nothing was changed` });
 }

@@ -17,7 +17,7 @@ import {
 } from '@quorumsign/keystore';
 import { chainOfKeyId, equalBytes } from '@quorumsign/sign-state';
 import { assertNotRootIn } from '../checks/assert-not-root.js';
-import { HomeError, usageError } from '../errors.js';
+import { refused, usageError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import { assertNotRetired } from '../retired.js';
 import { noSeedText } from './ways-out.js';
@@ -81,8 +81,4 @@ export async function addSeed(home: string, source: SeedSource): Promise<AddedSe
   const found = await findSealedSeed(shares, address);
   if (found.kind !== 'good') throw refused(noSeedText(found, chainIds.join(', '), address));
   return { address, chainIds, isNew };
-}
-
-function refused(problem: string): HomeError {
-  return new HomeError({ code: 'REFUSED', problem: `${problem}. Nothing was changed` });
 }

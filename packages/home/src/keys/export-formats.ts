@@ -15,7 +15,7 @@ import {
 } from '@quorumsign/keystore';
 import { COSIGNERS_MAX } from '../config/schema.js';
 import { dealKey } from '../create/deal-key.js';
-import { HomeError, usageError } from '../errors.js';
+import { refused, usageError } from '../errors.js';
 import { noSeedText } from './ways-out.js';
 
 const PREFIX_BYTES = 32;
@@ -176,8 +176,4 @@ function majorityOf(shards: number): number {
 
 function upTo(last: number): number[] {
   return Array.from({ length: last }, (_, at) => at + 1);
-}
-
-function refused(problem: string): HomeError {
-  return new HomeError({ code: 'REFUSED', problem: `${problem}. Nothing was changed` });
 }

@@ -6,9 +6,10 @@
  */
 
 import { realpath, rm } from 'node:fs/promises';
-import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { loadFrost } from '@quorumsign/frost';
 import { listDiskShares, listShares, restoreKeys, syncFolder } from '@quorumsign/keystore';
+import { isInside } from '../backup/contents.js';
 import type { HomeContext, Warn } from '../context.js';
 import { assertMakeable, assertNothingThere, unfinishedFolders, writeFreshFolder } from '../create/fresh-folder.js';
 import { HomeError, usageError } from '../errors.js';
@@ -184,8 +185,7 @@ async function assertOutside(home: string, out: string): Promise<void> {
   // The name of a new folder is durable only if the folder around it is.
   const around = await realpath(dirname(out)).catch(() => undefined);
   if (around === undefined) throw usageError(`--out: the directory ${dirname(out)} does not exist; create it first`);
-  const inside = relative(await realpath(home), around);
-  if (inside.split(sep)[0] === '..' || isAbsolute(inside)) return;
+  if (!isInside(await realpath(home), around)) return;
   throw usageError(`--out: ${out} is inside ${home}, which this command retires; give a directory outside it`);
 }
 

@@ -14,7 +14,7 @@ import {
 import { loadUsableConfig } from '../config/load-config.js';
 import type { HomeContext } from '../context.js';
 import type { DealtKey } from '../create/deal-key.js';
-import { HomeError, usageError } from '../errors.js';
+import { refused, usageError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import { findPassphrase, passphraseCommandOf } from '../passphrase.js';
 import type { PassphraseCommand } from '../passphrase-command.js';
@@ -149,8 +149,4 @@ function inEpoch(share: SigningShare, epoch: number, frost: Frost): SigningShare
   bytes.fill(0);
   share.destroy();
   return renamed;
-}
-
-function refused(problem: string): HomeError {
-  return new HomeError({ code: 'REFUSED', problem: `${problem}. Nothing was written` });
 }

@@ -12,7 +12,7 @@ import { copyDiskShare, type DiskShare, listDiskShares, readGroup } from '@quoru
 import { assertNotRootIn } from '../checks/assert-not-root.js';
 import { groupProblem } from '../checks/check-group.js';
 import type { ConfiguredHome } from '../context.js';
-import { HomeError } from '../errors.js';
+import { refused } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import { assertNotRetired } from '../retired.js';
 import { type CurrentEpoch, readCurrentEpoch } from '../shares/current-epoch.js';
@@ -93,8 +93,4 @@ async function sharesOf(directory: string, current: CurrentEpoch): Promise<DiskS
 
 function fromOthers(chainId: string, count: string): string {
   return `Copy shares/ of ${count} of the cosigners that had the key to one machine, from their homes or backups. There run quorumsign keys rescue --chain-id ${shellWord(chainId)} --from DIR --from DIR --floor HEIGHT --out DIR`;
-}
-
-function refused(problem: string): HomeError {
-  return new HomeError({ code: 'REFUSED', problem: `${problem}. Nothing was changed` });
 }

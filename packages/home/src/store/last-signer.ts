@@ -10,7 +10,7 @@ import { readStore } from '@quorumsign/store';
 import { assertNotRootIn } from '../checks/assert-not-root.js';
 import { loadConfig } from '../config/load-config.js';
 import type { Config } from '../config/schema.js';
-import { HomeError } from '../errors.js';
+import { refused } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import { type CurrentEpoch, readCurrentEpoch } from '../shares/current-epoch.js';
 import { editHomeStore } from './offline-store.js';
@@ -96,8 +96,4 @@ function assertSettled({ epoch, closedFor, changes, admission }: RestoredStore):
     );
   if (admission !== Admission.ADMITTED)
     throw refused('this store does not take part in the cluster: it is new, or the others have refused it');
-}
-
-function refused(problem: string): HomeError {
-  return new HomeError({ code: 'REFUSED', problem: `${problem}; nothing was changed` });
 }
