@@ -32,10 +32,7 @@ const home = await createHome('running');
 async function expectShown(cluster: WatchedCluster, cause: string, reason: RegExp): Promise<void> {
   for (const name of cluster.running.keys()) {
     const answers = await cluster.others(name);
-    // Gamma stands for the last release, which has no findings.
-    const isOlder = name === 'gamma' && cluster.running.size > 1;
-    const status = () =>
-      isOlder ? cluster.status(name) : judged(cluster.status(name), { others: answers, nowMs: cluster.nowMs });
+    const status = () => judged(cluster.status(name), { others: answers, nowMs: cluster.nowMs });
     const others = () => cluster.others(name);
     const metrics = createMetrics({ processMetrics: false });
     const http = await createHttpServer({ listen: '127.0.0.1:0', status, others, metrics });
