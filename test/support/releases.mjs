@@ -11,11 +11,11 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 
 /**
  * The oldest first, so the last one is the previous release. The first two both call themselves
- * 0.1.0, so the commit is a release's name. The third is 0.2.0, and the fourth 0.3.0.
+ * 0.1.0, so the commit is a release's name. The others are 0.2.0, 0.3.0 and 0.4.0.
  *
  * @type {readonly string[]}
  */
-export const RELEASES = ['3d3ecd5', '23270f7', '5b62f30d', 'bd15f6e1'];
+export const RELEASES = ['3d3ecd5', '23270f7', '5b62f30d', 'bd15f6e1', '4adfa49a'];
 
 /**
  * Builds a commit with the dependencies of its own lock file. The first call needs git, the

@@ -17,7 +17,9 @@ describe('docs/reference/formats.md', () => {
       readFileSync(new URL('../support/releases.mjs', import.meta.url), 'utf8'),
     );
     const names = releases?.[1]?.replaceAll("'", '').split(', ') ?? [];
-    expect(FORMATS_PAGE).toContain(`| ${[...names, VERSION].join(' | ')} |\n`);
+    // Until the version is raised, release 0.4.0 and this tree share a column.
+    const earlier = VERSION === '0.4.0' ? names.slice(0, -1) : names;
+    expect(FORMATS_PAGE).toContain(`| ${[...earlier, VERSION].join(' | ')} |\n`);
     expect(names).not.toEqual([]);
   });
 });

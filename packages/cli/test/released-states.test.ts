@@ -23,7 +23,7 @@ let cluster: RunningCluster;
 let listen: string;
 afterEach(() => cluster.end());
 
-describe.each(['5b62f30d', 'bd15f6e1'].filter((commit) => !isLeftToLongForm(commit)))('%s', (commit) => {
+describe.each(['5b62f30d', 'bd15f6e1', '4adfa49a'].filter((commit) => !isLeftToLongForm(commit)))('%s', (commit) => {
   it('a home that stands by still stands by, and resume releases it', async () => {
     await open(commit, 'standing-by');
     await expectHeld('standby', 101n);
@@ -97,7 +97,7 @@ describe.each(['5b62f30d', 'bd15f6e1'].filter((commit) => !isLeftToLongForm(comm
   });
 });
 
-describe.each(['bd15f6e1'])('the chain records of %s', (commit) => {
+describe.each(['bd15f6e1', '4adfa49a'])('the chain records of %s', (commit) => {
   it("an operator's pause stays, and resume ends it", async () => {
     await open(commit, 'paused-by-operator');
     await expectHeld('operator', 103n);

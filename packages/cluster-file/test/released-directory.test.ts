@@ -9,7 +9,7 @@ import { loadFile, withLocalFiles } from '../src/file/load.js';
 import { planFile } from '../src/index.js';
 import { Lab, VERSION } from './lab.js';
 
-describe.each(['bd15f6e1'])('the cluster directory of %s', (commit) => {
+describe.each(['bd15f6e1', '4adfa49a'])('the cluster directory of %s', (commit) => {
   const released = readReleased(commit, 'states/applied');
   const directory = released.directory ?? {};
   let lab: Lab;
