@@ -8,7 +8,7 @@ import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { join } from 'node:path';
 import { refreshShares } from '../support/members.mjs';
 import { sleep } from '../support/patience.mjs';
-import { buildRelease, RELEASES } from '../support/releases.mjs';
+import { buildRelease, OLDEST_PEER } from '../support/releases.mjs';
 import { blockOf } from '../support/validator.mjs';
 
 const RESTARTS = 5;
@@ -24,7 +24,7 @@ const LAG_HEIGHTS = 10;
 const STALL_MS = 120;
 const STALLS_MAX = 50;
 
-const previousRelease = () => buildRelease(RELEASES.at(-1));
+const previousRelease = () => buildRelease(OLDEST_PEER);
 const each = (act) => (machines, names) => Promise.all(names.map((name) => act(machines, name)));
 const signal = (what) => each(async ({ cluster }, name) => cluster.processes.get(name)?.kill(what));
 const kill = each(({ cluster }, name) => cluster.kill(name));

@@ -20,8 +20,6 @@ const POOL_MAX = 64;
 /** Some lies make the other side ignore the rest of a connection, so connections are short. */
 const TURNS_MAX = 60;
 const CEREMONY_FIELD = fieldsOf('Frame').find(({ name }) => name === 'ceremony').number;
-const QUESTIONS_SINCE = 2;
-const BUNDLES_SINCE = 3;
 const QUESTIONS = [
   { version: 1, status: true, readsSilence: true, readsLarge: true },
   { history: { chain: CHAIN, height: '1', from: '2024-01-01T00:00:00Z', to: '2124-01-01T00:00:00Z' } },
@@ -101,16 +99,11 @@ class Link {
         ]),
       );
     };
-    // A packet that this version does not have is rare, because it may end the connection.
-    const weightSince = (version) => (this.#version >= version ? 40 : 1);
     random.weighted([
       [200, () => this.send('frame', frame())],
-      [
-        weightSince(BUNDLES_SINCE),
-        () => this.send('bundle', encode([frame(), frame()].map((bytes) => ({ field: 2, bytes })))),
-      ],
-      [weightSince(QUESTIONS_SINCE), () => exchange('question', ++this.#questionId)],
-      [weightSince(QUESTIONS_SINCE), () => exchange('answer', BigInt(random.below(3)))],
+      [40, () => this.send('bundle', encode([frame(), frame()].map((bytes) => ({ field: 2, bytes }))))],
+      [40, () => exchange('question', ++this.#questionId)],
+      [40, () => exchange('answer', BigInt(random.below(3)))],
       [1, () => this.send('ping', random.bytes(9))],
     ])();
   }

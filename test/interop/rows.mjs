@@ -4,7 +4,7 @@
 import { isInstalled } from '../certs/lab.mjs';
 import { install } from '../support/chain/nodes.mjs';
 import { dialled, noise, served } from '../support/chain/served-row.mjs';
-import { buildRelease } from '../support/releases.mjs';
+import { buildRelease, OLDEST_PEER } from '../support/releases.mjs';
 import { byOpenssl, byQuorumsign } from './certificates.mjs';
 import { changed } from './changed-row.mjs';
 import { control } from './control-row.mjs';
@@ -20,7 +20,6 @@ import { rotation } from './rotation-row.mjs';
 import { stranger } from './stranger-row.mjs';
 
 const LIMIT_MS = 240_000;
-const RELEASE_0_3 = 'bd15f6e1';
 const REFERENCE = 'priv_val_server 0.38.25';
 const ENABLED_FROM = '2';
 
@@ -163,9 +162,9 @@ export const ROWS = [
   relayFilled('1.0.1', featureExtensions),
   relay(
     '0.38.25',
-    'cosigners of 0.3.0',
+    'cosigners of 0.4.0',
     (each, old) => relayed({ ...each, command: [old] }),
-    () => buildRelease(RELEASE_0_3),
+    () => buildRelease(OLDEST_PEER),
   ),
   relay('0.38.25', 'liars', (each) => relayedLiar({ ...each, genesis: abciExtensions })),
   relay('0.38.25', 'new key by height', (each) => relayedRotation({ ...each, hasRpc: false })),

@@ -141,8 +141,8 @@ export const SUITES = [
   { name: 'release', shows: 'a release is made and installed', long: [600, 'npm run test:release'] },
   {
     name: 'upgrade',
-    shows: 'rolling upgrades from each release, and back',
-    short: [600, 'npm run test:upgrade -- --quick'],
+    shows: 'a rolling upgrade from 0.4.0 and back; older peers are refused, and their homes open',
+    short: [900, 'npm run test:upgrade -- --quick'],
     long: [3600, 'npm run test:upgrade'],
   },
   { name: 'renderings', shows: 'the Helm chart renders', both: [600, 'node test/kubernetes/chart.mjs'] },

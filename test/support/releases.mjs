@@ -17,6 +17,9 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
  */
 export const RELEASES = ['3d3ecd5', '23270f7', '5b62f30d', 'bd15f6e1', '4adfa49a'];
 
+/** Release 0.4.0, the oldest one beside which this tree signs. */
+export const OLDEST_PEER = '4adfa49a';
+
 /**
  * Builds a commit with the dependencies of its own lock file. The first call needs git, the
  * history and the registry, and takes about a minute.

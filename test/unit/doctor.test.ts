@@ -31,7 +31,8 @@ async function doctor(running?: ConsoleStatus): Promise<{ grade: string; code?: 
   const idle = { transferLeadership: () => undefined, reload: async () => [], allowJump: async () => {} };
   const commands = { '/cluster': async () => running && { ...renderStatus(running), others: [] } };
   const admin =
-    running && (await createAdminServer({ socketPath: join(home, 'admin.sock'), status: () => running, commands, ...idle }));
+    running &&
+    (await createAdminServer({ socketPath: join(home, 'admin.sock'), status: () => running, commands, ...idle }));
   const context = testContext(folder);
   expect(await run(['doctor', '--home', home, '-o', 'json'], context).finally(() => admin?.stop())).toBe(2);
   return JSON.parse(context.out).findings;

@@ -16,7 +16,7 @@ const having = (pattern: RegExp) => SOURCES.flatMap(({ name, text }) => (pattern
 it.each([
   ['a grant is declared and made', /kind: 'granted'|as Grant\b|\.\.\.(verdict|grant), floor/, ['claims', 'gate']],
   // The other two read an older release's record, and copy what the closings agree on.
-  ['a hold is ended', /(?<!kind: 'resume'[^}]*)\bhold: undefined/, ['carried-records', 'chain-record', 'gate']],
+  ['a hold is ended', /(?<!kind: 'resume'[^}]*)\bhold: undefined/, ['carried-records', 'gate', 'old-records']],
   ['a running cosigner sets a floor', /signer\.(raise|lower)\(|\[voidingRecord\(/, ['permits']],
   ['a mark moves', /marks\.(move|lower)\(/, ['floor', 'share-release', 'signer']],
   // A proven signature, or the mark of a member, is no claim.

@@ -2,7 +2,7 @@
 
 /** @typedef {import('../support/cluster.mjs').Cluster} Cluster */
 
-/** Not in alphabetical order, so the rules of the releases 0.1.0 for who dials disagree. */
+/** Not in alphabetical order, so that the order of the list and that of the names differ. */
 export const NAMES = ['paris', 'london', 'berlin'];
 
 /**

@@ -1,7 +1,9 @@
 // All cosigners stop, the chain goes on, and they start as this release. What the older release has
 // stored must be enough to believe the new height, which is more than `limits.heightJump` ahead.
+// It must also be enough for a change of the members.
 
 import { Cluster, HEIGHT_JUMP, program, sleep } from '../support/cluster.mjs';
+import { changeMembers } from '../support/members.mjs';
 import { NAMES, stopCosigner } from './operator.mjs';
 import { TestChain } from './test-chain.mjs';
 
@@ -29,7 +31,9 @@ export async function outage({ older, keep }) {
     });
     chain.vote();
     await chain.blocks(cluster, BLOCKS_SIGNED);
-    return await chain.outcome();
+    const outcome = await chain.outcome();
+    await changeMembers(cluster, { flags: ['--remove', 'berlin'], added: ['rome'] });
+    return outcome;
   } finally {
     await chain.stop();
     await cluster?.stop({ keep: keep || cluster.hasFailed });

@@ -1,5 +1,5 @@
-// A rolling upgrade of a cluster with encrypted shares, while its validator votes. From the previous
-// release the cluster also goes back. From an older one it changes its members afterwards.
+// A rolling upgrade of a cluster with encrypted shares, while its validator votes. Then the
+// cluster goes back.
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,8 +8,6 @@ import { fileURLToPath } from 'node:url';
 import { Periods } from '../support/chain/periods.mjs';
 import { listenForSigner, onChain } from '../support/chain/served-row.mjs';
 import { Cluster, HEIGHT_JUMP, program } from '../support/cluster.mjs';
-import { changeMembers } from '../support/members.mjs';
-import { RELEASES } from '../support/releases.mjs';
 import { NAMES, roll } from './operator.mjs';
 import { TestChain } from './test-chain.mjs';
 
@@ -21,8 +19,8 @@ const TEST_BLOCK_MS = 300;
 const cheapScrypt = fileURLToPath(new URL('cheap-scrypt.mjs', import.meta.url));
 
 /**
- * @typedef {{ commit: string, older: string, folder: string, order: readonly string[], keep: boolean }} Row -
- *   `older`: the program of the commit; `folder`: its built tree
+ * @typedef {{ older: string, folder: string, order: readonly string[], keep: boolean }} Row -
+ *   `older`: the program of the release; `folder`: its built tree
  */
 
 /** @param {Row & { node: string }} row */
@@ -33,7 +31,7 @@ export function rolledOnChain(row) {
     return onChain({ program: row.node, commit: COMMIT, connect, keep: row.keep }, async (net, cluster) => {
       const periods = new Periods([{ net, commit: COMMIT, missedMax: 0 }]);
       const between = async () => net.untilHeight((await net.height()) + BLOCKS_BETWEEN, BLOCKS_BETWEEN * BLOCK_MS_MAX);
-      await story(cluster, row, { lock, between, begin: (what) => periods.begin(what) });
+      await story(cluster, row, { between, begin: (what) => periods.begin(what) });
       const { heights, missed, evidence, longestGapMs, problems } = await periods.outcome();
       const summary = `${heights} heights: ${missed} missed, ${evidence} evidence, at most ${longestGapMs} ms between two precommits`;
       return { summary, problems };
@@ -57,7 +55,7 @@ export function rolledWithTestNodes(row) {
         await chain.contest(after);
       };
       await between('the start');
-      await story(cluster, row, { lock, between, begin: async () => {} });
+      await story(cluster, row, { between, begin: async () => {} });
       return await chain.outcome();
     } finally {
       await chain.stop();
@@ -67,17 +65,11 @@ export function rolledWithTestNodes(row) {
 }
 
 /** @param {Cluster} cluster @param {Row} row */
-async function story(cluster, { commit, older, order }, { lock, between, begin }) {
+async function story(cluster, { older, order }, { between, begin }) {
   await begin('the upgrade');
   await roll(cluster, { program, order, between });
-  if (commit === RELEASES.at(-1)) {
-    await begin('the way back');
-    await roll(cluster, { program: older, order, between });
-  } else {
-    await begin('the member change');
-    await changeMembers(cluster, { flags: ['--remove', 'berlin'], added: ['rome'], lock });
-    await between('the member change');
-  }
+  await begin('the way back');
+  await roll(cluster, { program: older, order, between });
 }
 
 /** @param {Row} row @param {string[]} lock */

@@ -1,4 +1,4 @@
-// A key that release 0.3.0 has split gets its sealed seed, while one cosigner stays on that release.
+// A key that release 0.3.0 has split gets its sealed seed, while one cosigner stays on release 0.4.0.
 
 import { deepEqual, equal, match, ok } from 'node:assert/strict';
 import { execFile } from 'node:child_process';
@@ -24,8 +24,8 @@ import { TestChain } from './test-chain.mjs';
 
 const BLOCK_MS = 500;
 
-/** @param {{ older: string, keep: boolean }} row */
-export async function addedSeed({ older, keep }) {
+/** @param {{ maker: string, older: string, keep: boolean }} row - `maker` splits the key */
+export async function addedSeed({ maker, older, keep }) {
   const chain = new TestChain('main-1', BLOCK_MS);
   const desk = mkdtempSync(join(tmpdir(), 'quorumsign-desk-'));
   const env = { ...process.env, PATH: `${desk}:${process.env.PATH}` };
@@ -45,8 +45,9 @@ export async function addedSeed({ older, keep }) {
       keyFile,
       names: NAMES,
       heightJump: HEIGHT_JUMP,
-      command: [older],
+      command: [maker],
     });
+    cluster.useProgram(older);
     await cluster.startAll();
     await roll(cluster, { program, order: [first, last], between: async () => {} });
     match(await cluster.must(first, 'keys', 'show'), /NO key file/);

@@ -74,6 +74,7 @@ class FakeCluster implements KubernetesApi {
       ready: isReady,
       threshold: this.threshold,
       chains: [],
+      signers: { healthy: [...NAMES, ...this.far], groups: [] },
       role: cosigner === this.leader ? 'leader' : 'follower',
       unready: isReady ? null : 'waits for others',
       epoch: cosigner === this.newcomer ? 0 : 1,

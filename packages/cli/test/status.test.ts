@@ -68,10 +68,10 @@ it('status as JSON has the names of /status, and the others', async () => {
 });
 
 it('status --chain shows that chain, also as JSON', async () => {
-  const { chains, ...rest } = renderStatus(sampleStatus());
+  const { chains, ...rest } = renderStatus(sampleStatus({ findings: [] }));
   const both = chains.flatMap((chain) => [chain, { ...chain, chainId: 'other-1' }]);
   const commands = { '/cluster': async () => ({ ...rest, chains: both, others: [] }) };
-  expect(await shown(commands)).toMatch(/^other-1 +NODE AWAY .* 1\/2$/m);
+  expect(await shown(commands)).toMatch(/^other-1 .* 1\/2$/m);
   const text = await shown(commands, '--chain', 'other-1');
   expect(text).toContain('served by alpha');
   expect(text).not.toContain('my-chain-1');

@@ -183,6 +183,11 @@ it('a chain that nobody can sign blocks no restart that could mend it', () => {
     for (const name of 'abc') expect(mayStop(name, cluster({ b: { lacks: true }, c }))).toEqual(YES);
 });
 
+it('a cosigner of a release before 0.4.0 stands in for nobody', () => {
+  const mixed = cluster().map((each) => (each.cosigner === 'b' ? { ...each, signers: undefined } : each));
+  expect(mayStop('a', mixed)).toMatchObject({ may: false, reason: expect.stringContaining('b runs a release before') });
+});
+
 it('apply, rollout and may-stop agree', { timeout: 120_000 }, async () => {
   const running = await RunningCluster.create();
   onTestFinished(() => running.end());

@@ -41,6 +41,7 @@ export function status(cosigner: string, more: Partial<Status> = {}): { status: 
     threshold: 2,
     peers: NAMES.filter((each) => each !== name).map((each) => ({ name: each, connected: true })),
     chains: [{ chainId: 'main-1', address: KEY.address }],
+    signers: { healthy: [...NAMES], groups: [{ members: [...NAMES], chainIds: ['main-1'] }] },
   });
   return { status: { ...own(cosigner), others: NAMES.map((name) => ({ name, status: own(name) })), ...more } };
 }

@@ -1,6 +1,6 @@
 /**
  * The client of the admin socket, used by the commands. It sends one request and reads one JSON
- * answer of at most 1 MiB.
+ * answer of at most `ANSWER_BYTES_MAX`.
  */
 
 import { request as httpRequest, type IncomingMessage } from 'node:http';

@@ -15,5 +15,5 @@ export function checkAdminVersion({ headers }: IncomingMessage, origin: Origin):
   return checkVersion('admin', Number(headers[HEADER]), origin);
 }
 
-/** When the operator gave a command, ms since 1970. Releases up to 0.3.0 neither send nor read it. */
+/** When the operator gave a command, ms since 1970. */
 export const GIVEN_HEADER = 'quorumsign-given-ms';

@@ -1,7 +1,7 @@
 /** Which cosigners lack a chain's entry in their quorumsign.yaml, or cannot use it. Pure. */
 
 import type { Line } from './line.js';
-import { groupBy, someOf } from './names.js';
+import { groupBy } from './names.js';
 import type { ConsoleBadChain } from './status.js';
 
 interface Entries {
@@ -25,14 +25,6 @@ export function badEntryLines(reports: readonly Entries[]): Map<string, Line> {
     return [chainId, { name: isBad.has(chainId) ? 'bad entry' : 'no entry', isFine: false, words: words.join('. ') }];
   });
   return new Map(lines);
-}
-
-/** For the verdict: a clause for each cosigner that leaves out chains. */
-export function unservedWords(reports: readonly Entries[]): string[] {
-  const unserved = badEntriesOf(reports).filter(({ served }) => !served);
-  return [...groupBy(unserved, ({ cosigner }) => cosigner)].map(
-    ([cosigner, bad]) => `${cosigner} does not serve ${someOf(bad.map(({ chainId }) => chainId))}: bad entry`,
-  );
 }
 
 type BadEntry = ConsoleBadChain & Pick<Entries, 'cosigner'>;

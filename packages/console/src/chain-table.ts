@@ -3,7 +3,7 @@
  * for all chains that have it. Pure.
  */
 
-import type { ChainView, ClusterView, WarningLine } from './cluster-view.js';
+import type { ChainView, ClusterView } from './cluster-view.js';
 import type { Finding } from './findings.js';
 import { judge } from './headline.js';
 import type { Line } from './line.js';
@@ -14,8 +14,6 @@ import type { StripBlock } from './on-chain.js';
 export const FLOOR_ROUND: number = 2 ** 31 - 1;
 /** A row shows so many of the newest blocks. */
 const ROW_BLOCKS = 20;
-/** The kinds of warnings that name their chain before any other. */
-const CHAIN_WARNINGS = ['node', 'nonces', 'height', 'reset', 'key', 'rpc', 'leader'];
 /** What differs between two chains that have the same trouble: addresses, keys, lists of heights, and numbers. */
 const PARTICULARS = /\b[a-z]+:\/\/\S+|\b[0-9A-F]{40}\b|\([0-9last:, to]+\)|[0-9]+(?: (?:ms|s|min|h)\b)?/g;
 
@@ -33,7 +31,7 @@ export interface ChainRow {
 
 export interface ChainTable {
   readonly rows: readonly ChainRow[];
-  /** Troubles, and then states that the operator chose. Each is named after its chains. */
+  /** States that the operator chose. Each is named after its chains. */
   readonly notes: readonly Line[];
   readonly warnings: readonly Line[];
 }
@@ -41,29 +39,18 @@ export interface ChainTable {
 interface Facts {
   readonly chain: ChainView;
   readonly isWarned: boolean;
-  readonly canSign: boolean;
 }
 
-const isBad = (line: Line | undefined): boolean => line?.isFine === false;
-const WARNED = { words: 'WARNING', isFine: false, holds: ({ isWarned }: Facts): boolean => isWarned };
+interface State extends Omit<Line, 'name'> {
+  readonly holds: (facts: Facts) => boolean;
+}
 
 /**
- * The first that holds is the state of a chain, and this is also the order of the rows. The bad ones
- * are only for a status without findings.
+ * The first that holds is the state of a chain, and this is also the order of the rows. The states of
+ * the findings come before these.
  */
-const STATES: readonly (Omit<Line, 'name'> & { readonly holds: (facts: Facts) => boolean })[] = [
-  { words: 'PAUSED', isFine: false, holds: ({ chain }) => chain.held === 'paused' },
-  { words: 'NO VOTES', isFine: false, holds: ({ chain }) => chain.silence !== undefined },
-  { words: 'BAD ENTRY', isFine: false, holds: ({ chain }) => chain.badEntry !== undefined },
-  { words: 'CANNOT SIGN', isFine: false, holds: ({ canSign }) => !canSign },
-  { words: 'NO KEY', isFine: false, holds: ({ chain }) => chain.address === null },
-  { words: 'NO NODE', isFine: false, holds: ({ chain }) => chain.nodesServed === 0 && chain.nodes.some(isBad) },
-  { words: 'NOT IN BLOCKS', isFine: false, holds: ({ chain }) => chain.trouble !== undefined },
-  { words: 'PART STANDBY', isFine: false, holds: ({ chain }) => isBad(chain.pause) },
-  { words: 'NODE AWAY', isFine: false, holds: ({ chain }) => chain.nodes.some(isBad) },
-  { words: 'RPC TROUBLE', isFine: false, holds: ({ chain }) => chain.endpoints?.some(isBad) === true },
-  { words: 'SEE BLOCKS', isFine: false, holds: ({ chain }) => isBad(chain.blocks) },
-  WARNED,
+const STATES: readonly State[] = [
+  { words: 'WARNING', isFine: false, holds: ({ isWarned }) => isWarned },
   { words: 'standby', isFine: true, isNeutral: true, holds: ({ chain }) => chain.held === 'standby' },
   { words: 'two keys', isFine: true, isNeutral: true, holds: ({ chain }) => chain.rotation !== undefined },
   { words: 'no nodes', isFine: true, isNeutral: true, holds: ({ chain }) => chain.nodes.length === 0 },
@@ -82,32 +69,30 @@ export function tabulate(view: ClusterView): ChainTable | undefined {
   return view.chains.length <= 1 ? undefined : tableOf(view);
 }
 
-export function tableOf({ chains, warnings, judged, canSign = true }: ClusterView): ChainTable {
-  const states = judged === undefined ? STATES : statesOf(judged.findings);
+export function tableOf({ chains, warnings, judged }: ClusterView): ChainTable {
+  const states = statesOf(judged.findings);
   const byId = new Map(chains.map((chain) => [chain.chainId, chain]));
-  const warned = warnings.map((line) => ({ chain: chainOf(line, byId), line }));
+  const warned = warnings.map((line) => ({ chain: byId.get(line.chainId ?? ''), line }));
   const warnedChains = new Set(warned.map(({ chain }) => chain));
   const ranked = chains
     .map((chain) => {
-      const facts = { chain, canSign, isWarned: warnedChains.has(chain) };
+      const facts = { chain, isWarned: warnedChains.has(chain) };
       const rank = states.findIndex(({ holds }) => holds(facts));
       return { chain, rank: rank < 0 ? states.length : rank };
     })
     .sort((a, b) => a.rank - b.rank);
   const said = ranked.flatMap(({ chain }) =>
-    notesOf(chain)
-      .filter(({ isFine }) => isFine || judged === undefined)
-      .map((line) => ({ chain, line })),
+    [chain.pause, chain.rotation].flatMap((line) => (line?.isFine ? { chain, line } : [])),
   );
   return {
     rows: ranked.map(({ chain, rank }) => rowOf(chain, states[rank] ?? FINE)),
-    notes: [...groupBy(said, troubleOf).values()].map(noteLine).sort((a, b) => Number(a.isFine) - Number(b.isFine)),
+    notes: [...groupBy(said, troubleOf).values()].map(noteLine),
     warnings: [...groupBy(warned, troubleOf).values()].flatMap(warningLines),
   };
 }
 
 /** A chain has the state of its worst finding. */
-function statesOf(findings: readonly Finding[]): typeof STATES {
+function statesOf(findings: readonly Finding[]): State[] {
   const shown = findings.filter(
     ({ hiddenBy, severity, chainId, state }) => !hiddenBy && severity !== 'note' && (chainId ?? state) !== undefined,
   );
@@ -116,10 +101,10 @@ function statesOf(findings: readonly Finding[]): typeof STATES {
     const holds = ({ chain }: Facts): boolean => ids.has(chain.chainId) || ids.has(undefined);
     return { words: alike[0].state ?? 'WARNING', isFine: false, holds };
   });
-  return [...bad, WARNED, ...STATES.filter(({ isFine }) => isFine)];
+  return [...bad, ...STATES];
 }
 
-/** The notes under each heading. Headings with a trouble stay first. */
+/** The notes under each heading. */
 export function notesByHeading(notes: readonly Line[]): [heading: string, notes: Line[]][] {
   return [...groupBy(notes, ({ name }) => name)];
 }
@@ -132,22 +117,11 @@ export function viewChain(view: ClusterView, chainId: string): ClusterView | und
   const one = {
     ...view,
     chains: [chain],
-    warnings: view.warnings.filter((line) => (chainOf(line, byId) ?? chain) === chain),
+    warnings: view.warnings.filter((line) => (byId.get(line.chainId ?? '') ?? chain) === chain),
     signatures: view.signatures.filter((each) => each.chainId === chainId),
   };
-  if (view.judged === undefined) return one;
   const findings = view.judged.findings.filter((each) => (each.chainId ?? chainId) === chainId);
   return { ...one, ...judge(view.verdict.name, { ...view.judged, findings }, one) };
-}
-
-function chainOf(
-  { kind = '', words, code, chainId = '' }: WarningLine,
-  byId: ReadonlyMap<string, ChainView>,
-): ChainView | undefined {
-  if (code !== undefined) return byId.get(chainId);
-  // Releases up to 0.2.0 name the chain only in the text.
-  if (!CHAIN_WARNINGS.includes(kind)) return undefined;
-  return byId.get(words.split(/[,:.]?(?:\s|$)/).find((word) => byId.has(word)) ?? '');
 }
 
 function rowOf(
@@ -167,22 +141,6 @@ function rowOf(
 function signedWords(signed: ChainView['signed']): string {
   if (signed === undefined) return 'nothing yet';
   return signed.round === FLOOR_ROUND ? `floor ${signed.height}` : `${signed.height}/${signed.round}/${signed.step}`;
-}
-
-function notesOf({
-  address,
-  keyWords,
-  pause,
-  silence,
-  badEntry,
-  rotation,
-  nodes,
-  blocks,
-  endpoints,
-}: ChainView): Line[] {
-  const noKey = address === null && badEntry === undefined ? { name: 'key', isFine: false, words: keyWords } : [];
-  const troubles = [nodes, blocks ?? [], endpoints ?? []].flat().filter(isBad);
-  return [pause ?? [], silence ?? [], badEntry ?? [], noKey, troubles, rotation ?? []].flat();
 }
 
 /** Equal for two lines that differ only in their chain. */

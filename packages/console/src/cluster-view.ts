@@ -9,7 +9,6 @@ import { type Judged, judge } from './headline.js';
 import type { Line } from './line.js';
 import { groupBy } from './names.js';
 import { isServed, nodeLine, type SeenNode } from './node-view.js';
-import { olderVerdict } from './older-verdict.js';
 import { RPC_WARNING } from './on-chain.js';
 import type { Reported, Seen } from './reported.js';
 import { type SightView, viewSight } from './sight-view.js';
@@ -66,10 +65,7 @@ export interface WarningLine extends Line {
 export interface ClusterView {
   /** Whether the cluster signs, in a sentence. */
   readonly verdict: Line;
-  /** Absent for a cosigner of release 0.2.0 or older. */
-  readonly judged?: Judged;
-  /** Whether any cosigner is ready. */
-  readonly canSign?: boolean;
+  readonly judged: Judged;
   readonly cosigners: readonly Line[];
   readonly chains: readonly ChainView[];
   /** Set if the heights in `chains` may be lower than what the cluster has signed. */
@@ -92,7 +88,6 @@ export function noKeyYet(chainId: string): string {
 export function viewCluster(own: StatusJson, others: readonly Answered[]): ClusterView {
   const reports: readonly Reported[] = [own, ...others.flatMap(({ status }) => status ?? [])];
   const cosigners = [cosignerLine(own, undefined), ...others.map((other) => otherLine(other, own))];
-  const present = cosigners.filter(({ isFine }) => isFine).length;
   const seen = groupBy(
     reports.flatMap(({ cosigner, chains }) => chains.map((chain) => ({ ...chain, cosigner }))),
     ({ chainId }) => chainId,
@@ -101,10 +96,9 @@ export function viewCluster(own: StatusJson, others: readonly Answered[]): Clust
   const sights = new Map(own.chains.map(({ chainId }) => [chainId, viewSight(seenOf(chainId))]));
   const badEntries = badEntryLines(reports);
   const unserved = [...badEntries.keys()].filter((chainId) => !sights.has(chainId));
-  const { cluster, findings, threshold } = own;
-  const hiderOf = hiderAmong(findings ?? []);
+  const { cluster, threshold, findings = [tooOld(own)] } = own;
+  const hiderOf = hiderAmong(findings);
   const view = {
-    canSign: reports.some(({ ready }) => ready),
     cosigners,
     chains: [
       ...own.chains.map((chain) => ({
@@ -125,7 +119,7 @@ export function viewCluster(own: StatusJson, others: readonly Answered[]): Clust
       silence: hiderOf({ code: 'no-votes', chainId: chain.chainId })?.chainId === undefined ? chain.silence : undefined,
     })),
     signedNote: signedNote(own, others),
-    warnings: warningLines(findings === undefined ? reports : reports.slice(1)).filter(isUntold(findings ?? [])),
+    warnings: warningLines(reports.slice(1)).filter(isUntold(findings)),
     backupAdvice: backupAdvice(own.epoch, reports),
     signatures: reports
       .flatMap(({ recent }) => recent.signatures)
@@ -133,8 +127,18 @@ export function viewCluster(own: StatusJson, others: readonly Answered[]): Clust
       .slice(-SIGNATURES_MAX),
     leaders: own.recent.leaders,
   };
-  if (findings === undefined) return { ...view, verdict: olderVerdict(own, reports, { present, sights, seenOf }) };
   return { ...view, ...judge(cluster, { findings, threshold }, view) };
+}
+
+/** Releases up to 0.2.0 report no findings. That must not look as if all were well. */
+function tooOld({ cosigner }: StatusJson): Finding {
+  return {
+    code: 'check-failed',
+    severity: 'critical',
+    cause: `${cosigner} runs a release before 0.4.0, whose status this command cannot judge`,
+    next: 'Use the command of release 0.4.0, and upgrade every cosigner to that release first',
+    hides: [],
+  };
 }
 
 /** A cosigner's mark may lag behind signatures in which it took no part. */
@@ -206,7 +210,8 @@ function otherLine({ name, status, problem }: Answered, { peers, version }: Stat
   const peer = peers.find((each) => each.name === name);
   if (peer?.fenced === true)
     return { name, isFine: false, words: 'REFUSED: it came back on an older disk, see its log' };
-  if (status !== undefined) {
+  // A peer that is refused for its release still answers, but takes no part.
+  if (status !== undefined && peer?.connected !== false) {
     const line = cosignerLine({ ...status, cosigner: name }, peer?.rttMs);
     return status.version && status.version !== version
       ? { ...line, words: `${line.words}, version ${status.version}` }

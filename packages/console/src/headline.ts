@@ -5,7 +5,7 @@ import type { Line } from './line.js';
 import { someOf } from './names.js';
 import type { SightView } from './sight-view.js';
 
-/** What a view has of a cosigner that reports findings. */
+/** What a view makes of the findings. */
 export interface Judged {
   readonly findings: readonly Finding[];
   readonly threshold: number;

@@ -23,7 +23,6 @@ export {
   SILENCE_CAUSES,
   type Silence,
   type SilenceCause,
-  silenceAsWarning,
   type Unsigned,
 } from './silence.js';
 export type { ConsoleBackup } from './status.js';

@@ -68,11 +68,8 @@ export function mayStop(name: string, statuses: readonly AskedStatus[]): StopVer
   return warnings.length > 0 && standIns.length - warnings.length < threshold ? { may: true, warnings } : { may: true };
 }
 
-/** No wait would end these doubts, so they refuse no stop. */
+/** No wait would end this doubt, so it refuses no stop. */
 function doubtOf({ name, status }: Witness): string | undefined {
-  // Releases up to 0.3.0 report no `signers`.
-  if (status.signers === undefined)
-    return `${name} has an older release, which does not notice if its disk hangs. quorumsign doctor on that machine tries a write`;
   const far = status.sick?.find((each) => each.name === name);
   return (
     far && `${name} is ${far.delayMs} ms away, and each vote will wait for it. A quick chain can miss blocks meanwhile`
@@ -132,6 +129,7 @@ function unfitAmong(names: readonly string[], witnesses: Witnesses, epoch: numbe
 
 function troubleOf({ name, status, isSick }: Witness, epoch: number): string | undefined {
   if (status.epoch !== epoch) return `is not in epoch ${epoch} yet`;
+  if (status.signers === undefined) return 'runs a release before 0.4.0: upgrade it with the command of 0.4.0';
   const sick = status.sick?.find((each) => each.name === name);
   if (isSick && sick !== undefined) return `is sick (${sick.cause})`;
   return status.ready ? undefined : 'is not ready';

@@ -39,7 +39,7 @@ export function nodeLine(name: string, seen: readonly SeenNode[], isUsed: boolea
     );
     return { name, isFine: true, words: `served by ${asked || 'another cosigner'} through a relay${standby}` };
   }
-  // Releases up to 0.3.0 take a relay's pings for a node's.
+  // A relay that has lost its node is still connected.
   if (serving.length > 0 && (relay ?? 'away') === 'away')
     return { name, isFine: true, words: `served by ${who(serving, ' and ')}${standby}` };
   if (isUsed && seen.every((node) => node.standby === undefined))

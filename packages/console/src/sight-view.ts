@@ -42,38 +42,29 @@ export interface SightView {
   /** The strip in words, or that there is none. */
   readonly blocks?: Line | undefined;
   readonly endpoints?: readonly Line[] | undefined;
-  /** What is wrong on the chain at this moment, for the verdict. */
-  readonly trouble?: string | undefined;
 }
 
 /** @param seen - this cosigner first */
 export function viewSight(seen: readonly SeenChain[]): SightView {
   const best = bestSight(seen);
   if (best === undefined) return { ...pauseView(seen, undefined), blocks: NOT_WATCHED };
-  const { onChain, chainId, cosigner } = best;
+  const { onChain, cosigner } = best;
   const strip = decodeStrip(onChain);
   const isLive = hasLiveEndpoint(onChain);
-  const trouble = isLive ? troubleOf(chainId, onChain) : undefined;
+  const isVoting = onChain.active !== false && onChain.missedInARow < MISSED_IN_A_ROW_MIN;
   const missed = strip.filter(({ inclusion }) => inclusion === 'missed').length;
   const words = [
     ...(strip.length === 0 ? ['none is known yet'] : [stripWords(strip), ...setWords(onChain)]),
     ...(isLive ? [] : ['No RPC endpoint is live']),
     ...(best === seen[0] ? [] : [`As ${cosigner} sees it`]),
   ].join('. ');
-  const isFine = isLive && trouble === undefined && missed <= MISSED_PART_FINE * strip.length;
+  const isFine = isLive && isVoting && missed <= MISSED_PART_FINE * strip.length;
   return {
     ...pauseView(seen, onChain),
     strip,
     blocks: { name: 'blocks', isFine, words },
     endpoints: endpointLines(seen),
-    trouble,
   };
-}
-
-function troubleOf(chainId: string, { active, missedInARow }: OnChain): string | undefined {
-  if (active === false) return `the validator is not in the active set of ${chainId}`;
-  if (missedInARow < MISSED_IN_A_ROW_MIN) return undefined;
-  return `the last ${missedInARow} blocks of ${chainId} lack the validator's vote`;
 }
 
 function setWords({ active }: OnChain): string[] {

@@ -27,10 +27,3 @@ export const CAUSE_WORDS: ReadonlyMap<string, string> = new Map<SilenceCause, st
 export function headlineOf({ chainId, cause }: Silence): string {
   return `NO VOTES for ${chainId}: ${CAUSE_WORDS.get(cause) ?? cause}`;
 }
-
-export const SILENCE_WARNING = 'silence';
-
-/** For a cosigner of release 0.1.0. It drops `silence` from a peer's status, but shows warnings. */
-export function silenceAsWarning(silence: Silence): { readonly kind: string; readonly text: string } {
-  return { kind: SILENCE_WARNING, text: `${headlineOf(silence)}. ${silence.text}` };
-}

@@ -77,7 +77,7 @@ export function renderStatusPage(status: ConsoleStatus, others: readonly Answere
   const view = one ?? whole;
   const table = tableOf(view);
   const { verdict } = view;
-  const worst = view.judged?.worst;
+  const worst = view.judged.worst;
   const present = view.cosigners.filter(({ isFine }) => isFine).length;
   const isPaused = whole.chains.some(({ held }) => held === 'paused');
   return [
@@ -85,7 +85,7 @@ export function renderStatusPage(status: ConsoleStatus, others: readonly Answere
     `<title>${isPaused ? 'PAUSED: ' : ''}${escapeHtml(verdict.name)}</title><style>${STYLE}</style></head><body><main>`,
     `<h1>Cluster ${escapeHtml(verdict.name)}</h1><p id="headline" class="${worst?.severity === 'warning' ? 'warn' : classOf(verdict)}">${escapeHtml(verdict.words)}</p>`,
     worst === undefined ? '' : `<p id="next"><b>Next:</b> ${escapeHtml(worst.next)}</p>`,
-    ...(view.judged?.further ?? [])
+    ...view.judged.further
       .filter(({ severity }) => severity === 'critical')
       .map((each) => `<p class="bad"><b>Also:</b> ${escapeHtml(causeWords(each))}</p>`),
     chainId !== undefined && one === undefined
@@ -127,7 +127,7 @@ function soft(text: string | undefined): string {
 }
 
 function findingDetails({ judged }: ClusterView, { warnings }: ChainTable): string {
-  const problems = [judged?.worst ?? [], judged?.further ?? []].flat();
+  const problems = [judged.worst ?? [], judged.further].flat();
   const item = (each: Problem): string =>
     `<li><p><b>${escapeHtml(causeWords(each))}</b> <code class="soft">${escapeHtml(each.code)}</code></p>${soft(each.detail)}<p>Next: ${escapeHtml(each.next)}</p></li>`;
   const items = problems.length === 0 ? '' : `<ul>${problems.map(item).join('')}</ul>`;
@@ -145,15 +145,13 @@ function list(lines: readonly Line[]): string {
 
 function tableSection({ rows }: ChainTable, { chains, judged }: ClusterView): string {
   const byId = new Map(chains.map((chain) => [chain.chainId, chain]));
-  const critical =
-    judged &&
-    new Set(
-      judged.findings
-        .filter(({ severity, hiddenBy }) => severity === 'critical' && !hiddenBy)
-        .map(({ chainId }) => chainId),
-    );
+  const critical = new Set(
+    judged.findings
+      .filter(({ severity, hiddenBy }) => severity === 'critical' && !hiddenBy)
+      .map(({ chainId }) => chainId),
+  );
   const isMild = ({ chainId, state }: ChainRow): boolean =>
-    !state.isFine && critical?.has(chainId) === false && !critical.has(undefined);
+    !state.isFine && !critical.has(chainId) && !critical.has(undefined);
   const hasBlocks = rows.some((each) => each.strip.length > 0);
   const titles = ['chain', 'state', 'last signed', 'nodes', ...(hasBlocks ? ['last blocks'] : [])];
   const head = titles.map((title) => `<th scope="col">${title}</th>`).join('');

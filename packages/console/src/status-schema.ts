@@ -223,10 +223,9 @@ const chain = z.object({
   priority: text.optional(),
   /** Absent unless the chain was reset. */
   resetNumber: count.optional(),
-  /** Null while the validator votes, or is not expected to. Release 0.1.0 has neither field. */
+  /** Null while the validator votes, or is not expected to. */
   silence: silence.nullable().optional(),
   progress: progress.optional(),
-  /** Absent in releases up to 0.3.0. */
   proposals: proposals.optional().catch(undefined),
   /** Absent while no cosigner has an open refusal. */
   refusals: refusals.optional().catch(undefined),
@@ -278,7 +277,7 @@ export const warning = z.object({
   /** From a closed set. */
   kind: text,
   text,
-  /** Of the finding that it stands for. Releases up to 0.2.0 have neither. */
+  /** Of the finding that it stands for. */
   code: text.optional(),
   chainId: text.optional(),
 });
@@ -330,16 +329,16 @@ export const statusSchema = z.object({
   busy: z.number().optional(),
   /** The cosigners that are too slow for the chains. Absent if there is none. */
   sick: z.array(sick).optional(),
-  /** Who can sign its chains, by its view. Absent in no epoch, and in releases up to 0.3.0. */
+  /** Who can sign its chains, by its view. Absent in no epoch. */
   signers: signers.optional(),
   epoch: z.number().default(0),
   peers: z.array(peer).max(LIST_MAX),
   chains: z.array(chain),
   badChains: z.array(badChain).optional(),
   recent: recent.default({ signatures: [], leaders: [] }),
-  /** Absent while there is no key, and in release 0.1.0. */
+  /** Absent while there is no key. */
   backup: backup.optional(),
   warnings: z.array(warning).default([]),
-  /** The worst first. Absent in releases up to 0.2.0, and in the answer to another cosigner. */
+  /** The worst first. Absent in the answer to another cosigner. */
   findings: z.array(finding).optional(),
 });

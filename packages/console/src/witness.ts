@@ -1,7 +1,4 @@
-/**
- * Reads from one cosigner's status who can sign. Releases up to 0.3.0 report no `signers`. They say what
- * they sign themselves, and whom they reach.
- */
+/** Reads from one cosigner's status who can sign. */
 
 import { hasLoneFloor, type MarkedChain } from './lone-floor.js';
 import type { StatusJson } from './status.js';
@@ -70,7 +67,7 @@ export class Witness {
   }
 
   #lists(member: string, chainId: string): boolean {
-    return this.status.signers === undefined || (this.#signers.get(chainId)?.includes(member) ?? false);
+    return this.#signers.get(chainId)?.includes(member) ?? false;
   }
 }
 

@@ -13,7 +13,7 @@ function told(cosigner: string, { height = 7n, serves = false, more = {} as Part
     .filter((name) => name !== cosigner)
     .map((name) => ({ name, connected: true, rttMs: 1 }));
   const chains = [{ ...chain, mark: { height, round: 0, step: 'precommit' }, nodes }];
-  return renderStatus(sampleStatus({ cosigner, role: 'follower', peers, chains, warnings: [], ...more }));
+  return renderStatus(sampleStatus({ cosigner, role: 'follower', peers, chains, warnings: [], findings: [], ...more }));
 }
 
 const answer = (status: ReturnType<typeof told>): Answered => ({ name: status.cosigner, status });
@@ -60,23 +60,19 @@ describe('the view of the cluster', () => {
     });
   });
 
-  it('says that nothing is signed while no cosigner is ready', () => {
-    const peers = ['beta', 'gamma'].map((name) => ({ name, connected: false, rttMs: undefined }));
-    const view = viewCluster(told('alpha', { more: { ready: false, peers } }), [{ name: 'beta' }, { name: 'gamma' }]);
-    expect(view.verdict).toMatchObject({ isFine: false, words: 'CANNOT SIGN: 1 of 2 needed cosigners are here' });
+  it('does not say that the cluster signs if the status has no findings', () => {
+    const { verdict } = viewCluster(told('alpha', { more: { findings: undefined } }), [answer(told('beta'))]);
+    expect(verdict).toMatchObject({ isFine: false, words: expect.stringContaining('a release before 0.4.0') });
   });
 
   it('says how the key of a chain is made that has none', () => {
     const withKey = told('alpha', { serves: true });
     const keyless = withKey.chains.map((chain) => ({ ...chain, chainId: 'new-1', address: null, publicKey: null }));
     const view = viewCluster({ ...withKey, chains: keyless }, []);
-    expect(view.verdict.words).toBe('NO KEY yet, so nothing is signed');
     expect(view.chains[0]?.keyWords).toBe('no key yet: quorumsign keys generate --chain-id new-1');
-    const both = viewCluster({ ...withKey, chains: [...withKey.chains, ...keyless] }, []);
-    expect(both.verdict.words).toMatch(/^signs/);
   });
 
-  it('takes a cosigner of an older version, which does not answer, for present', () => {
+  it('takes a connected cosigner that does not answer for present', () => {
     const view = viewCluster(told('alpha', { serves: true }), [
       { name: 'beta', problem: 'no such question' },
       answer(told('gamma')),
@@ -96,27 +92,9 @@ describe('the view of the cluster', () => {
       return viewCluster({ ...status, chains }, []);
     };
     expect(failed(true).chains[0]?.nodes[0]?.words).toBe('served by alpha');
-    const { verdict, chains } = failed(false);
-    expect(verdict.words).toBe('NO VOTES for my-chain-1: no node is connected');
-    expect(chains[0]?.nodes[0]?.words).toBe('NOT SERVED (standby: alpha); 30 s ago: the node ended the connection');
-  });
-
-  it('shows the silence that a member reports, on a newcomer that cannot judge it', () => {
-    const silence = { chainId: 'my-chain-1', cause: 'refused', sinceMs: 0, text: '' };
-    const beta = told('beta', { serves: true });
-    const silent = { ...beta, chains: beta.chains.map((chain) => ({ ...chain, silence })) };
-    const verdict = (more: Partial<ConsoleStatus>) =>
-      viewCluster(told('alpha', { more }), [answer(silent)]).verdict.words;
-    expect(verdict({ ready: false, epoch: 0 })).toBe('NO VOTES for my-chain-1: its votes are refused');
-    expect(verdict({})).toMatch(/^signs/);
-  });
-
-  it('does not believe others that they sign, if this cosigner is cut off', () => {
-    const status = told('alpha', { more: { ready: false, leader: undefined } });
-    expect(viewCluster(status, [answer(told('beta'))]).verdict).toMatchObject({
-      isFine: false,
-      words: 'alpha does not take part: no leader elected. The cluster signs, says beta',
-    });
+    expect(failed(false).chains[0]?.nodes[0]?.words).toBe(
+      'NOT SERVED (standby: alpha); 30 s ago: the node ended the connection',
+    );
   });
 
   it('leaves an address without a node alone if nodes dial another one', () => {
@@ -138,11 +116,10 @@ it('names the ready cosigners that have no entry for a chain', () => {
   expect(entry([answer(told('beta')), { name: 'gamma' }])).toBeUndefined();
 });
 
-it('a chain that one cosigner lacks is in the rows and the verdict of every cosigner', () => {
+it('a chain that one cosigner lacks is in the rows of every cosigner', () => {
   const [alpha, beta] = ['alpha', 'beta'].map((name) => told(name, { serves: true }));
   const more = { ...beta, chains: [...beta.chains, { ...beta.chains[0], chainId: 'more-1' }] };
-  for (const { verdict, chains } of [viewCluster(alpha, [answer(more)]), viewCluster(more, [answer(alpha)])]) {
-    expect(verdict.words).toContain('but alpha does not serve more-1');
+  for (const { chains } of [viewCluster(alpha, [answer(more)]), viewCluster(more, [answer(alpha)])]) {
     expect(chains.at(-1)).toMatchObject({ chainId: 'more-1', badEntry: { isFine: false } });
   }
 });

@@ -13,7 +13,6 @@ import {
   type RawBytesPolicy,
 } from '@quorumsign/sign-state';
 import { createRaft } from 'raft-ts';
-import { ALL_FEATURES, PULSES } from '../src/core/cluster/features.js';
 import { CosignerCore } from '../src/core/core.js';
 import { Driver } from '../src/core/driver.js';
 import { FIRST_EPOCH } from '../src/core/epoch.js';
@@ -89,7 +88,7 @@ export interface ClusterOptions {
   readonly delayMs?: number;
   /** Where the cosigners take the chain to be, or below; default far above every test. */
   readonly chainHeight?: bigint;
-  /** No member measures itself, so a slow or silent leader stays. */
+  /** No pulse arrives, so a slow or silent leader stays. */
   readonly keepsLeader?: boolean;
   /** Makes every member's Raft; default `createRaft`. */
   readonly makeRaft?: RaftFactory;
@@ -115,8 +114,6 @@ export class CoreCluster {
   readonly slowDisks = new Map<string, number>();
   /** A round trip between two members takes this much longer, ms. */
   apartMs = 0;
-  /** Those that sign as the last release does, from their next start on. */
-  readonly ofLastRelease = new Set<string>();
   /** What each signs of raw bytes, from its next start on. */
   readonly rawBytes = new Map<string, RawBytesPolicy>();
   /** Every cosigner's configuration of the one chain that it starts with, by name. */
@@ -135,7 +132,7 @@ export class CoreCluster {
   readonly #shares: SigningShare[];
   readonly #threshold: number;
   readonly #delayMs: number;
-  readonly #features: number;
+  readonly #keepsLeader: boolean;
   readonly #makeRaft: RaftFactory;
 
   static async create(options: ClusterOptions): Promise<CoreCluster> {
@@ -146,7 +143,7 @@ export class CoreCluster {
   private constructor(options: ClusterOptions, frost: Frost) {
     const { seed, members = 3, threshold = 2, delayMs = 3, makeRaft = createRaft } = options;
     this.#makeRaft = makeRaft;
-    this.#features = options.keepsLeader ? ALL_FEATURES & ~PULSES : ALL_FEATURES;
+    this.#keepsLeader = options.keepsLeader === true;
     this.random = prng(seed);
     this.#frost = frost;
     this.#threshold = threshold;
@@ -258,7 +255,6 @@ export class CoreCluster {
           // Curve points take most of the time.
           noncesReady: 4,
           compactAfterEntries: 24,
-          features: this.ofLastRelease.has(name) ? 0 : this.#features,
         },
         {
           frost: this.#frost,
@@ -496,8 +492,9 @@ export class CoreCluster {
     const decoded = Frame.decode(bytes);
     if (this.isFull?.(from.name, to, decoded) === true) return false;
     this.#watch(from, to, decoded);
-    if (this.tamper !== undefined) {
-      this.tamper(from.name, to, decoded);
+    if (this.tamper !== undefined || this.#keepsLeader) {
+      if (this.#keepsLeader) decoded.pulse = undefined;
+      this.tamper?.(from.name, to, decoded);
       frame = Frame.encode(decoded).finish();
     }
     const key = `${from.name}>${to}`;

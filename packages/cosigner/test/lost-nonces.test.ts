@@ -11,8 +11,8 @@ const PAUSE_MS = 620_000;
  * @returns how long the first vote after the pause takes, and which members are reported to have
  *   refused it
  */
-async function voteAfterPause(change: (reply: { refused: string; refusal: Refusal }) => void, seed = 4) {
-  const cluster = await CoreCluster.create({ seed });
+async function voteAfterPause(change: (reply: { refused: string; refusal: Refusal }) => void) {
+  const cluster = await CoreCluster.create({ seed: 4 });
   expect(cluster.run(3000, () => cluster.leader() !== undefined)).toBe(true);
   const leader = cluster.leader() ?? '';
   expect(cluster.ask(leader, cluster.vote({ height: 1n })).kind).toBe('signed');
@@ -40,16 +40,4 @@ describe('a member that no longer has its nonces', () => {
     expect(refusers).toEqual([]);
     expect(tookMs).toBeLessThan(50);
   });
-
-  it.each([4, 3000])(
-    'and is too old to say so by a code costs one more try for each member (seed %i)',
-    async (seed) => {
-      const { tookMs, refusers } = await voteAfterPause((reply) => {
-        reply.refusal = Refusal.UNSAID;
-      }, seed);
-      expect([...refusers].sort()).toEqual([...new Set(refusers)].sort());
-      expect(refusers.length).toBeGreaterThan(0);
-      expect(tookMs).toBeLessThan(100);
-    },
-  );
 });

@@ -154,7 +154,7 @@ describe('the entry of a chain that is reset', () => {
   });
 
   it('stays paused', () => {
-    const disk = [markRecord(markAt(9n)), storedRecord(CHAIN, { ...NO_RECORD, hold: 'operator', number: 4 }, true)];
+    const disk = [markRecord(markAt(9n)), storedRecord(CHAIN, { ...NO_RECORD, hold: 'operator', number: 4 })];
     reset(disk);
     expect(recordOf(disk)).toMatchObject({ hold: 'operator', number: 4 });
   });

@@ -13,7 +13,7 @@ it('a task that two sessions could finish at one moment is finished once', () =>
     [1, 3],
   ]) {
     const commitment = { number: 1n, bytes: new Uint8Array(64), points: undefined as never };
-    for (const member of set) pool.add('c', set, member, [commitment]);
+    for (const member of set) pool.add(set, member, [commitment]);
   }
   let nowMs = 0;
   const bound = { aggregate: () => new Uint8Array(64) };
@@ -29,7 +29,6 @@ it('a task that two sessions could finish at one moment is finished once', () =>
     deps,
     pool,
     isConnected: () => true,
-    scopeOf: (chainId) => chainId,
     refill: () => {},
   });
   const opened: SigningSession[] = [];
@@ -74,7 +73,6 @@ it.each(['abandoned', 'overtaken'])('the next commitments go to a live task, not
     deps: { monotonicMs: () => nowMs, emit: () => {} } as unknown as CoreDeps,
     pool,
     isConnected: () => true,
-    scopeOf: () => '',
     refill: () => {},
   });
   const opened: string[] = [];
@@ -87,8 +85,8 @@ it.each(['abandoned', 'overtaken'])('the next commitments go to a live task, not
   }
   const publish = (number: bigint) => {
     for (const member of [1, 2])
-      pool.add('', [1, 2], member, [{ number, bytes: new Uint8Array(64), points: undefined as never }]);
-    sessions.nonces('');
+      pool.add([1, 2], member, [{ number, bytes: new Uint8Array(64), points: undefined as never }]);
+    sessions.nonces();
   };
   isLate = true;
   sessions.tick(({ key }) => key !== 'abandoned');

@@ -5,9 +5,8 @@ import { CHAIN, CoreCluster } from './core-cluster.js';
 /** By the virtual clock. Disks and chance add some milliseconds. */
 const APART_MS = 40;
 
-async function regions({ members = 3, threshold = 2, old = [] as string[] } = {}) {
+async function regions({ members = 3, threshold = 2 } = {}) {
   const cluster = await CoreCluster.create({ seed: 1, members, threshold, delayMs: 1 });
-  for (const name of old) cluster.ofLastRelease.add(name);
   cluster.apartMs = APART_MS;
   cluster.restartAll();
   cluster.run(3000);
@@ -44,15 +43,6 @@ describe('a vote', () => {
   it('takes one and a half at the followers of 3-of-5', async () => {
     const { followers, trips } = await regions({ members: 5, threshold: 3 });
     expect(followers.map(trips)).toEqual([1.5, 1.5, 1.5, 1.5]);
-  });
-
-  it.each([
-    ['a follower', 'c3', [1, 1, 2]],
-    ['the leader', 'c1', [1, 2, 2]],
-  ])('takes two where %s is of the last release', async (_, old, expected) => {
-    const { cluster, leader, trips } = await regions({ old: [old] });
-    expect(leader).toBe('c1');
-    expect(cluster.names.map(trips)).toEqual(expected);
   });
 
   it.each(['wrong', 'missing'])('is answered by the leader if a copy is %s', async (fault) => {

@@ -48,7 +48,6 @@ const FULL: records.RestoredStore = {
         behind: 3,
         room: 5,
         keptMs: 2000,
-        hour: { height: 7n, timeMs: 12, pace: 600 },
       },
     ],
   ]),

@@ -3,9 +3,9 @@ import { answerOther } from '../src/cluster/others.js';
 import { encodeMessage } from '../src/cluster/question-format.js';
 
 const never = () => expect.unreachable();
-const own = { history: '', status: never, now: never, block: never, readings: never, nextKeys: never };
+const own = { history: '', status: never, now: never, block: never, nextKeys: never };
 
-it.each(['readings', 'nextKeys'])('a question for %s reaches only the part that answers it', async (kind) => {
+it.each(['nextKeys'])('a question for %s reaches only the part that answers it', async (kind) => {
   const answer = Uint8Array.of(1);
   expect(await answerOther(encodeMessage({ [kind]: [] }), { ...own, [kind]: () => answer })).toBe(answer);
 });

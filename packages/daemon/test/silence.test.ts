@@ -3,7 +3,6 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { viewCluster } from '@quorumsign/console';
 import type { HistoryEvent } from '@quorumsign/history';
 import { floorMark } from '@quorumsign/sign-state';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -105,20 +104,6 @@ describe('a silence', () => {
     await cluster.pass(3, () => cluster.vote());
     await cluster.pass(SECONDS_MAX);
     expect(cluster.causes()).toEqual(all('not-asked'));
-  });
-
-  it('is found while the node asks a cosigner of an older release', async () => {
-    const cluster = new WatchedCluster();
-    cluster.old.add('alpha').add('beta');
-    await cluster.pass(120, () => cluster.vote());
-    expect([...cluster.alarms]).toEqual([]);
-    await cluster.pass(SECONDS_MAX + 3, () => cluster.refuse(100_000n));
-    expect(cluster.status('gamma').chains[0]?.silence?.text).toContain('see the log of alpha and beta');
-    // The older cosigner hears of it as a warning. The command that asks it may be newer.
-    const others = await cluster.others('gamma');
-    expect(others.flatMap(({ status }) => status?.warnings)).toEqual([]);
-    const alpha = others[0]?.status;
-    expect(alpha && viewCluster(alpha, await cluster.others('alpha')).verdict.words).toMatch(/^NO VOTES for one/);
   });
 
   it.each([

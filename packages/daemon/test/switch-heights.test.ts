@@ -120,7 +120,7 @@ it('the switch is one line of the history', async () => {
   ]);
 });
 
-it('a cosigner that lacks the key is named, and one of an older release must be upgraded first', async () => {
+it('a cosigner that lacks the key is named, and so is one that does not answer', async () => {
   const { heights, cosigner } = clusterOf({ a: [OLD, NEXT], b: [OLD], c: [] })('a');
   const commands = rotationCommands({
     home: '',
@@ -129,12 +129,10 @@ it('a cosigner that lacks the key is named, and one of an older release must be 
     shares: { removeKey: async () => {} },
     logger: silentLogger,
   });
-  await expect(commands['/keys/next']?.({ chainId: CHAIN })).rejects.toThrow(
-    /c did not answer.*upgrade every cosigner first/,
-  );
+  await expect(commands['/keys/next']?.({ chainId: CHAIN })).rejects.toThrow(/c did not answer/);
   expect(heights.warnings.map(({ text }) => text)).toEqual([
     expect.stringMatching(/^b has no share of the next key/),
-    expect.stringMatching(/^c does not say.*upgrade it/),
+    expect.stringMatching(/^c does not say/),
   ]);
 });
 

@@ -37,8 +37,6 @@ export class WatchedCluster {
   /** What the endpoints of each cosigner show. */
   readonly onChain = new Map<Name, OnChain>();
   readonly pauses = new Map<Name, ConsoleChain['pause']>();
-  /** Cosigners that neither send nor read `silence` and `progress`. */
-  readonly old = new Set<Name>();
   /** Links that are down, as `alpha-beta`. */
   readonly cut = new Set<string>();
   /** Every cause that a ready cosigner has shown. */
@@ -119,16 +117,14 @@ export class WatchedCluster {
           watch.look(this.status(name), others);
         }
         const { ready, chains } = this.status(name);
-        if (ready && !this.old.has(name) && chains[0]?.silence) this.alarms.add(chains[0].silence.cause);
+        if (ready && chains[0]?.silence) this.alarms.add(chains[0].silence.cause);
       }
     }
   }
 
-  /** What each running cosigner of this release says. */
+  /** What each running cosigner says. */
   causes(): (string | undefined)[] {
-    return NAMES.filter((name) => this.running.has(name) && !this.old.has(name)).map(
-      (name) => this.status(name).chains[0]?.silence?.cause,
-    );
+    return NAMES.filter((name) => this.running.has(name)).map((name) => this.status(name).chains[0]?.silence?.cause);
   }
 
   status(name: Name): ConsoleStatus {
@@ -162,13 +158,8 @@ export class WatchedCluster {
     const now = () => new Date(this.nowMs);
     const answerOf = async (peer: Name, question: Uint8Array) => {
       if (!this.#reaches(name, peer)) return { name: peer, answer: undefined, problem: 'not connected' };
-      const asked = this.old.has(name) ? Buffer.from('{"status":true}') : question;
-      const bytes = await answerOther(asked, { status: () => this.status(peer), history: '', now });
-      if (!this.old.has(peer) && !this.old.has(name)) return { name: peer, answer: bytes, problem: undefined };
-      const told = JSON.parse(Buffer.from(bytes).toString(), (key, value) =>
-        key === 'silence' || key === 'progress' ? undefined : value,
-      );
-      return { name: peer, answer: Buffer.from(JSON.stringify(told)), problem: undefined };
+      const answer = await answerOther(question, { status: () => this.status(peer), history: '', now });
+      return { name: peer, answer, problem: undefined };
     };
     const peers = NAMES.filter((each) => each !== name);
     const cosigner = {

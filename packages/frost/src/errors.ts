@@ -11,8 +11,6 @@ export type FrostErrorDetail =
   | { readonly code: 'SCALAR_MALFORMED'; readonly what: string; readonly culprit: number | undefined }
   /** Not the canonical encoding of a point of the prime-order subgroup, or the identity. */
   | { readonly code: 'POINT_MALFORMED'; readonly what: string; readonly culprit: number | undefined }
-  /** @deprecated Nothing throws it. */
-  | { readonly code: 'TERM_MALFORMED'; readonly list: 'points' | 'products'; readonly index: number }
   /** Threshold, identifiers or sizes that no group can have. */
   | { readonly code: 'GROUP_INVALID'; readonly problem: string }
   /** A share that does not lie on the dealt polynomial, or belongs to another epoch or group. */
@@ -47,8 +45,6 @@ function describe(detail: FrostErrorDetail): string {
       return `${detail.what}: expected a canonical scalar of 32 bytes, found something else${from(detail.culprit)}`;
     case 'POINT_MALFORMED':
       return `${detail.what}: expected a canonical point of prime order, found something else${from(detail.culprit)}`;
-    case 'TERM_MALFORMED':
-      return `expected canonical points and scalars in a sum, found something else at index ${detail.index} of the ${detail.list}`;
     case 'GROUP_INVALID':
     case 'SIGNER_SET_INVALID':
       return detail.problem;

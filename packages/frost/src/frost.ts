@@ -17,7 +17,6 @@ import {
   type RandomBytes,
 } from './nonce-pair.js';
 import { groupOfPoints, type PointsOptions, pointOf } from './points.js';
-import type { PreparedCommitment } from './prepared-commitment.js';
 import { checkResharingDeal, combineResharing, dealResharing } from './resharing.js';
 import type { ResharingDeal, ResharingPlan } from './resharing-plan.js';
 import { assertScalar, isZero } from './scalar.js';
@@ -37,8 +36,6 @@ export interface Frost {
   checkShare(share: SigningShare, group: GroupPublic): void;
   generateNonces(share: SigningShare, random: RandomBytes): NoncePair;
   parseCommitment(bytes: Uint8Array, identifier: number): NonceCommitment;
-  /** @deprecated It returns undefined: use the commitment as it is. */
-  prepareCommitment(commitment: NonceCommitment): PreparedCommitment | undefined;
   openSession(group: GroupPublic, commitments: readonly SessionCommitment[]): SigningSession;
   verifySignature(groupKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean;
   /**
@@ -133,7 +130,6 @@ export async function loadFrost(): Promise<Frost & ForeignShares & KeyGenerator>
     checkShare: (share, group) => checkShare(sodium, share, group),
     generateNonces: (share, random) => generateNonces(sodium, share, random),
     parseCommitment: (bytes, identifier) => parseCommitment(sodium, bytes, identifier),
-    prepareCommitment: () => undefined,
     openSession: (group, commitments) => openSession(arithmetic, group, commitments),
     verifySignature: (groupKey, message, signature) => sodium.verify(groupKey, message, signature),
     attest: (share, statement) => attest(sodium, share, statement),

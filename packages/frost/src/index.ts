@@ -7,12 +7,10 @@ export type { DealtContribution, KeyContribution, KeyGenerationPlan, KeyGenerato
 export { type NonceCommitment, NoncePair, type RandomBytes } from './nonce-pair.js';
 export {
   NoncePool,
-  NoncePool as NonceStock,
   PAIRS_PER_RESERVATION_MAX,
   RESERVATIONS_MAX,
   type Reservation,
 } from './nonce-pool.js';
-export { type PreparedCommitment, releaseCommitment } from './prepared-commitment.js';
 export {
   assertDealer,
   assertNewHolder,

@@ -2,7 +2,7 @@
  * A signer's own unused nonce pairs, each reserved for one use.
  *
  * When its commitment is published, a pair is reserved for one signer set, coordinator and
- * connection, and perhaps one chain. It can be taken only for these, and only once. Taking removes it at once, before
+ * connection. It can be taken only for these, and only once. Taking removes it at once, before
  * anything is computed. Pairs are never written to disk, so none of them outlives a restart. When a
  * connection is lost, the pairs reserved for it are destroyed. So a cloned machine cannot use a
  * pair a second time, unless the same members meet again over the same connection.
@@ -12,8 +12,6 @@
 
 /** What a pair is reserved for. `connectionId` is new for every connection. */
 export interface Reservation {
-  /** Empty: any chain. */
-  readonly chainId: string;
   /** Identifiers of the signer set, ascending. */
   readonly signerSet: readonly number[];
   readonly coordinator: string;
@@ -128,10 +126,9 @@ export class NoncePool<Pair extends Destroyable> {
   }
 }
 
-function shelfKey({ chainId, signerSet, coordinator }: Reservation): string {
-  // The signer set has no spaces, and the length of the coordinator's name comes before the name.
-  // So two different reservations never have the same key.
-  return `${signerSet.join()} ${coordinator.length} ${coordinator} ${chainId}`;
+function shelfKey({ signerSet, coordinator }: Reservation): string {
+  // The signer set has no spaces, so two different reservations never have the same key.
+  return `${signerSet.join()} ${coordinator}`;
 }
 
 function empty<Pair extends Destroyable>(shelf: Shelf<Pair>): void {

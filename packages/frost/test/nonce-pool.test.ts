@@ -8,7 +8,7 @@ class Pair {
   }
 }
 
-const reservation: Reservation = { chainId: 'c', signerSet: [1, 2], coordinator: 'alpha', connectionId: 'x' };
+const reservation: Reservation = { signerSet: [1, 2], coordinator: 'alpha', connectionId: 'x' };
 
 describe('the nonce pool', () => {
   it('gives a pair once', () => {
@@ -21,7 +21,7 @@ describe('the nonce pool', () => {
   it('gives a pair only for the chain, signer set, coordinator and connection it was published for', () => {
     const pool = new NoncePool<Pair>();
     const [issued] = pool.issue(reservation, 1, 0, () => new Pair());
-    for (const other of [{ chainId: 'd' }, { signerSet: [1, 3] }, { coordinator: 'beta' }, { connectionId: 'y' }]) {
+    for (const other of [{ signerSet: [1, 3] }, { coordinator: 'beta' }, { connectionId: 'y' }]) {
       expect(pool.take({ ...reservation, ...other }, issued?.number ?? 0n)).toBeUndefined();
     }
     expect(pool.take(reservation, issued?.number ?? 0n)).toBeDefined();

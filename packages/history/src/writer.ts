@@ -32,7 +32,7 @@ export interface HistoryWriterOptions {
   readonly directory: string;
   /** The oldest files are removed above this, and when the disk is nearly full. */
   readonly bytesMax: number;
-  /** Compresses closed files. Release 23270f7 does not see such files. Default false. */
+  /** Compresses closed files. Default false. */
   readonly packs?: boolean;
   /** Default {@link SEGMENT_BYTES}. */
   readonly segmentBytes?: number;

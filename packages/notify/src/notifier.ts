@@ -20,7 +20,7 @@ export interface Look {
   readonly canSign: boolean;
   /** Since 1970. */
   readonly wallMs: number;
-  /** By cosigner. One of release 0.3.0 answers without a report. */
+  /** By cosigner. One that sends no alerts answers without a report. */
   readonly reports: ReadonlyMap<string, Report>;
   /** The members that have not answered. */
   readonly unheard: readonly string[];

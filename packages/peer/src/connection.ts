@@ -16,16 +16,7 @@ import type { Clock } from '@quorumsign/runtime';
 import { Bundler } from './bundler.js';
 import type { PeerDependencies } from './dependencies.js';
 import { PeerError } from './errors.js';
-import {
-  type AgreedHello,
-  BUNDLES_SINCE,
-  checkHello,
-  connectionIdOf,
-  ID_BYTES,
-  type LocalIdentity,
-  makeHello,
-  QUESTIONS_SINCE,
-} from './hello.js';
+import { type AgreedHello, checkHello, connectionIdOf, ID_BYTES, type LocalIdentity, makeHello } from './hello.js';
 import { Liveness } from './liveness.js';
 import {
   decodePacket,
@@ -129,7 +120,7 @@ export class Connection implements PacketStreamEvents {
     return this.#agreed?.bootId;
   }
 
-  /** The claim from the peer's hello; undefined before the hello, and of release 0.1.0. */
+  /** The claim from the peer's hello; undefined before the hello, or if it has none. */
   get claim(): Uint8Array | undefined {
     return this.#agreed?.claim;
   }
@@ -168,13 +159,9 @@ export class Connection implements PacketStreamEvents {
     return true;
   }
 
-  /** See {@link Questions.ask}. @returns undefined if the peer cannot be asked */
-  ask(question: Uint8Array, answered: (answer: Uint8Array | undefined) => void): (() => void) | undefined {
-    return this.#canAsk ? this.#questions.ask(question, answered) : undefined;
-  }
-
-  get #canAsk(): boolean {
-    return this.#state === 'open' && (this.#info?.protocolVersion ?? 0) >= QUESTIONS_SINCE;
+  /** See {@link Questions.ask}. */
+  ask(question: Uint8Array, answered: (answer: Uint8Array | undefined) => void): () => void {
+    return this.#questions.ask(question, answered);
   }
 
   /** Asks the peer of an open connection for a sign of life, see {@link Liveness.probe}. */
@@ -250,7 +237,7 @@ export class Connection implements PacketStreamEvents {
         this.#liveness?.pong(packet.sequence);
         return;
       case 'question':
-        if (this.#canAsk) this.#questions.take(packet.question);
+        this.#questions.take(packet.question);
         return;
       case 'answer':
         this.#questions.takeAnswer(packet.answer);
@@ -291,7 +278,7 @@ export class Connection implements PacketStreamEvents {
     this.#cancelTimer();
     this.#state = 'open';
     this.#info = { peer, connectionId, bootId, protocolVersion };
-    if (protocolVersion >= BUNDLES_SINCE && this.#stream.wantsBundles) {
+    if (this.#stream.wantsBundles) {
       this.#bundler = new Bundler((packet) => {
         if (this.#state === 'open') this.#write(packet);
       });

@@ -32,7 +32,7 @@ const UNANSWERED =
 
 /** Follows the words of a peer that refuses this cosigner's name. */
 const NOT_KNOWN_THERE =
-  'This cosigner is no member there. For a newcomer that is normal until quorumsign members apply. If it is a member, the peer runs release 0.1.0, which accepts only some members and dials the others itself';
+  'This cosigner is no member there. For a newcomer that is normal until quorumsign members apply';
 
 /** Dials the peer. Never throws for network problems: they end the stream instead. */
 export function dialPeer(options: DialOptions, events: PacketStreamEvents): PacketStream {

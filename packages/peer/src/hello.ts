@@ -13,11 +13,7 @@ import type { Goodbye, Hello } from './packet.js';
  */
 export const PROTOCOL_VERSION = 3;
 /** The oldest protocol version that this build still speaks, so that cosigners can be upgraded one at a time. */
-export const PROTOCOL_VERSION_MIN = 1;
-/** The first version with questions and answers. */
-export const QUESTIONS_SINCE = 2;
-/** The first version with several frames in one packet. */
-export const BUNDLES_SINCE = 3;
+export const PROTOCOL_VERSION_MIN = 3;
 
 /** Bytes in a boot id, in the random part of a hello, and in a connection id. */
 export const ID_BYTES = 16;
@@ -68,7 +64,11 @@ export function checkHello(local: LocalIdentity, peer: string, hello: Hello): Ag
   if (hello.versionMin > hello.versionMax || protocolVersion < Math.max(local.versions.min, hello.versionMin)) {
     const [ours, theirs] = [rangeText(local.versions), rangeText({ min: hello.versionMin, max: hello.versionMax })];
     const newer = hello.versionMax > local.versions.max ? peer : local.name;
-    const message = `no common protocol version: ${local.name} speaks ${ours}, ${peer} speaks ${theirs}; upgrade the older of the two: ${newer} runs a newer release`;
+    const step =
+      hello.versionMax < PROTOCOL_VERSION_MIN
+        ? 'install 0.4.0 on every cosigner first, or stop all and upgrade them together'
+        : 'upgrade the older of the two';
+    const message = `no common protocol version: ${local.name} speaks ${ours}, ${peer} speaks ${theirs}; ${step}: ${newer} runs a newer release`;
     return { reason: 'version', message };
   }
   if (hello.cluster !== local.cluster) {

@@ -127,7 +127,6 @@ export class Link {
         if (answer === undefined) fail('the connection was lost');
         else resolve(answer);
       });
-      if (giveUp === undefined) return fail('it runs an older version, which answers no questions (commit 3d3ecd5)');
       const cancel = this.#deps.clock.setTimer(timeoutMs, () => {
         giveUp();
         fail(`none came within ${timeoutMs} ms`);

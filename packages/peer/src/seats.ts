@@ -17,7 +17,7 @@ export type Standing = (typeof STANDINGS)[number];
 export interface Seats {
   /** What this process says of itself in each hello; at most 2 KiB. */
   claim(): Uint8Array;
-  /** The answer may change with time. A peer of release 0.1.0 has no claim, and is `unknown`. */
+  /** The answer may change with time. A peer without a claim is `unknown`. */
   judge(peer: string, claim: Uint8Array): Standing;
   /** A peer has refused this process as superseded. */
   refused(peer: string): void;

@@ -164,10 +164,10 @@ describe.each(flavours)('%s transport', (_, makeLab) => {
   });
 
   it('explains at both ends that there is no common protocol version', async () => {
-    const beta = await lab.start('beta', { versions: { min: 3, max: 4 } });
-    const alpha = await lab.start('alpha', { versions: { min: 1, max: 2 } });
+    const beta = await lab.start('beta', { versions: { min: 5, max: 6 } });
+    const alpha = await lab.start('alpha', { versions: { min: 3, max: 4 } });
     const words =
-      'no common protocol version: beta speaks versions 3 to 4, alpha speaks versions 1 to 2; upgrade the older of the two: beta runs a newer release';
+      'no common protocol version: beta speaks versions 5 to 6, alpha speaks versions 3 to 4; upgrade the older of the two: beta runs a newer release';
     expect(await lastError(lab, alpha, 'beta', /version/)).toBe(`version: beta says: ${words}`);
     expect(await lastError(lab, beta, 'alpha', /version/)).toBe(`version: ${words}`);
   });
@@ -194,14 +194,6 @@ describe.each(flavours)('%s transport', (_, makeLab) => {
     await lab.settle(beta.transport.stop());
     await lab.settle(alpha.events.until('disconnected', 'beta'));
     expect(await ask('beta')).toMatch(/it is not connected/);
-  });
-
-  it('does not ask a peer of a version without questions', async () => {
-    const beta = await lab.start('beta', { versions: { min: 1, max: 1 } });
-    const alpha = await lab.start('alpha');
-    await lab.settle(Promise.all([alpha.events.until('connected', 'beta'), beta.events.until('connected', 'alpha')]));
-    const asked = alpha.transport.ask('beta', Buffer.from('there?'), 200).catch(String);
-    expect(await lab.settle(asked)).toMatch(/older version/);
   });
 
   it('answers again after questions to which there was no answer', async () => {

@@ -10,7 +10,7 @@ const HELLO = makeHello(BETA, RANDOM);
 describe('hello', () => {
   it('is accepted from the peer that it names', () => {
     expect(checkHello(ALPHA, 'beta', HELLO)).toEqual({ bootId: BETA.bootId, protocolVersion: 1, random: RANDOM });
-    expect([PROTOCOL_VERSION_MIN, PROTOCOL_VERSION]).toEqual([1, 3]);
+    expect([PROTOCOL_VERSION_MIN, PROTOCOL_VERSION]).toEqual([3, 3]);
   });
 
   it.each([
@@ -24,7 +24,12 @@ describe('hello', () => {
   });
 
   it.each([
-    ['an older peer', { versionMin: 0, versionMax: 0 }, 'version', 'alpha speaks version 1, beta speaks version 0'],
+    [
+      'an older peer',
+      { versionMin: 0, versionMax: 0 },
+      'version',
+      'alpha speaks version 1, beta speaks version 0; install 0.4.0 on every cosigner first',
+    ],
     ['a newer peer', { versionMin: 2, versionMax: 3 }, 'version', 'beta speaks versions 2 to 3; upgrade the older'],
     ['a senseless range', { versionMin: 2, versionMax: 1 }, 'version', 'versions 2 to 1'],
     ['another cluster', { cluster: 'other' }, 'protocol', 'beta says that it is of cluster "other", not of "lab"'],

@@ -27,8 +27,8 @@ afterEach(async () => {
 });
 
 const HELLO = {
-  versionMin: 1,
-  versionMax: 1,
+  versionMin: 3,
+  versionMax: 3,
   cluster: 'lab',
   name: 'alpha',
   bootId: Buffer.alloc(16, 1),
@@ -97,7 +97,7 @@ describe('a stream with a good certificate', () => {
       'is too new',
       encodeHello({ ...HELLO, versionMin: 9, versionMax: 9 }),
       'version',
-      'beta speaks versions 1 to 3, alpha speaks version 9',
+      'beta speaks version 3, alpha speaks version 9',
     ],
     ['has no boot id', encodeHello({ ...HELLO, bootId: Buffer.of() }), 'protocol', 'found 0 and 16'],
     ['begins with a frame', encodeFrame(Buffer.of(1)), 'protocol', 'expected a hello, found a frame'],

@@ -48,7 +48,7 @@ export function startRawPeer(role: 'listen' | 'dial', name: string, port: number
       look();
     });
   const bootId = Buffer.alloc(16, fill);
-  const hello = { versionMin: 1, versionMax: 1, cluster: CLUSTER, name, bootId, random: Buffer.alloc(16, fill) };
+  const hello = { versionMin: 3, versionMax: 3, cluster: CLUSTER, name, bootId, random: Buffer.alloc(16, fill) };
   child.stdin.write(
     `${JSON.stringify({ role, port, ...identityOf(name), helloHex: encodeHello(hello).toString('hex') })}\n`,
   );

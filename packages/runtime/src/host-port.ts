@@ -13,7 +13,7 @@ const NAME = /^[A-Za-z0-9._-]+$/;
 
 /**
  * What may stand in brackets. Each rule is released, and can become neither narrower nor wider:
- * release 0.3.0 must accept the same configuration, and the same change of epoch.
+ * release 0.4.0 must accept the same configuration, and the same change of epoch.
  */
 const IPV6 = {
   'no-zone': /^[0-9A-Fa-f:.]+$/,

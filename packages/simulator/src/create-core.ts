@@ -21,8 +21,6 @@ export const TICK_MS = 20;
 const HEARTBEAT_MS = 60;
 const ELECTION_MS = 200;
 export const DEADLINE_MS = 2500;
-/** That a process signs as release 0.1.0 does. */
-const LAST_RELEASE_CHANCE = 0.15;
 
 /** Those of a cosigner whose configuration names none. */
 export const DEFAULT_TIMERS: NonNullable<MachineOptions['timers']> = {
@@ -59,8 +57,6 @@ export interface MachineOptions {
   readonly createRaft: RaftFactory;
   /** The wall time by this machine's clock, ms since 1970. It may jump. */
   readonly wallMs: () => number;
-  /** It never signs as release 0.1.0 does. */
-  readonly isUpgraded?: boolean;
   /** Slower timers make a long schedule cheap. */
   readonly timers?: {
     readonly tickMs: number;
@@ -83,7 +79,7 @@ export function hmacSha256(key: Uint8Array, bytes: Uint8Array): Uint8Array {
 }
 
 export function createCore(
-  { name, home, policies, frost, verify, createRaft, wallMs, timers, isUpgraded }: MachineOptions,
+  { name, home, policies, frost, verify, createRaft, wallMs, timers }: MachineOptions,
   { clock, random, disk, emit }: CoreSurroundings,
 ): EpochedCore {
   return new EpochedCore(
@@ -104,7 +100,6 @@ export function createCore(
       startsPerTurn: 1,
       // So a schedule has upgrades and rollbacks, and clusters of both releases.
       // Only the bit of `pause` stays, because this core follows a hold whatever it announces.
-      ...(random.chance(LAST_RELEASE_CHANCE) && !isUpgraded ? { features: 0b100 } : {}),
     },
     {
       frost,

@@ -69,7 +69,6 @@ export function fastFrost(): Frost {
       }
       return commitment;
     },
-    prepareCommitment: () => undefined,
     openSession: (group, commitments) => openSession(group, commitments),
     verifySignature: verifyFast,
     attest: attestFast,

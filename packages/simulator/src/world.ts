@@ -335,7 +335,7 @@ class World {
         keyFor: (message) => this.#keyNamed(keyIdOf(this.#plan, message)),
         createRaft: this.#raftFactory(random),
         clockRate,
-        ...(this.#sickness && { timers: DEFAULT_TIMERS, isUpgraded: true }),
+        ...(this.#sickness && { timers: DEFAULT_TIMERS }),
         wallMs: () => this.#queue.nowMs * clockRate + machine.wallOffsetMs + this.#chain.leaptMs(this.#queue.nowMs),
         outgoing: (peer, frame) => {
           shares.sent(peer, frame);

@@ -8,20 +8,18 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { buildRelease } from '../../support/releases.mjs';
+import { buildRelease, OLDEST_PEER } from '../../support/releases.mjs';
 import { check, skipAllIf, suite } from '../../support/suite.mjs';
 import { installNode } from '../sdk-net.mjs';
 import { CHAINS } from './steps.mjs';
 
 const NAMESPACES = ['--net', '--mount', '--pid', '--fork', '--mount-proc'];
-/** 0.3.0, the last release without `notify`. */
-const OLD_RELEASE = 'bd15f6e1';
 const here = (path) => fileURLToPath(new URL(path, import.meta.url));
 
 const { chosen: only } = suite({ parts: CHAINS.flatMap(({ steps }) => Object.keys(steps)) });
 
 const isRoot = spawnSync('unshare', [...NAMESPACES, 'true']).status === 0 && existsSync('/dev/loop-control');
-const [node, old] = isRoot ? [installNode(), buildRelease(OLD_RELEASE)] : [];
+const [node, old] = isRoot ? [installNode(), buildRelease(OLDEST_PEER)] : [];
 const reason = isRoot ? (node.reason ?? old.reason) : 'it needs root on Linux, for namespaces and a loop device';
 await skipAllIf('notify on the Cosmos SDK', reason);
 

@@ -25,7 +25,7 @@ export const CHAINS = [
   { window: 120, steps: { 'near-jail': nearJail } },
 ];
 
-/** alpha has run release 0.3.0 until here. */
+/** alpha has run release 0.4.0, without `notify`, until here. */
 async function upgrade({ cluster, phone, setNotify }) {
   cluster.programs.clear();
   for (const name of cluster.names) {

@@ -18,13 +18,13 @@ export const NONCES_BUGS = [
     },
     {
       file: SESSIONS,
-      from: 'const taken = pool.take(scope, signerSet);',
-      to: 'const taken = pool.peek(scope, signerSet);',
+      from: 'const taken = pool.take(signerSet);',
+      to: 'const taken = pool.peek(signerSet);',
     },
     {
       file: 'packages/cosigner/src/core/coordinator/commitment-pool.ts',
       from: '  /** Sessions that could be had now. */',
-      to: '  peek(chainId: string, signerSet: readonly number[]) { const pool = this.#pools.get(poolKey(chainId, signerSet)); return this.available(chainId, signerSet) === 0 ? undefined : new Map(signerSet.map((member) => [member, pool!.queues.get(member)![0]!])); }\n  /** Sessions that could be had now. */',
+      to: '  peek(signerSet: readonly number[]) { const pool = this.#pools.get(signerSet.join()); return this.available(signerSet) === 0 ? undefined : new Map(signerSet.map((member) => [member, pool!.queues.get(member)![0]!])); }\n  /** Sessions that could be had now. */',
     },
   ]),
   bug(

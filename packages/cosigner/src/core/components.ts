@@ -93,7 +93,7 @@ export function createComponents(
       name === self.name ? !ownStore.isJoining : fence.stores().get(name)?.admission === Admission.ADMITTED,
     delays: (member) => vitals.of(member),
   });
-  const outbox = new Outbox(hexToBytes(options.epoch.name), view.ownFeatures);
+  const outbox = new Outbox(hexToBytes(options.epoch.name));
   const vitals: Vitals = new Vitals({ options, outbox, nowMs });
   const common = { options, deps, self, own, outbox, lives, view, chains, chain, isConnection };
 

@@ -47,7 +47,7 @@ export function statusOf(
   chainIds: readonly string[],
   connected: Iterable<string>,
 ): CoreStatus {
-  const noncesOf = coordinator.refill.available();
+  const nonces = coordinator.refill.available();
   return {
     role: log.role,
     term: log.term,
@@ -64,7 +64,7 @@ export function statusOf(
     chains: chainIds.map((chainId) => ({
       chainId,
       mark: signer.marks.durable(chainId),
-      nonces: noncesOf(chainId),
+      nonces,
       heightAlarm: signs.alarm(chainId),
       life: sentLife(lives.own(chainId)),
       mismatch: view.mismatch(chainId),

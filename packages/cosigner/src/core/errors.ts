@@ -121,8 +121,6 @@ const FROST_BY_PEERS: Readonly<Record<FrostErrorDetail['code'], boolean>> = {
   CONTRIBUTION_INVALID: true,
   // A coordinator chooses the signers of its sessions.
   SIGNER_SET_INVALID: true,
-  // FROST replaces this error by one that names the sender of the bad point.
-  TERM_MALFORMED: false,
   // The group and the share are this cosigner's own.
   GROUP_INVALID: false,
   SHARE_FOREIGN: false,

@@ -136,10 +136,8 @@ export class PeerFrames {
     signer.answers.retryEarly();
     for (const request of frame.shareRequests) signer.answers.asked(connection, request);
     for (const request of frame.rawShareRequests) signer.answers.askedRaw(connection, request);
-    for (const batch of frame.nonceBatches) {
-      if (!batch.forwarded)
-        coordinator.refill.published(connection, member, batch, coordinator.sessions.waitsForNonces());
-    }
+    for (const batch of frame.nonceBatches)
+      coordinator.refill.published(connection, member, batch, coordinator.sessions.waitsForNonces());
     signer.nonces.requested(connection, frame.nonceRequests);
     if (frame.askedHeights.length > 0) components.view.nodeAsked(peer);
     for (const asked of frame.askedHeights) components.checkup.asked(asked);

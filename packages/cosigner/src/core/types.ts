@@ -87,8 +87,6 @@ export interface CoreOptions {
   readonly noncesReady?: number;
   /** See `requests/start-queue.ts`; default 8. */
   readonly startsPerTurn?: number;
-  /** See `cluster/features.ts`; default all. With 0 it signs as release 0.1.0 does. */
-  readonly features?: number;
   /** A leader without a request of its own nodes stays for this long; default 10 s. */
   readonly leadsMsMin?: number;
   /** Whether this epoch can end so; default: it never ends. */

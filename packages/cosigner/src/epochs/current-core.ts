@@ -152,7 +152,7 @@ export class CurrentCore {
       epochRecord(shareSet.epoch, begunMs, wasRecovered),
       ...livesRecords(next.lives),
       ...marks.map(markRecord),
-      ...storedRecords(pauses, this.#restored.marks),
+      ...storedRecords(pauses),
       ...[...peerStores].map(([peer, store]) => peerStoreRecord(peer, store)),
       ...[...heights].map(([chainId, budget]) => heightBudgetRecord(chainId, budget)),
     ];

@@ -54,12 +54,13 @@ export function pauseStopped(restored: RestoredStore, chainId: string, nowMs: nu
   const mark = restored.marks.find((each) => each.chainId === chainId);
   const budget = restored.heights.get(chainId);
   const records = [
-    // The fence leaves out the batches that are counted here. Otherwise this one could hide that the
-    // disk was put back. The record voids the mark and the budget, so both follow it.
+    // Peers detect a restored disk by its lower batch count, so this offline write must not raise that
+    // count. The fence subtracts the batches that are counted in this record.
     livesRecord(chainId, { ...lives, batches: lives.batches + 1 }),
+    // A record of lives voids the chain's mark and its budget, so both are written again.
     ...(mark === undefined ? [] : [markRecord(mark)]),
     ...(budget === undefined ? [] : [heightBudgetRecord(chainId, budget)]),
-    storedRecord(chainId, { ...before, hold: 'operator', number }, mark !== undefined),
+    storedRecord(chainId, { ...before, hold: 'operator', number }),
   ];
   return { kind: 'plan', records, mark: storedHandOver(restored, chainId), life: lives.life };
 }

@@ -32,7 +32,7 @@ export function recoveredRecords(plan: RecoveryPlan, cosigner: string): Recovere
     ...recoveredStoreRecords([], epoch, gone),
     ...livesRecords(plan.lives),
     ...marks.map(markRecord),
-    ...storedRecords(plan.records, marks),
+    ...storedRecords(plan.records),
   ];
   return {
     shares: { sources: own.sources, chainIds: own.chainIds, epoch, recoveredFrom, restored },

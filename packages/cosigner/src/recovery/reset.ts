@@ -147,9 +147,7 @@ export function planReset(known: RestoredStore, claim: ResetClaim, shown?: Reset
   const records = [
     livesRecord(chainId, lives),
     ...(mark === undefined ? [] : [markRecord(mark)]),
-    ...(record === undefined
-      ? []
-      : [storedRecord(chainId, mark === kept ? record : afterMark(record), mark !== undefined)]),
+    ...(record === undefined ? [] : [storedRecord(chainId, mark === kept ? record : afterMark(record))]),
     ...(budget === undefined ? [] : [heightBudgetRecord(chainId, budget)]),
   ];
   const forgets = life === from ? undefined : signed;

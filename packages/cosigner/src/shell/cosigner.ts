@@ -207,7 +207,10 @@ class CosignerShell implements Cosigner {
         this.#events.peerConnected(connection.peer);
         this.#core.input((core) => core.peerConnected(connection));
       },
-      frame: (connection, frame) => this.#core.queue((core) => core.frameReceived(connection, frame), frame.length),
+      frame: (connection, frame) => {
+        if (this.#peers.accepts(connection.peer, frame))
+          this.#core.queue((core) => core.frameReceived(connection, frame), frame.length);
+      },
       disconnected: (connection, reason) => this.#disconnected(connection, reason),
       question: ({ peer }, question, answer) => {
         const answered = isKeyQuestion(question) ? this.#keys.answer(peer, question) : this.#answer(question);
@@ -258,7 +261,7 @@ class CosignerShell implements Cosigner {
   /** Some peers may be in another epoch only. */
   #peersOf({ epoch, members }: BriefStatus): PeerStatus[] {
     const isMember = (name: string) => epoch.number === 0 || members.some((member) => member.name === name);
-    return this.#peers.transport.status().filter((peer) => isMember(peer.name));
+    return this.#peers.status().filter((peer) => isMember(peer.name));
   }
 
   status(): CosignerStatus {
@@ -487,6 +490,7 @@ class CosignerShell implements Cosigner {
   }
 
   #disconnected(connection: PeerConnection, reason: string): void {
+    this.#peers.disconnected(connection.peer);
     this.#events.peerLost(connection.peer, reason);
     if (!this.#stopped) this.#core.input((core) => core.peerDisconnected(connection));
   }

@@ -2,9 +2,16 @@
 
 import { randomBytes } from 'node:crypto';
 import type { AddressBook } from '@quorumsign/dial';
-import { createGrpcTransport, type GrpcPeerTransport, type PeerAddress, SILENCE_MS_MAX } from '@quorumsign/peer';
+import {
+  createGrpcTransport,
+  type GrpcPeerTransport,
+  type PeerAddress,
+  type PeerStatus,
+  SILENCE_MS_MAX,
+} from '@quorumsign/peer';
 import { type Logger, systemClock } from '@quorumsign/runtime';
 import { equalBytes } from '@quorumsign/sign-state';
+import { isOfOlderRelease } from '../core/wire/features.js';
 import type { EpochedCore } from '../epochs/epoched-core.js';
 import type { EpochChange, EpochMember } from '../gen/cosigner/cosigner.js';
 import type { CosignerConfig } from './config.js';
@@ -17,6 +24,9 @@ type Addresses = Pick<CosignerConfig, 'cosigner' | 'members' | 'addresses'>;
 
 export class Peers {
   readonly transport: GrpcPeerTransport;
+  readonly #logger: Logger;
+  /** By connected peer: whether it runs a release before 0.4.0. Missing: no frame has shown that yet. */
+  readonly #isOlder = new Map<string, boolean>();
   #config: Addresses;
   /**
    * The cosigners that the core wants to reach. While this is empty, the members of the first epoch
@@ -26,6 +36,7 @@ export class Peers {
 
   constructor(config: CosignerConfig, logger: Logger, addressBook?: AddressBook) {
     this.#config = config;
+    this.#logger = logger;
     this.transport = createGrpcTransport(
       {
         cluster: config.cluster,
@@ -39,6 +50,32 @@ export class Peers {
       },
       { clock: systemClock, date: () => new Date(), random: (length) => randomBytes(length), logger, addressBook },
     );
+  }
+
+  /**
+   * Whether a frame may go to the core. None of a release before 0.4.0 does, so such a peer takes no part.
+   * Its connection stays open, because it would only dial again.
+   */
+  accepts(peer: string, frame: Uint8Array): boolean {
+    if (this.#isOlder.has(peer)) return !this.#isOlder.get(peer);
+    const isOlder = isOfOlderRelease(frame);
+    if (isOlder !== undefined) this.#isOlder.set(peer, isOlder);
+    if (isOlder) this.#logger.error({ peer, reason: olderRelease(peer) }, 'peer refused');
+    return !isOlder;
+  }
+
+  /** The peer may come back as another release. */
+  disconnected(peer: string): void {
+    this.#isOlder.delete(peer);
+  }
+
+  /** A refused peer counts as away, with the reason as its last error. */
+  status(): PeerStatus[] {
+    return this.transport
+      .status()
+      .map((peer) =>
+        this.#isOlder.get(peer.name) ? { ...peer, connected: false, lastError: olderRelease(peer.name) } : peer,
+      );
   }
 
   /** Sets the cosigners that the transport connects to. */
@@ -113,4 +150,8 @@ export class Peers {
       .filter(({ name }) => name !== cosigner)
       .map(({ name }) => ({ name, address: this.addressOf(name) }));
   }
+}
+
+function olderRelease(peer: string): string {
+  return `${peer} runs a release before 0.4.0. Install 0.4.0 on every cosigner first, beginning with this one, or stop all and upgrade them together`;
 }

@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
 import { oneView } from './one-view.js';
 
+/** What one chain of normal priority weighs. */
+const NORMAL = 2 ** 13;
 const RESET = { chains: [{ chainId: 'x', life: 1, resets: 1 }] };
 
 it.each([
@@ -19,9 +21,9 @@ it.each([
 it('counts a chain in the life of the leader, and sees a hold in another life', () => {
   const { view, holds } = oneView();
   for (const peer of 'bc') view.heardLives(peer, RESET);
-  expect(view.candidates().map(({ worth }) => worth)).toEqual([1, 2, 2]);
+  expect(view.candidates().map(({ worth }) => worth / NORMAL)).toEqual([1, 2, 2]);
   holds('c', 'x');
-  expect(view.candidates()[1]?.worth).toBe(1);
+  expect(view.candidates()[1]?.worth).toBe(NORMAL);
 });
 
 it('takes its own hold for that of the cluster, until the peers say otherwise', () => {
@@ -34,6 +36,6 @@ it('takes its own hold for that of the cluster, until the peers say otherwise', 
 it('counts no chain that a Byzantine member invents', () => {
   const { view, serves } = oneView();
   serves('b', 'xyz');
-  expect(view.candidates()[1]?.worth).toBe(2);
+  expect(view.candidates()[1]?.worth).toBe(2 * NORMAL);
   expect(view.shortage('z')).toContain('not served by a and c');
 });

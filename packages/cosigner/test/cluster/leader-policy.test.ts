@@ -19,18 +19,15 @@ describe('the leader policy', () => {
     expect(rank({ candidates }).map(({ name }) => name)).toEqual(['healthy', 'most', 'near', 'far', 'slow', 'sick']);
   });
 
-  it.each([
-    ['the ranking puts a chain of high priority before any number of lower ones', 'bc', ['b']],
-    ['counts all chains the same beside a release that does so', 'b', []],
-  ])('%s', (_, upgraded, moves) => {
+  it('the ranking puts a chain of high priority before any number of lower ones', () => {
     const { view, chains, run, to } = oneView();
     for (const chainId of 'pqrs') chains.set(chainId, {});
     for (const [peer, chainIds] of Object.entries({ b: [...'hxpq'], c: [...'hyrs'] }))
       view.heard(peer, {
-        served: { chainIds, priorities: upgraded.includes(peer) ? { high: [0], low: [] } : undefined },
+        served: { chainIds, priorities: { high: [0], low: [] } },
       });
     run(500);
-    expect(to).toEqual(moves);
+    expect(to).toEqual(['b']);
   });
 
   it('keeps the leader on a tie', () => {
@@ -47,7 +44,7 @@ describe('the leader policy', () => {
     }
   });
 
-  it('takes over from a leader of an older release that cannot sign', () => {
+  it('takes over from a leader that cannot sign and does not hand over', () => {
     const { serves, run, to } = oneView({ leader: 'b' });
     serves('b', 'y');
     run(1500);

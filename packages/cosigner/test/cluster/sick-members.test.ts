@@ -6,9 +6,8 @@ import { CoreCluster } from '../core-cluster.js';
 
 const HANGS_MS = 1e9;
 
-async function voting(ofLastRelease = '') {
+async function voting() {
   const cluster = await CoreCluster.create({ seed: 4 });
-  cluster.ofLastRelease.add(ofLastRelease);
   cluster.restartAll();
   cluster.run(1000);
   const leader = cluster.leader() as string;
@@ -133,15 +132,6 @@ it('a sick member gives up its nodes, and ever more rarely if they come back', a
   expect(cluster.member(leader).passed).toHaveLength(3);
 });
 
-it('a member of an older release gets no pulse and no verdict, and signs beside a sick one', async () => {
-  const { cluster, leader, first, second, blocks, status } = await voting('c3');
-  expect(second).toBe('c3');
-  cluster.tamper = (_from, to, { pulse }) => to === second && expect(pulse).toBeUndefined();
-  cluster.slowDisks.set(first, HANGS_MS);
-  expect(blocks(leader, 7)).toBe('.......');
-  expect(status(leader).sick).toMatchObject([{ name: first }]);
-});
-
 it('a cosigner that starts alone writes nothing, so an old disk cannot catch up with the fence', async () => {
   const { cluster, first, status } = await voting();
   for (const name of cluster.names) cluster.kill(name);
@@ -150,12 +140,6 @@ it('a cosigner that starts alone writes nothing, so an old disk cannot catch up 
   const { batches } = status(first).position;
   cluster.run(20_000);
   expect(status(first).position.batches).toBe(batches);
-});
-
-it('a sick leader gives way although one of the healthy members has an older release', async () => {
-  const { cluster, leader, first, blocks } = await voting('c3');
-  cluster.slowDisks.set(leader, 700);
-  expect(blocks(first, 6)).toMatch(/^s{1,2}\.+$/);
 });
 
 it('the lead is not handed to a member that stays sick', async () => {

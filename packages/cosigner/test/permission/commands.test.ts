@@ -1,8 +1,7 @@
 import { parseSignBytes } from '@quorumsign/sign-state';
 import { describe, expect, it } from 'vitest';
-import { NO_RECORD, RECORD_PAUSE, storedRecord } from '../../src/core/storage/chain-record.js';
-import { emptyFrame } from '../../src/core/wire/split-frame.js';
-import { Frame, PauseRecord } from '../../src/gen/cosigner/cosigner.js';
+import { NO_RECORD, storedRecord } from '../../src/core/storage/chain-record.js';
+import { Frame } from '../../src/gen/cosigner/cosigner.js';
 import { CHAIN, START_MS } from '../epochs/epoch-cluster.js';
 import { all, at, FOUR, signing, standingBy, THREE } from './operated-cluster.js';
 
@@ -34,15 +33,6 @@ describe('pause', () => {
     expect(JSON.stringify(first())).toMatch(/a later command .* Start no other signer/);
   });
 
-  it('does not count a member of an older release', () => {
-    const cluster = signing();
-    cluster.kill('c');
-    cluster.mute.add('b');
-    const notes = [{ pause: { version: 1, chainId: CHAIN, life: 0 }, suspects: [], holdsBack: true }];
-    cluster.deliver('b', 'a', Frame.encode({ ...emptyFrame(), pauses: { notes } }).finish());
-    expect(cluster.pause('a')).toMatchObject({ code: 'UNCONFIRMED' });
-  });
-
   it('is not undone by a member that knows only the resume before it', () => {
     const cluster = standingBy();
     cluster.release('c', 10n);
@@ -52,18 +42,6 @@ describe('pause', () => {
     cluster.start('c');
     cluster.run(2000);
     expect(cluster.pauses()).toEqual(all('operator', 2));
-  });
-
-  it('is the first thing that makes an older release refuse the store', () => {
-    const cluster = standingBy();
-    const versions = () =>
-      cluster
-        .member('b')
-        .disk.flatMap(({ type, payload }) => (type === RECORD_PAUSE ? PauseRecord.decode(payload).version : []));
-    cluster.release('a', 10n);
-    expect(Math.max(...versions())).toBe(1);
-    cluster.pause('a');
-    expect(versions().at(-1)).toBe(2);
   });
 
   it('with a safety margin does not count the holds that a waiting resume names', () => {
@@ -85,9 +63,7 @@ describe('pause', () => {
     const cluster = signing(FOUR, 3);
     const number = START_MS + 3_600_000;
     cluster.kill('d');
-    cluster
-      .member('d')
-      .disk.push(storedRecord(CHAIN, { ...NO_RECORD, entry: 'listed', hold: 'operator', number }, true));
+    cluster.member('d').disk.push(storedRecord(CHAIN, { ...NO_RECORD, entry: 'listed', hold: 'operator', number }));
     cluster.start('d');
     cluster.run(1000);
     expect(cluster.order('a', { kind: 'survey', chainId: CHAIN })).toMatchObject({ kind: 'done', hold: 0 });
@@ -288,7 +264,7 @@ describe('a mistyped floor', () => {
     const cluster = signing(FOUR, 3);
     cluster.kill('d');
     const ahead = { ...NO_RECORD, entry: 'listed', number: START_MS + 3_600_000 } as const;
-    cluster.member('d').disk.push(storedRecord(CHAIN, ahead, true));
+    cluster.member('d').disk.push(storedRecord(CHAIN, ahead));
     cluster.start('d');
     cluster.run(1000);
     for (const name of ['d', 'a']) cluster.release(name, 900n);
@@ -334,12 +310,4 @@ describe('a mistyped floor', () => {
     cluster.run(1000);
     expect(cluster.states()).toEqual(['900', '10', '10']);
   });
-});
-
-it('a pause changes nothing while too few cosigners are upgraded', () => {
-  const cluster = signing();
-  const older = Frame.encode({ ...Frame.decode(new Uint8Array()), features: 3 }).finish();
-  for (const name of ['b', 'c']) cluster.deliver(name, 'a', older);
-  expect(cluster.pause('a')).toMatchObject({ code: 'NO_QUORUM', text: expect.stringContaining('Upgrade b and c') });
-  expect(cluster.pauses()).toEqual(all('-'));
 });

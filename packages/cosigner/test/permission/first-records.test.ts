@@ -3,7 +3,6 @@ import { describe, expect, it } from 'vitest';
 import { type FirstChain, firstChainRecords, firstStoreRecords } from '../../src/core/permission/first-records.js';
 import { type ChainRecord, NO_RECORD } from '../../src/core/storage/chain-record.js';
 import { foldRecords } from '../../src/core/storage/replay.js';
-import { PauseRecord } from '../../src/gen/cosigner/cosigner.js';
 
 const chainId = 'chain-1';
 const floor = (height: bigint): MarkRecord => floorMark(height, chainId, 0);
@@ -39,15 +38,6 @@ describe('a first store', () => {
     const { marks, pauses } = foldRecords(records);
     expect(pauses?.get(chainId)).toEqual(record);
     expect(marks).toEqual([OTHER].concat(record.fileFloor ?? []));
-  });
-
-  it.each<[string, Said, number]>([
-    ['lets an older release read a stand-by', STANDS_BY, 1],
-    ['lets it read one that has got no floor', {}, 1],
-    ['keeps it from one with a floor, above which it would sign', NINE, 2],
-  ])('%s', (_, said, version) => {
-    const record = firstChainRecords(chain(said), { marks: [], pauses: new Map([[chainId, HELD]]) }).at(-1);
-    expect(record && PauseRecord.decode(record.payload)).toMatchObject({ version });
   });
 
   it('is not made with a floor that the gate refuses', () => {

@@ -23,10 +23,9 @@ function paused(store: RestoredStore, nowMs = NOW_MS): RestoredStore {
 }
 
 it('keeps the mark, what it covers, the height budget and the resets', () => {
-  const hour = { height: 7n, timeMs: 9, pace: 3 };
   const store = storeWith({
     marks: [floorMark(80n, 'one', 1)],
-    heights: new Map([['one', { ...hour, hour }]]),
+    heights: new Map([['one', { height: 7n, timeMs: 9, pace: 3 }]]),
     lives: new Map([['one', RESET]]),
     pauses: new Map([['one', { ...SIGNING, life: 2, covers: { mark: markAt(7n), floors: [] } }]]),
   });

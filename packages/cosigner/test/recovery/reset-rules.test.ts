@@ -38,7 +38,7 @@ function table(...cases: Case[]): void {
       const batch = verdict.kind === 'plan' ? verdict.records : [];
       const { lives, heights } = foldRecords(batch);
       const [sent] = batch.flatMap(({ type, payload }) => (type === RECORD_PAUSE ? PauseRecord.decode(payload) : []));
-      const record = sent && { ...readRecord(sent), version: sent.version };
+      const record = sent && readRecord(sent);
       expect({ ...verdict, lives: lives?.get('one'), hasBudget: heights.has('one'), record }).toMatchObject(expected);
     });
 }
@@ -189,7 +189,6 @@ describe('the record at a reset', () => {
   const standBy = { standBy: true };
   const free = (number: number) => ({ record: { hold: undefined, number } });
   const held = (hold: string, number: number) => ({ record: { hold, number } });
-  const standing = recorded({ hold: 'standby', number: 1, entry: 'standby' });
   const untried = recorded({ isUntried: true });
   const typed = recorded({ hold: 'operator', number: 4, covers: { mark: undefined, floors: [] } });
   const foreign = { message: markAt(3n).signBytes ?? expect.fail(), signature: new Uint8Array(64) };
@@ -218,8 +217,6 @@ describe('the record at a reset', () => {
       { ...standBy, floor: 5n },
       { record: { foreign: { message: { height: 3n } } } },
     ],
-    ['lets an older release read a stand-by without a mark', [standing], {}, { record: { version: 1 } }],
-    ['keeps an older release from one with a mark', [standing], { floor: 5n }, { record: { version: 2 } }],
     [
       'lets a floor that stays be corrected',
       [FLOORED, typed],

@@ -77,7 +77,7 @@ describe('a second signer', () => {
     const cluster = paused(FOUR, 3);
     cluster.kill('a');
     const resumed = floorMark(5n, CHAIN, START_MS);
-    cluster.member('a').disk.push(storedRecord(CHAIN, { ...NO_RECORD, hold: undefined, resumed }, true));
+    cluster.member('a').disk.push(storedRecord(CHAIN, { ...NO_RECORD, hold: undefined, resumed }));
     cluster.restart(['a']);
     cluster.lead('a');
     expect(cluster.pauses()).toEqual(['-', ...all(PAUSED)]);

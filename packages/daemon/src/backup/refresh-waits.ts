@@ -29,9 +29,6 @@ export function refreshWaitsFor(
   if (!members.some(({ status }) => status?.backup?.required === true)) return undefined;
   const lacking = members.filter(({ status }) => status?.epoch !== epoch || status.backup?.current !== true);
   if (lacking.length === 0) return undefined;
-  const words = lacking.map(({ name, status }) => {
-    if (status === undefined) return `${name} (it does not answer)`;
-    return status.backup === undefined ? `${name} (upgrade it: its release knows no backups)` : name;
-  });
+  const words = lacking.map(({ name, status }) => (status === undefined ? `${name} (it does not answer)` : name));
   return `it waits for a backup of epoch ${epoch} on ${words.join(', ')}; see quorumsign status`;
 }

@@ -64,7 +64,7 @@ export function checkRunning(
     .sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
 }
 
-/** The `warnings` of a status. Scripts and releases up to 0.2.0 know nothing of hiding, so they get all. */
+/** The `warnings` of a status. Scripts know nothing of hiding, so they get all. */
 export function warningsOf(findings: readonly Finding[]): ConsoleWarning[] {
   return findings.flatMap((finding) => {
     const { kind, code, chainId } = finding;

@@ -3,14 +3,7 @@
  * lie, so each answer is checked.
  */
 
-import {
-  type Answered,
-  type ConsoleStatus,
-  renderStatus,
-  type StatusJson,
-  silenceAsWarning,
-} from '@quorumsign/console';
-import { LIST_MAX } from '@quorumsign/console/internal';
+import { type Answered, type ConsoleStatus, renderStatus, type StatusJson } from '@quorumsign/console';
 import type { Cosigner, OthersAnswer } from '@quorumsign/cosigner';
 import { CHAINS_MAX } from '@quorumsign/home';
 import { NewerFormatError } from '@quorumsign/runtime';
@@ -24,12 +17,7 @@ import { type Reported, reportedSchema } from './reported.js';
 /** The wait is short, so that a hanging cosigner does not hold back the status of the others. */
 const ANSWER_MS_MAX = 1000;
 
-const statusQuestionSchema = z.object({
-  status: z.literal(true),
-  readsSilence: z.boolean().default(false),
-  /** The asker takes any number of warnings, and a compressed answer. */
-  readsLarge: z.boolean().default(false),
-});
+const statusQuestionSchema = z.object({ status: z.literal(true) });
 /** The chains are checked later, in turns. */
 const statusAnswerSchema = z.object({
   now: z.iso.datetime(),
@@ -84,7 +72,7 @@ export async function answerOther(question: Uint8Array, own: Answerers): Promise
     return encodeMessage({ problem: error.message });
   }
   const routes: Record<(typeof KINDS)[number], () => Answer> = {
-    status: () => answerStatus(statusQuestionSchema.parse(asked), own),
+    status: () => (statusQuestionSchema.safeParse(asked).success ? answerStatus(own) : undefined),
     history: () => answerQuestion(own.history, asked),
     block: () => own.block?.(blockQuestionSchema.parse(asked).block).then(encodeMessage),
     nextKeys: () => own.nextKeys?.(question),
@@ -95,14 +83,10 @@ export async function answerOther(question: Uint8Array, own: Answerers): Promise
   return answer;
 }
 
-function answerStatus(wanted: z.output<typeof statusQuestionSchema>, own: Answerers): Answer {
+function answerStatus(own: Answerers): Answer {
   // The asker runs the checks itself. It needs only the warnings.
   const { findings: _findings, ...status } = renderStatus(own.status());
-  const silences = wanted.readsSilence || !status.ready ? [] : status.chains.flatMap(({ silence }) => silence ?? []);
-  const warnings = [...silences.map(silenceAsWarning), ...status.warnings];
-  const told = { ...status, warnings: wanted.readsLarge ? warnings : warnings.slice(0, LIST_MAX) };
-  const answer = encodeMessage({ now: own.now().toISOString(), status: told, notify: own.notify?.() });
-  return wanted.readsLarge ? packed(answer) : answer;
+  return packed(encodeMessage({ now: own.now().toISOString(), status, notify: own.notify?.() }));
 }
 
 /**
@@ -111,6 +95,7 @@ function answerStatus(wanted: z.output<typeof statusQuestionSchema>, own: Answer
  */
 export async function askOthers(cosigner: Pick<Cosigner, 'askOthers' | 'status'>, now: () => Date): Promise<Heard[]> {
   const askedMs = now().getTime();
+  // Without these two keys, release 0.4.0 repeats silences as warnings, and cuts a large answer.
   const question = encodeMessage({ status: true, readsSilence: true, readsLarge: true });
   const answers = await cosigner.askOthers(question, ANSWER_MS_MAX);
   const halfMs = (now().getTime() - askedMs) / 2;

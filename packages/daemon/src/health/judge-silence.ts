@@ -27,8 +27,6 @@ export interface ChainReport extends Omit<Progress, 'quietMs'> {
   readonly cosigner: string;
   /** False if it did not answer this time. The rest is then its last answer, with later ages. */
   readonly isHeard: boolean;
-  /** False for release 0.1.0, which does not report its refusals. */
-  readonly tellsRefusals: boolean;
   readonly mark: Hrs | undefined;
   readonly nodes: readonly NodeJson[];
 }
@@ -185,12 +183,10 @@ function causeOf(facts: ChainFacts, failing: Failing | undefined): Omit<Verdict,
     const last = broken[0] === undefined ? '' : ` ${broken[0].address}: ${sentence(broken[0].error)}`;
     return { cause: 'no-node', why: `No node is connected.${last} See whether the node runs, and its log` };
   }
-  const mute = heard.filter(({ tellsRefusals }) => !tellsRefusals).map(({ cosigner }) => cosigner);
   const known = whyByChain(facts);
   const why = [
     known?.text ??
       `A node is connected, but asks for no votes. See whether it is stuck or catching up, whether the chain has halted, and whether validator ${facts.address} is in the active set and not jailed`,
-    ...(mute.length === 0 ? [] : [`An older release does not report refusals: see the log of ${mute.join(' and ')}`]),
     ...(known?.mayBeNormal === false
       ? []
       : ['If such pauses are normal on this chain, set its silenceAfter in quorumsign.yaml']),

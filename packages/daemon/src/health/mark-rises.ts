@@ -3,7 +3,7 @@
  *
  * Every new signature raises t marks, and a replay raises none. A cosigner that is ready hears t
  * cosigners, itself included, and t is above half. So it sees each new vote in some mark, whichever
- * cosigner the node asked, and whichever release that cosigner runs.
+ * cosigner the node asked.
  */
 
 import { compareHrs, type Hrs } from '@quorumsign/sign-state';
@@ -13,9 +13,9 @@ export interface SeenMark {
   readonly mark: Hrs | undefined;
   /**
    * Time since the cosigner last saw a mark rise. Null: it never has, so its mark came from another
-   * signer. Undefined: its release does not say.
+   * signer.
    */
-  readonly quietMs: number | null | undefined;
+  readonly quietMs: number | null;
 }
 
 export class MarkRises {
@@ -35,8 +35,7 @@ export class MarkRises {
     // A change of epoch raises the marks of all cosigners to the highest one. That is no vote.
     if (mark === undefined || known.some((each) => compareHrs(each, mark) === 0)) return;
     if (before !== undefined) this.#rose(Math.max(before.atMs, nowMs - (quietMs ?? 0)));
-    else if (typeof quietMs === 'number') this.#rose(nowMs - quietMs);
-    else if (quietMs === undefined && known.every((each) => compareHrs(each, mark) < 0)) this.#rose(nowMs);
+    else if (quietMs !== null) this.#rose(nowMs - quietMs);
   }
 
   /** @returns null if the cluster has never voted */

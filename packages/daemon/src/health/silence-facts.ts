@@ -21,8 +21,8 @@ const FLOOR_ROUND = floorMark(0n, '', 0).round;
 /** One look at the cluster. */
 export interface Look {
   readonly own: StatusJson;
-  /** The cosigners that answered, with the time on their clocks. */
-  readonly others: readonly { readonly name: string; readonly status: StatusJson; readonly wallMs: number }[];
+  /** The cosigners that answered. */
+  readonly others: readonly { readonly name: string; readonly status: StatusJson }[];
   readonly silenceAfterMs: number | undefined;
   /** The chain is the new id of another one, and may wait days for its upgrade. */
   readonly isNextId: boolean;
@@ -94,7 +94,6 @@ export class SilenceFacts {
     const mine = {
       cosigner: own.cosigner,
       isHeard: true,
-      tellsRefusals: true,
       mark: markOf(chain),
       nodes: chain.nodes,
       ...this.requests.report(nowMs),
@@ -138,15 +137,14 @@ export class SilenceFacts {
 
   /** @returns the reports of the other members, old ones too */
   #hear({ own, others, nowMs }: Look): ChainReport[] {
-    for (const { name, status, wallMs } of others) {
+    for (const { name, status } of others) {
       const chain = status.chains.find(({ chainId }) => chainId === this.#chainId);
       const mark = chain && markOf(chain);
       // A cosigner that does not have the chain yet has not seen its marks either.
-      if (chain !== undefined) this.marks.see(name, { mark, quietMs: chain.progress?.quietMs }, nowMs);
-      const progress = chain?.progress ?? this.#fromRecent(status, wallMs);
-      const tellsRefusals = chain === undefined || chain.progress !== undefined;
+      if (chain !== undefined) this.marks.see(name, { mark, quietMs: chain.progress?.quietMs ?? null }, nowMs);
+      const progress = chain?.progress ?? new RequestRecord().report(nowMs);
       const nodes = chain?.nodes ?? [];
-      const report = { cosigner: name, isHeard: true, tellsRefusals, mark, nodes, ...progress };
+      const report = { cosigner: name, isHeard: true, mark, nodes, ...progress };
       this.#reports.set(name, { report, atMs: nowMs });
     }
     return own.peers.flatMap(({ name }) => {
@@ -154,16 +152,6 @@ export class SilenceFacts {
       if (last === undefined) return [];
       return others.some((each) => each.name === name) ? [last.report] : [aged(last.report, nowMs - last.atMs)];
     });
-  }
-
-  /** Release 0.1.0 reports no progress, but its last signatures. */
-  #fromRecent({ recent }: StatusJson, wallMs: number): Omit<Progress, 'quietMs'> {
-    const record = new RequestRecord();
-    for (const each of recent.signatures) {
-      const hrs = each.chainId === this.#chainId ? parseHrs(each) : undefined;
-      if (hrs !== undefined) record.signed(hrs, '', Date.parse(each.at));
-    }
-    return record.report(wallMs);
   }
 }
 

@@ -151,8 +151,8 @@ export class SilenceWatch {
   #prepareLook(status: ConsoleStatus, answers: readonly Other[]): (chains: readonly ConsoleChain[]) => void {
     const nowMs = this.#deps.clock.nowMs();
     const own = renderStatus(status);
-    const others = answers.flatMap(({ name, status: theirs, clockMs = 0 }) =>
-      theirs === undefined ? [] : [{ name, status: theirs, wallMs: this.#deps.now().getTime() + clockMs }],
+    const others = answers.flatMap(({ name, status: theirs }) =>
+      theirs === undefined ? [] : [{ name, status: theirs }],
     );
     const settings = new Map(this.#settings.map((each) => [each.chainId, each]));
     const ownOf = byChain(own);
@@ -162,7 +162,7 @@ export class SilenceWatch {
         const watch = this.#watchOf(chainId);
         watch.look({
           own: ownOf(chainId),
-          others: othersOf.map(({ name, wallMs, of }) => ({ name, wallMs, status: of(chainId) })),
+          others: othersOf.map(({ name, of }) => ({ name, status: of(chainId) })),
           silenceAfterMs: settings.get(chainId)?.silenceAfter,
           isNextId: settings.get(chainId)?.keyOf !== undefined,
           nowMs,

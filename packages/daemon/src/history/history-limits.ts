@@ -4,7 +4,7 @@ import { historyBegin } from '@quorumsign/history';
 import type { Config } from '@quorumsign/home';
 import { chainOfKeyId } from '@quorumsign/sign-state';
 
-/** Release 23270f7 serves no more chains. A smaller home may go back to it, so its files stay plain. */
+/** Up to so many chains the files stay plain, so that any tool can read them. */
 const PLAIN_CHAINS_MAX = 32;
 /** Four days of 1 s blocks, if three cosigners share the chains (`test/bench/history.mjs`). */
 const MEGABYTES_PER_CHAIN = 40;

@@ -35,7 +35,7 @@ const heightQuestionSchema = z.object({
   /** The time span in which the asking cosigner has found requests. */
   from: z.iso.datetime().optional(),
   to: z.iso.datetime().optional(),
-  /** No node asked for the height, so the last requests before it are wanted too. Release 0.1.0 ignores this. */
+  /** No node asked for the height, so the last requests before it are wanted too. */
   before: z.boolean().optional(),
 });
 const questionSchema = z.object({ history: heightQuestionSchema });

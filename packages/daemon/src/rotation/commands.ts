@@ -73,9 +73,7 @@ async function generateNext(chainId: string, deps: RotationCommandsDeps): Promis
   if (own !== undefined && peers.every(({ told }) => told?.nextKeys.some(isOwn))) return own.nextKey;
   const mute = peers.filter(({ isConnected, told }) => isConnected && told === undefined).map(({ name }) => name);
   if (mute.length > 0)
-    throw refused(
-      `${mute.join(', ')} did not answer. Release 0.1.0 cannot hold a next key, so upgrade every cosigner first`,
-    );
+    throw refused(`${mute.join(', ')} did not answer. See quorumsign status, and then run this again`);
   const inUse = deps.cosigner.status().chains.find((each) => each.chainId === chainId)?.publicKey ?? new Uint8Array();
   const behind = has.filter(({ told }) =>
     told?.nextKeys.some((each) => each.chainId === chainId && Buffer.from(each.key, 'base64').equals(inUse)),

@@ -164,7 +164,7 @@ export class SwitchHeights {
           ),
         ...mute.map(
           ({ name }) =>
-            `${name} does not say whether it has the next key of ${chainId}. If it runs release 0.1.0, upgrade it before the chain switches`,
+            `${name} does not say whether it has the next key of ${chainId}. Read its log before the chain switches`,
         ),
         ...(isBlind
           ? [

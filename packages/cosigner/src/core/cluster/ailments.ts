@@ -28,8 +28,6 @@ export interface AilmentsDeps {
   nowMs(): number;
   /** Undefined: they are not known, or the member does not take part. */
   delays(member: string): Delays | undefined;
-  /** Members of releases up to 0.3.0, which measure nothing. */
-  unmeasured(): readonly string[];
 }
 
 export interface Circumstances {
@@ -122,12 +120,10 @@ export class Ailments {
   }
 
   #within(limitMs: number, except: string, read: (delays: Delays) => number): string[] {
-    const quick = this.#deps.options.members.flatMap(({ name }) => {
+    return this.#deps.options.members.flatMap(({ name }) => {
       const delays = name === except ? undefined : this.#deps.delays(name);
       return delays?.linkMs !== undefined && read(delays) <= limitMs ? name : [];
     });
-    // One quick member shows that the cluster is not slow everywhere.
-    return quick.length === 0 ? [] : [...quick, ...this.#deps.unmeasured()];
   }
 }
 

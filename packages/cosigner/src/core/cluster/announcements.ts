@@ -2,8 +2,8 @@
  * When this cosigner tells its peers which chains it serves and holds (ADR 36): at a connection, at a
  * change, and as a reminder. A peer that has missed a frame is told everything again.
  *
- * Features and lives cannot change while a core runs, and need no rule. Released cosigners expect the
- * features in every frame, and the lives with every position of the store.
+ * Features and lives cannot change while a core runs, and need no rule. The features are in every
+ * frame, and the lives go with every position of the store.
  */
 
 import { Periodic } from '../periodic.js';

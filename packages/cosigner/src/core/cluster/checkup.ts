@@ -8,7 +8,6 @@ import type { CoreOptions } from '../types.js';
 import type { Circumstances } from './ailments.js';
 import { BlockTimes } from './block-times.js';
 import type { ClusterView } from './cluster-view.js';
-import { PULSES } from './features.js';
 import type { Vitals } from './vitals.js';
 
 /** Less than a heartbeat, so that none is skipped. */
@@ -25,7 +24,7 @@ const LOADED_SIGNATURES = 250;
 
 export interface CheckupDeps {
   readonly options: Pick<CoreOptions, 'members' | 'electionMs' | 'deadlineMs'>;
-  readonly view: Pick<ClusterView, 'judge' | 'allHave' | 'unmeasured'>;
+  readonly view: Pick<ClusterView, 'judge'>;
   readonly vitals: Vitals;
   readonly chains: ReadonlyMap<string, unknown>;
   nowMs(): number;
@@ -66,16 +65,12 @@ export class Checkup {
     if (!this.#look.isDue(nowMs)) return;
     const { options, view, vitals, isConnected, probeDisk } = this.#deps;
     if (vitals.diskIdleMs >= PROBE_MS) probeDisk();
-    const pulsing = options.members.flatMap(({ name, identifier }) => (view.allHave(PULSES, [identifier]) ? name : []));
+    const names = options.members.map(({ name }) => name);
     const withholds = this.#deps.withholds();
     const slowMs = this.#blockTimes.slowMs(nowMs);
-    const [peers, unmeasured] = [pulsing.filter(isConnected), view.unmeasured().length];
-    vitals.beat({ peers, unmeasured, withholds, slowMs, nodeWaitsMs: this.#deps.nodeWaitsMs() });
+    vitals.beat({ peers: names.filter(isConnected), withholds, slowMs, nodeWaitsMs: this.#deps.nodeWaitsMs() });
     // Members judge a racing node differently, and it must not get a more lenient leader by waiting.
-    // Release 0.3.0 does not say why a request waits.
-    const leader = pulsing.find(
-      (name) => name === this.#deps.leader() && !withholds && !vitals.pulseOf(name)?.withholds,
-    );
+    const leader = names.find((name) => name === this.#deps.leader() && !withholds && !vitals.pulseOf(name)?.withholds);
     const { unheardMs, scatteredMs } = vitals;
     view.judge({
       slowMs,

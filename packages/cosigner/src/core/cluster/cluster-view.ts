@@ -11,7 +11,6 @@ import type { OwnLives } from '../lives/own-lives.js';
 import type { Ailment, LifeMismatch, SickMember, Signers } from '../status-types.js';
 import type { CoreChain, CoreOptions, Priority } from '../types.js';
 import { Ailments, type Circumstances, HUNG_MS } from './ailments.js';
-import { ALL_FEATURES, PULSES } from './features.js';
 import type { Delays } from './vitals.js';
 
 /** A member is near the nodes for this long after one of its nodes has asked. */
@@ -52,7 +51,7 @@ export interface Member {
 
 /** What other parts of this cosigner know first hand. The view reads it there, and keeps no copy. */
 export interface ClusterViewDeps {
-  readonly options: Pick<CoreOptions, 'name' | 'members' | 'threshold' | 'features'>;
+  readonly options: Pick<CoreOptions, 'name' | 'members' | 'threshold'>;
   readonly chains: ReadonlyMap<string, Pick<CoreChain, 'priority'>>;
   readonly lives: OwnLives;
   nowMs(): number;
@@ -64,11 +63,9 @@ export interface ClusterViewDeps {
 }
 
 interface MemberRecord {
-  readonly identifier: number;
-  features: number;
-  /** Undefined: it is away, or its release sends no list. It may then serve any chain. */
+  /** Undefined: it is away. It may then serve any chain. */
   served: Pick<ReadonlySet<string>, 'has' | 'keys'> | undefined;
-  /** Those that are not normal. Undefined: it has not named any. */
+  /** Those that are not normal. Undefined: it is away. */
   priorities?: ReadonlyMap<string | undefined, Priority> | undefined;
   /** Only the chains that it has reset. */
   lives: ReadonlyMap<string, CurrentLife>;
@@ -79,7 +76,6 @@ interface MemberRecord {
 }
 
 export class ClusterView {
-  readonly ownFeatures: number;
   readonly #deps: ClusterViewDeps;
   readonly #self: string;
   readonly #names: readonly string[];
@@ -94,15 +90,11 @@ export class ClusterView {
     this.#names = options.members.map(({ name }) => name);
     this.#ailments = new Ailments({
       ...deps,
-      unmeasured: () => this.unmeasured(),
       delays: (name) => (this.#takesPart(name) ? deps.delays(name) : undefined),
     });
-    this.ownFeatures = options.features ?? ALL_FEATURES;
-    for (const { name, identifier } of options.members) {
+    for (const { name } of options.members) {
       const isSelf = name === options.name;
       this.#records.set(name, {
-        identifier,
-        features: isSelf ? this.ownFeatures : 0,
         served: isSelf ? chains : undefined,
         lives: byChain(isSelf ? lives.sent : undefined),
         held: new Map(),
@@ -113,10 +105,9 @@ export class ClusterView {
   }
 
   /** Reads what a peer announces in a frame. */
-  heard(peer: string, { features = 0, served, pauses }: Pick<Frame, 'features' | 'served' | 'pauses'>): void {
+  heard(peer: string, { served, pauses }: Pick<Frame, 'served' | 'pauses'>): void {
     const record = this.#records.get(peer);
     if (record === undefined) return;
-    record.features = features & this.ownFeatures;
     if (served !== undefined) {
       record.served = new Set(served.chainIds);
       record.priorities = prioritiesOf(served);
@@ -155,7 +146,7 @@ export class ClusterView {
     this.#distrusted = { name, untilMs: this.#deps.nowMs() + DISTRUST_MS };
   }
 
-  /** The peer may come back as another release. Its lives stay, to show a reset in between. */
+  /** The peer may come back with other chains. Its lives stay, to show a reset in between. */
   disconnected(peer: string): void {
     const record = this.#records.get(peer);
     if (record === undefined) return;
@@ -169,17 +160,6 @@ export class ClusterView {
   /** Decides anew which members are sick. */
   judge(circumstances: Circumstances): void {
     this.#ailments.judge(circumstances);
-  }
-
-  /** The peers that take part, and send no pulses because they run release 0.3.0 or older. */
-  unmeasured(): string[] {
-    return this.#names.filter(
-      (name) =>
-        name !== this.#self &&
-        !((this.#records.get(name)?.features ?? 0) & PULSES) &&
-        this.#takesPart(name) &&
-        this.#deps.delays(name) === undefined,
-    );
   }
 
   ailment(member: string): Ailment | undefined {
@@ -321,13 +301,6 @@ export class ClusterView {
     return { chainId, threshold, lives, signsHere };
   }
 
-  /** Whether this cosigner and the members with these identifiers all have a feature. */
-  allHave(feature: number, identifiers: readonly number[]): boolean {
-    for (const { identifier, features } of this.#records.values())
-      if ((features & feature) === 0 && identifiers.includes(identifier)) return false;
-    return true;
-  }
-
   #canReplace(standIns: readonly string[], member: string, chainId?: string): boolean {
     const able = chainId === undefined ? standIns : standIns.filter((name) => this.canSign(name, chainId, member).ok);
     return able.length >= this.#deps.options.threshold;
@@ -340,7 +313,7 @@ export class ClusterView {
 
   /**
    * Weighs chains. All members must agree on that, or the leadership would go back and forth. So a chain
-   * has the highest priority that any member gives it, and beside release 0.3.0 all count the same.
+   * has the highest priority that any member gives it.
    */
   #scale(): (chainIds: readonly string[]) => number {
     const worths = new Map(
@@ -348,9 +321,8 @@ export class ClusterView {
     );
     for (const [name, { served, priorities }] of this.#records) {
       if (name === this.#self || !this.#takesPart(name)) continue;
-      if (served === undefined || priorities === undefined) return ({ length }) => length;
-      for (const chainId of served.keys())
-        worths.set(chainId, Math.max(worths.get(chainId) ?? 0, WORTH[priorities.get(chainId) ?? 'normal']));
+      for (const chainId of served?.keys() ?? [])
+        worths.set(chainId, Math.max(worths.get(chainId) ?? 0, WORTH[priorities?.get(chainId) ?? 'normal']));
     }
     return (chainIds) => chainIds.reduce((sum, chainId) => sum + (worths.get(chainId) ?? 0), 0);
   }
@@ -383,9 +355,7 @@ export class ClusterView {
 
 function prioritiesOf({ chainIds, priorities }: ServedChainIds): MemberRecord['priorities'] {
   const levels = ['low', 'high'] as const;
-  return (
-    priorities && new Map(levels.flatMap((level) => priorities[level].map((at) => [chainIds[at], level] as const)))
-  );
+  return new Map(levels.flatMap((level) => (priorities?.[level] ?? []).map((at) => [chainIds[at], level] as const)));
 }
 
 function byChain(lives: CurrentLives | undefined): Map<string, CurrentLife> {

@@ -2,8 +2,8 @@
  * Decides who should lead (ADR 36). Raft replaces a leader that is gone. A living leader is moved
  * only here, by one ranking and under one cooldown, or on an operator's word.
  *
- * A leader hands over by itself, which costs no vote. A Byzantine leader, or one of release 0.2.0,
- * may not. A follower then stands for election.
+ * A leader hands over by itself, which costs no vote. A Byzantine leader may not. A follower then
+ * stands for election.
  */
 
 import { Periodic } from '../periodic.js';

@@ -27,10 +27,8 @@ export interface VitalsDeps {
 }
 
 export interface Beat {
-  /** The connected peers that take pulses. */
+  /** The connected peers. */
   readonly peers: readonly string[];
-  /** How many others are connected. Their release measures nothing, so they are taken to be quick. */
-  readonly unmeasured: number;
   readonly withholds: boolean;
   /** The longest wait of a node here. */
   readonly nodeWaitsMs: number;
@@ -59,7 +57,8 @@ export class Vitals {
   readonly #anyLink = new DelayMeter();
   readonly #writes: { readonly ticket: bigint; readonly awakeMs: number }[] = [];
   #own: Delays = { diskMs: 0, cpuMs: 0, linkMs: undefined, latestMs: 0 };
-  #last: Pick<Beat, 'unmeasured' | 'slowMs'> = { unmeasured: 0, slowMs: SLOW_MS_MIN };
+  /** As of the last beat. */
+  #slowMs: number = SLOW_MS_MIN;
   #ranMs: number;
   #stalledMs = 0;
   #syncedMs: number;
@@ -123,7 +122,7 @@ export class Vitals {
     const tookMs = Math.max(0, (nowMs - pulse.echoMs) | 0);
     link.roundTrips.add(tookMs, nowMs);
     if (2 * pulse.latestMs < tookMs) this.#anyLink.add(tookMs, nowMs);
-    if (tookMs < this.#last.slowMs) link.awaitedMs = undefined;
+    if (tookMs < this.#slowMs) link.awaitedMs = undefined;
   }
 
   /** For how long fewer than t − 1 peers have echoed quickly. The meters learn of a lost packet only afterwards. */
@@ -144,7 +143,7 @@ export class Vitals {
     this.#links.delete(peer);
   }
 
-  /** @returns undefined for a peer that is away or silent, or whose release sends no pulses */
+  /** @returns undefined for a peer that is away or silent */
   of(member: string): Delays | undefined {
     return member === this.#deps.options.name ? this.#own : this.pulseOf(member);
   }
@@ -155,9 +154,8 @@ export class Vitals {
   }
 
   /** Reads the meters, and sends the pulses that are due. */
-  beat(beat: Beat): void {
-    this.#last = beat;
-    const { peers, withholds, nodeWaitsMs } = beat;
+  beat({ peers, withholds, nodeWaitsMs, slowMs }: Beat): void {
+    this.#slowMs = slowMs;
     const { outbox } = this.#deps;
     const nowMs = this.#deps.nowMs();
     const links = [...this.#links.values()];
@@ -208,7 +206,7 @@ export class Vitals {
 
   /** The longest of the t − 1 shortest delays of peers. */
   #forThreshold(delaysMs: number[]): number | undefined {
-    const needed = this.#deps.options.threshold - 1 - this.#last.unmeasured;
+    const needed = this.#deps.options.threshold - 1;
     return needed <= 0 ? 0 : delaysMs.sort((a, b) => a - b)[needed - 1];
   }
 

@@ -1,8 +1,7 @@
 /**
- * The coordinator's pool of published commitments. It has one queue for each scope, signer set and
- * member. The scope is `ANY_CHAIN`, or one chain for a set with a member of release 0.1.0. The
- * queues are filled in advance, so that a signature takes one round trip. A session takes one
- * commitment from every queue at once. Nothing is ever put back.
+ * The coordinator's pool of published commitments. It has one queue for each signer set and member,
+ * which serves all chains (ADR 31). The queues are filled in advance, so that a signature takes one
+ * round trip. A session takes one commitment from every queue at once. Nothing is ever put back.
  */
 
 import type { NonceCommitment as CommitmentPoints } from '@quorumsign/frost';
@@ -32,7 +31,6 @@ interface Pool {
 }
 
 export interface Wanted {
-  readonly scope: string;
   readonly signerSet: readonly number[];
   readonly members: readonly number[];
   readonly target: number;
@@ -57,8 +55,8 @@ export class CommitmentPool {
   readonly #pools = new Map<string, Pool>();
 
   /** One commitment of every member, or undefined when a queue is empty. */
-  take(scope: string, signerSet: readonly number[]): Map<number, PooledCommitment> | undefined {
-    const pool = this.#pools.get(poolKey(scope, signerSet));
+  take(signerSet: readonly number[]): Map<number, PooledCommitment> | undefined {
+    const pool = this.#pools.get(signerSet.join());
     if (pool === undefined || signerSet.some((member) => (pool.queues.get(member)?.length ?? 0) === 0))
       return undefined;
     const taken = new Map<number, PooledCommitment>();
@@ -70,34 +68,31 @@ export class CommitmentPool {
   }
 
   /** Sessions that could be had now. */
-  available(scope: string, signerSet: readonly number[]): number {
-    const pool = this.#pools.get(poolKey(scope, signerSet));
+  available(signerSet: readonly number[]): number {
+    const pool = this.#pools.get(signerSet.join());
     if (pool === undefined) return 0;
     return Math.min(...signerSet.map((member) => pool.queues.get(member)?.length ?? 0));
   }
 
   /** Members of a set that have no commitment in the pool. */
-  lacking(scope: string, signerSet: readonly number[]): number[] {
-    const queues = this.#pools.get(poolKey(scope, signerSet))?.queues;
+  lacking(signerSet: readonly number[]): number[] {
+    const queues = this.#pools.get(signerSet.join())?.queues;
     return signerSet.filter((member) => (queues?.get(member)?.length ?? 0) === 0);
   }
 
   /**
    * Computes how many commitments to request from each member, in whole batches, to reach the
    * target. Records these requests.
-   *
-   * @param comingMax - no more than so many of one member are under way at once
    */
-  due({ scope, signerSet, members, target }: Wanted, comingMax: number, nowMs: number): Map<number, number> {
-    return this.#request(scope, signerSet, members, (queued, coming) => {
+  due({ signerSet, members, target }: Wanted, nowMs: number): Map<number, number> {
+    return this.#request(signerSet, members, (queued, coming) => {
       const lostMs = coming.delivers ? LOST_MS : LOST_OF_SILENT_MS;
       if (coming.count > 0 && coming.sinceMs !== undefined && nowMs - coming.sinceMs >= lostMs) {
         coming.count = 0;
         coming.delivers = false;
       }
       if (coming.count === 0 || coming.sinceMs === undefined) coming.sinceMs = nowMs;
-      const missing =
-        Math.min(target - queued, comingMax, coming.delivers ? target : COMING_OF_SILENT_MAX) - coming.count;
+      const missing = Math.min(target - queued, coming.delivers ? target : COMING_OF_SILENT_MAX) - coming.count;
       return missing - (missing % NONCES_PER_BATCH_MAX);
     });
   }
@@ -106,8 +101,8 @@ export class CommitmentPool {
    * The same while a signature waits. Members put off whole batches while they sign, so those that
    * are under way do not count.
    */
-  dueNow({ scope, signerSet, members, target }: Wanted, nowMs: number): Map<number, number> {
-    return this.#request(scope, signerSet, members, (queued, coming) => {
+  dueNow({ signerSet, members, target }: Wanted, nowMs: number): Map<number, number> {
+    return this.#request(signerSet, members, (queued, coming) => {
       if (queued >= target || (coming.urgentMs !== undefined && nowMs - coming.urgentMs < ASK_AGAIN_MS)) return 0;
       coming.urgentMs = nowMs;
       return target - queued;
@@ -115,13 +110,12 @@ export class CommitmentPool {
   }
 
   #request(
-    scope: string,
     signerSet: readonly number[],
     members: readonly number[],
     countOf: (queued: number, coming: Coming) => number,
   ): Map<number, number> {
     const due = new Map<number, number>();
-    const pool = this.#pool(scope, signerSet);
+    const pool = this.#pool(signerSet);
     for (const member of members) {
       const coming = pool.coming.get(member) ?? { count: 0, sinceMs: undefined, urgentMs: undefined };
       pool.coming.set(member, coming);
@@ -133,8 +127,8 @@ export class CommitmentPool {
     return due;
   }
 
-  add(scope: string, signerSet: readonly number[], member: number, commitments: readonly PooledCommitment[]): void {
-    const pool = this.#pool(scope, signerSet);
+  add(signerSet: readonly number[], member: number, commitments: readonly PooledCommitment[]): void {
+    const pool = this.#pool(signerSet);
     const before = pool.coming.get(member);
     const count = Math.max(0, (before?.count ?? 0) - commitments.length);
     // Those for a waiting signature overtake the whole batches, and say nothing of them.
@@ -146,16 +140,16 @@ export class CommitmentPool {
   }
 
   /** Drops what `member` published. Its connection is gone, or it no longer knows the numbers. */
-  drop(member: number, scope?: string, signerSet?: readonly number[]): void {
+  drop(member: number, signerSet?: readonly number[]): void {
     for (const [key, pool] of this.#pools) {
-      if (scope !== undefined && signerSet !== undefined && key !== poolKey(scope, signerSet)) continue;
+      if (signerSet !== undefined && key !== signerSet.join()) continue;
       pool.queues.delete(member);
       pool.coming.delete(member);
     }
   }
 
-  #pool(scope: string, signerSet: readonly number[]): Pool {
-    const key = poolKey(scope, signerSet);
+  #pool(signerSet: readonly number[]): Pool {
+    const key = signerSet.join();
     const pool = this.#pools.get(key) ?? { queues: new Map(), coming: new Map() };
     this.#pools.delete(key);
     this.#pools.set(key, pool);
@@ -163,9 +157,4 @@ export class CommitmentPool {
     if (this.#pools.size > POOLS_MAX && oldest !== undefined) this.#pools.delete(oldest);
     return pool;
   }
-}
-
-function poolKey(scope: string, signerSet: readonly number[]): string {
-  // The set comes first. It contains no space, so the key has only one reading.
-  return `${signerSet.join()} ${scope}`;
 }

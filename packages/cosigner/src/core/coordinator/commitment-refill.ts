@@ -5,10 +5,8 @@
 
 import type { NonceBatch, NonceRequest } from '../../gen/cosigner/cosigner.js';
 import { concat } from '../bytes.js';
-import type { ClusterView } from '../cluster/cluster-view.js';
-import { ANY_CHAIN_NONCES } from '../cluster/features.js';
 import type { IdleWork } from '../idle-work.js';
-import { ANY_CHAIN, checkPoints, isSignerSet, NONCES_PER_BATCH_MAX, publishedBy } from '../signer/commitment-batch.js';
+import { checkPoints, isSignerSet, NONCES_PER_BATCH_MAX, publishedBy } from '../signer/commitment-batch.js';
 import type { NonceIssuer } from '../signer/nonce-issuer.js';
 import type { Connection, CoreChain, CoreDeps, CoreMember, CoreOptions } from '../types.js';
 import type { Outbox } from '../wire/outbox.js';
@@ -36,7 +34,6 @@ export interface CommitmentRefillDeps {
   readonly nonces: NonceIssuer;
   readonly idle: IdleWork;
   readonly outbox: Outbox;
-  readonly view: Pick<ClusterView, 'allHave'>;
   readonly chains: ReadonlyMap<string, CoreChain>;
   connected(): Iterable<string>;
   isConnection(connection: Connection): boolean;
@@ -45,7 +42,7 @@ export interface CommitmentRefillDeps {
   /** Candidates for a signer set, the preferred first. */
   preferred(names: readonly string[]): readonly CoreMember[];
   /** Commitments are ready for use. */
-  added(scope: string): void;
+  added(): void;
 }
 
 export class CommitmentRefill {
@@ -55,30 +52,21 @@ export class CommitmentRefill {
     this.#deps = deps;
   }
 
-  /** For which chains the commitments of a set are, if one of them is to be signed. */
-  scopeOf(chainId: string, signerSet: readonly number[]): string {
-    return this.#deps.view.allHave(ANY_CHAIN_NONCES, signerSet) ? ANY_CHAIN : chainId;
-  }
-
   keepReady(): void {
-    const { view, chains } = this.#deps;
-    if (chains.size === 0) return;
-    for (const [at, set] of this.#sets(SETS_READY_MAX).entries()) {
-      for (const scope of view.allHave(ANY_CHAIN_NONCES, set) ? [ANY_CHAIN] : chains.keys())
-        this.#topUp(scope, set, at > 0);
-    }
+    if (this.#deps.chains.size === 0) return;
+    for (const [at, set] of this.#sets(SETS_READY_MAX).entries()) this.#topUp(set, at > 0);
   }
 
   /** A session has used commitments of a set, or waits for some. */
-  used(scope: string, signerSet: readonly number[], isUrgent: boolean): void {
-    if (isUrgent) this.#askNow(scope, signerSet);
-    else this.#topUp(scope, signerSet);
+  used(signerSet: readonly number[], isUrgent: boolean): void {
+    if (isUrgent) this.#askNow(signerSet);
+    else this.#topUp(signerSet);
   }
 
-  /** For each chain: the number of sessions for which the preferred signer set has commitments now. */
-  available(): (chainId: string) => number {
+  /** The number of sessions for which the preferred signer set has commitments now. */
+  available(): number {
     const [first] = this.#sets(1);
-    return (chainId) => (first === undefined ? 0 : this.#deps.pool.available(this.scopeOf(chainId, first), first));
+    return first === undefined ? 0 : this.#deps.pool.available(first);
   }
 
   /**
@@ -87,9 +75,9 @@ export class CommitmentRefill {
    * @param isUrgent - a signature waits for them
    */
   published(from: Connection, member: CoreMember, batch: NonceBatch, isUrgent: boolean): void {
-    const { options, deps, chains, pool, idle } = this.#deps;
-    const { chainId: scope, signerSet } = batch;
-    if ((scope !== ANY_CHAIN && !chains.has(scope)) || !isSignerSet(signerSet, options) || idle.isFull) return;
+    const { options, deps, pool, idle } = this.#deps;
+    const { signerSet } = batch;
+    if (!isSignerSet(signerSet, options) || idle.isFull) return;
     const take = (): void => {
       // A reconnect voids what was published before it.
       if (!this.#deps.isConnection(from)) return;
@@ -98,8 +86,8 @@ export class CommitmentRefill {
         return points === undefined ? [] : [{ number: each.number, points, bytes: each.commitment }];
       });
       if (checked.length === 0) return;
-      pool.add(scope, signerSet, member.identifier, checked);
-      this.#deps.added(scope);
+      pool.add(signerSet, member.identifier, checked);
+      this.#deps.added();
     };
     if (isUrgent) take();
     else idle.add(take);
@@ -123,36 +111,35 @@ export class CommitmentRefill {
   }
 
   /** Fills the pool of a set in idle moments, and with frames that leave anyway. */
-  #topUp(scope: string, signerSet: readonly number[], isSpare = false): void {
+  #topUp(signerSet: readonly number[], isSpare = false): void {
     const { deps, self, pool, idle, outbox } = this.#deps;
     const reachable = this.#reachable(signerSet);
-    const target = this.#target(scope === ANY_CHAIN && !isSpare);
-    const wanted = { scope, signerSet, members: reachable.map(identifierOf), target };
-    // A member of release 0.1.0 drops requests if it gets many for each chain.
-    const due = pool.due(wanted, scope === ANY_CHAIN ? wanted.target : NONCES_PER_BATCH_MAX, deps.monotonicMs());
+    const target = this.#target(!isSpare);
+    const wanted = { signerSet, members: reachable.map(identifierOf), target };
+    const due = pool.due(wanted, deps.monotonicMs());
     for (const { name, identifier } of reachable) {
       for (let left = due.get(identifier) ?? 0; left > 0; left -= NONCES_PER_BATCH_MAX) {
-        const request = { chainId: scope, signerSet: [...signerSet], count: NONCES_PER_BATCH_MAX };
+        const request = { signerSet: [...signerSet], count: NONCES_PER_BATCH_MAX };
         if (name !== self.name) outbox.frame(name).nonceRequests.push(request);
         else
           idle.add(() => {
             this.#addOwn(request);
-            this.#deps.added(scope);
+            this.#deps.added();
           });
       }
     }
   }
 
   /** A signature waits, so this cosigner makes its own pairs at once. */
-  #askNow(scope: string, signerSet: readonly number[]): void {
+  #askNow(signerSet: readonly number[]): void {
     const { deps, self, pool, outbox } = this.#deps;
     const reachable = this.#reachable(signerSet);
-    const wanted = { scope, signerSet, members: reachable.map(identifierOf), target: NONCES_OF_TASK };
+    const wanted = { signerSet, members: reachable.map(identifierOf), target: NONCES_OF_TASK };
     const due = pool.dueNow(wanted, deps.monotonicMs());
     for (const { name, identifier } of reachable) {
       const count = due.get(identifier);
       if (count === undefined) continue;
-      const request = { chainId: scope, signerSet: [...signerSet], count };
+      const request = { signerSet: [...signerSet], count };
       if (name === self.name) this.#addOwn(request);
       else outbox.urgentFrame(name).nonceRequests.push(request);
     }
@@ -172,7 +159,7 @@ export class CommitmentRefill {
       points: pair.commitment,
       bytes: concat(pair.commitment.hiding, pair.commitment.binding),
     }));
-    pool.add(request.chainId, request.signerSet, self.identifier, made);
+    pool.add(request.signerSet, self.identifier, made);
   }
 }
 

@@ -68,8 +68,7 @@ export class Coordinator {
       pool,
       view,
       isConnected,
-      scopeOf: (chainId, signerSet) => this.refill.scopeOf(chainId, signerSet),
-      refill: (scope, signerSet, isUrgent) => this.refill.used(scope, signerSet, isUrgent),
+      refill: (signerSet, isUrgent) => this.refill.used(signerSet, isUrgent),
     });
     this.refill = new CommitmentRefill({
       options,
@@ -80,20 +79,18 @@ export class Coordinator {
       nonces: signer.nonces,
       idle: coordinator.idle,
       outbox,
-      view,
       chains: coordinator.chains,
       connected: () => coordinator.connected(),
       isConnection: (connection) => coordinator.isConnection(connection),
       isConnected,
       isLeader: () => log.isLeader,
       preferred: (names) => this.sessions.preferred(names),
-      added: (scope) => this.sessions.nonces(scope),
+      added: () => this.sessions.nonces(),
     });
     const shares = new ShareRequests({ own, answers: signer.answers, outbox, isConnected });
     this.votes = new VoteSigning({
       options,
       deps,
-      view,
       reports: this.reports,
       sessions: this.sessions,
       term: () => log.term,

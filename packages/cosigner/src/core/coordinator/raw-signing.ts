@@ -16,7 +16,7 @@ import { ImpossibleError } from '../errors.js';
 import { noSuchKey, sentKey, withKey } from '../keys/chain-keys.js';
 import type { CoreChain, CoreDeps, CoreMember, CoreOptions, RawOutcome, RawRequest } from '../types.js';
 import type { Sessions } from './sessions.js';
-import { newTask, type SigningSession, type SigningTask, sentAnyChain } from './signing-task.js';
+import { newTask, type SigningSession, type SigningTask } from './signing-task.js';
 
 /** Raw requests held at once. */
 export const RAW_REQUESTS_MAX = 256;
@@ -131,11 +131,10 @@ export class RawSigning {
         request: (member, session) => {
           const [message] = session.messages;
           const { chainId } = chain;
-          const anyChain = sentAnyChain(session);
           const commitments = [...(message?.commitments ?? [])];
           this.#deps.requestShare(
             member,
-            { session: session.id, chainId, kind, rawBytes: bytes, commitments, key: sentKey(chain), anyChain },
+            { session: session.id, chainId, kind, rawBytes: bytes, commitments, key: sentKey(chain), anyChain: true },
             session,
           );
         },

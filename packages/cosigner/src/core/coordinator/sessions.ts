@@ -10,7 +10,6 @@
 import { Refusal, type ShareReply } from '../../gen/cosigner/cosigner.js';
 import type { ClusterView } from '../cluster/cluster-view.js';
 import { lazily } from '../lazily.js';
-import { ANY_CHAIN } from '../signer/commitment-batch.js';
 import type { CoreDeps, CoreMember, CoreOptions, RefusalCode } from '../types.js';
 import { verifiedAggregate } from './aggregate.js';
 import type { CommitmentPool } from './commitment-pool.js';
@@ -32,10 +31,8 @@ export interface SessionsDeps {
   /** Without it, every member is healthy and serves every chain. */
   readonly view?: Pick<ClusterView, 'mayServe' | 'isSidelined'>;
   isConnected(member: string): boolean;
-  /** Which pool of a signer set serves a chain. */
-  scopeOf(chainId: string, signerSet: readonly number[]): string;
   /** Asks the members of a set, including this cosigner, to publish commitments for it. */
-  refill(scope: string, signerSet: readonly number[], urgent: boolean): void;
+  refill(signerSet: readonly number[], urgent: boolean): void;
 }
 
 export class Sessions {
@@ -46,7 +43,7 @@ export class Sessions {
   readonly #patience: Patience;
   /** Tasks that have all shares of a session, and may not finish yet. */
   readonly #complete = new Set<SigningTask>();
-  /** By member and pool: the first session after its commitments were last dropped. */
+  /** By member and signer set: the first session after its commitments were last dropped. */
   readonly #droppedBefore = new Map<string, bigint>();
   readonly #owing = new Set<string>();
   #nextSession = 1n;
@@ -114,11 +111,10 @@ export class Sessions {
   }
 
   /** A batch of commitments has arrived. The tasks that have waited longest get them. */
-  nonces(scope: string): void {
+  nonces(): void {
     const usedUp = new Set<string>();
     for (const task of [...this.#tasks.values()]) {
-      if (!task.waitsForNonces || (scope !== ANY_CHAIN && scope !== task.chain.chainId)) continue;
-      if (usedUp.has(task.waitsForSet.join())) continue;
+      if (!task.waitsForNonces || usedUp.has(task.waitsForSet.join())) continue;
       this.#startSession(task);
       if (task.waitsForNonces) usedUp.add(task.waitsForSet.join());
     }
@@ -160,7 +156,7 @@ export class Sessions {
    */
   #blameForNonces(task: SigningTask, now: number): void {
     const { options, pool } = this.#deps;
-    const lacking = task.waitsForNonces ? pool.lacking(this.#scopeOf(task, task.waitsForSet), task.waitsForSet) : [];
+    const lacking = task.waitsForNonces ? pool.lacking(task.waitsForSet) : [];
     for (const { name } of options.members.filter(({ identifier }) => lacking.includes(identifier))) {
       if (name === options.name) continue;
       // Perhaps nobody wanted this task for a long time. The members are not to blame for that
@@ -222,15 +218,14 @@ export class Sessions {
       task.excluded.clear();
       return;
     }
-    const isReady = (set: readonly number[]): boolean =>
-      pool.available(this.#scopeOf(task, set), set) >= task.messages.length;
+    const isReady = (set: readonly number[]): boolean => pool.available(set) >= task.messages.length;
     const ready = sets.find(isReady);
     // Only a few sets are kept ready. One that is wanted is ready the next time.
-    if (ready !== undefined && ready !== best) this.#deps.refill(this.#scopeOf(task, best), best, false);
+    if (ready !== undefined && ready !== best) this.#deps.refill(best, false);
     task.waitsForNonces = ready === undefined;
     if (ready === undefined) {
       task.waitsForSet = best;
-      this.#deps.refill(this.#scopeOf(task, best), best, true);
+      this.#deps.refill(best, true);
       // This cosigner makes its own commitments at once. If the peers' are there too, go on now.
       if (!isReady(best)) return;
       task.waitsForNonces = false;
@@ -243,17 +238,12 @@ export class Sessions {
     return [...sessions.values()].some(({ shares, signerSet }) => shares.size === signerSet.length);
   }
 
-  #scopeOf({ chain }: SigningTask, signerSet: readonly number[]): string {
-    return this.#deps.scopeOf(chain.chainId, signerSet);
-  }
-
   #openSession(task: SigningTask, signerSet: readonly number[]): void {
     const { deps, options, pool } = this.#deps;
     const { group } = task.chain;
-    const scope = this.#scopeOf(task, signerSet);
     const messages: SigningSession['messages'][number][] = [];
     for (const message of task.messages) {
-      const taken = pool.take(scope, signerSet);
+      const taken = pool.take(signerSet);
       if (taken === undefined) return;
       const list = [...taken];
       const points = list.map(([identifier, { points }]) => ({ identifier, commitment: points }));
@@ -266,7 +256,6 @@ export class Sessions {
     const session: SigningSession = {
       id,
       signerSet,
-      scope,
       startedMs: deps.monotonicMs(),
       messages,
       shares: new Map(),
@@ -274,7 +263,7 @@ export class Sessions {
     task.sessions.set(id, session);
     task.sessionsStarted++;
     this.#taskOfSession.set(id, task);
-    this.#deps.refill(scope, signerSet, false);
+    this.#deps.refill(signerSet, false);
     task.rules.opened(session);
     for (const member of options.members) {
       if (!signerSet.includes(member.identifier)) continue;
@@ -286,18 +275,8 @@ export class Sessions {
   #refused(task: SigningTask, session: SigningSession, member: CoreMember, { refusal, refused }: ShareReply): void {
     this.#drop(task, session);
     task.rules.refused?.(member, refusal);
-    // A peer of release 3d3ecd5 does not say whether it still has its nonces. So ask it for fresh
-    // ones.
-    const hasLostNonces = refusal === Refusal.UNSAID || refusal === Refusal.UNKNOWN_NONCES;
-    // It is left out after each refusal. So it must not be asked with stale nonces of another set.
-    const signerSet = refusal === Refusal.UNSAID ? undefined : session.signerSet;
-    // The sessions that were under way at the last drop fail too. They say nothing of the new nonces.
-    const pool = signerSet === undefined ? member.name : `${member.name} ${signerSet.join()} ${session.scope}`;
-    if (hasLostNonces && session.id >= (this.#droppedBefore.get(pool) ?? 0n)) {
-      this.#droppedBefore.set(pool, this.#nextSession);
-      this.#deps.pool.drop(member.identifier, session.scope, signerSet);
-    }
     if (refusal === Refusal.UNKNOWN_NONCES) {
+      this.#dropCommitments(member, session);
       this.#ranking.tookAtLeast(member.name, HEDGE_MS_MIN);
     } else {
       task.excluded.add(member.name);
@@ -308,6 +287,15 @@ export class Sessions {
       });
     }
     if (task.sessions.size === 0) this.#startSession(task);
+  }
+
+  /** A member has lost its nonces for the signer set of a session. */
+  #dropCommitments(member: CoreMember, { id, signerSet }: SigningSession): void {
+    const queue = `${member.name} ${signerSet.join()}`;
+    // The sessions that were under way at the last drop fail too. They say nothing of the new nonces.
+    if (id < (this.#droppedBefore.get(queue) ?? 0n)) return;
+    this.#droppedBefore.set(queue, this.#nextSession);
+    this.#deps.pool.drop(member.identifier, signerSet);
   }
 
   #bad(task: SigningTask, session: SigningSession, culprits: readonly string[]): void {

@@ -5,7 +5,6 @@
 
 import type { BoundSession } from '@quorumsign/frost';
 import type { NonceCommitment, Refusal } from '../../gen/cosigner/cosigner.js';
-import { ANY_CHAIN } from '../signer/commitment-batch.js';
 import type { CoreChain, CoreMember } from '../types.js';
 
 /** Sessions started for one task before it waits for the next event. */
@@ -59,8 +58,6 @@ export interface SigningTask {
 export interface SigningSession {
   readonly id: bigint;
   readonly signerSet: readonly number[];
-  /** The chain that its commitments were published for, or `ANY_CHAIN`. */
-  readonly scope: string;
   readonly startedMs: number;
   /** In the order of the task's messages; `bound` is computed when first called. */
   readonly messages: readonly {
@@ -69,11 +66,6 @@ export interface SigningSession {
   }[];
   /** By identifier: one share for each message. */
   readonly shares: Map<number, readonly Uint8Array[]>;
-}
-
-/** The field `any_chain` of a session's requests. */
-export function sentAnyChain({ scope }: SigningSession): true | undefined {
-  return scope === ANY_CHAIN || undefined;
 }
 
 export function newTask(

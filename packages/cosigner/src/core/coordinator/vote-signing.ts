@@ -9,19 +9,16 @@
 
 import { equalBytes, formatHrs, hrsKey, type ParsedSignBytes } from '@quorumsign/sign-state';
 import { Refusal, type ShareRequest } from '../../gen/cosigner/cosigner.js';
-import type { ClusterView } from '../cluster/cluster-view.js';
-import { SHARE_COPIES } from '../cluster/features.js';
 import { ImpossibleError } from '../errors.js';
 import { sentKey } from '../keys/chain-keys.js';
 import type { CoreChain, CoreDeps, CoreMember, CoreOptions, Origin } from '../types.js';
 import type { MarkReports } from './mark-reports.js';
 import type { Sessions } from './sessions.js';
-import { newTask, type SigningSession, type SigningTask, sentAnyChain } from './signing-task.js';
+import { newTask, type SigningSession, type SigningTask } from './signing-task.js';
 
 export interface VoteSigningDeps {
   readonly options: CoreOptions;
   readonly deps: CoreDeps;
-  readonly view: Pick<ClusterView, 'allHave'>;
   readonly reports: MarkReports;
   readonly sessions: Sessions;
   term(): bigint;
@@ -191,9 +188,7 @@ export class VoteSigning {
 
   /** The follower that could put the signature together itself. */
   #askerOf({ origin, wantsVote }: VoteTask): CoreMember | undefined {
-    const { options, view } = this.#deps;
-    const asker = wantsVote ? options.members.find(({ name }) => name === origin?.peer) : undefined;
-    return asker !== undefined && view.allHave(SHARE_COPIES, [asker.identifier]) ? asker : undefined;
+    return wantsVote ? this.#deps.options.members.find(({ name }) => name === origin?.peer) : undefined;
   }
 
   /**
@@ -201,12 +196,12 @@ export class VoteSigning {
    * share leaves after its entry is on disk, so no node has an answer before that.
    */
   #copyTo(asker: CoreMember | undefined, { signerSet }: SigningSession): number | undefined {
-    const { options, view } = this.#deps;
+    const { options } = this.#deps;
     if (asker === undefined || !signerSet.includes(asker.identifier)) return undefined;
     const signsToo = options.members.some(
       ({ name, identifier }) => name === options.name && signerSet.includes(identifier),
     );
-    return signsToo && view.allHave(SHARE_COPIES, signerSet) ? asker.identifier : undefined;
+    return signsToo ? asker.identifier : undefined;
   }
 
   #requestOf({ wantsVote, extension }: VoteTask, index: bigint, session: SigningSession): ShareRequest {
@@ -214,7 +209,7 @@ export class VoteSigning {
       extensionSignBytes: at === 0 && wantsVote ? new Uint8Array() : (extension?.bytes ?? new Uint8Array()),
       commitments: [...commitments],
     }));
-    return { session: session.id, index, term: this.#deps.term(), messages, anyChain: sentAnyChain(session) };
+    return { session: session.id, index, term: this.#deps.term(), messages, anyChain: true };
   }
 
   #end(task: SigningTask): void {

@@ -17,7 +17,6 @@ import type { ClusterView } from '../cluster/cluster-view.js';
 import type { OwnLives } from '../lives/own-lives.js';
 import type { HeardStores } from '../storage/records.js';
 import type { Connection, CoreEvent } from '../types.js';
-import { unlikeSeal } from '../wire/first-layout.js';
 import type { Outbox } from '../wire/outbox.js';
 import { reportedMark } from '../wire/reported-mark.js';
 import { followPosition, judgePosition } from './fence-rule.js';
@@ -172,7 +171,7 @@ export class Fence {
     this.#hasNews = false;
   }
 
-  /** Writes again what is remembered of one peer. That changes nothing, and every release can read it. */
+  /** Writes again what is remembered of one peer. That changes nothing. */
   rewrite(): void {
     const [first] = this.#stores;
     if (first === undefined) return;
@@ -220,7 +219,7 @@ export class Fence {
     frame.stores = this.#storesFor(peer);
     frame.remembered = {
       position: this.#stores.get(peer),
-      marks: this.#deps.marks().map((mark) => unlikeSeal(reportedMark(mark, true))),
+      marks: this.#deps.marks().map((mark) => reportedMark(mark, true)),
     };
   }
 

@@ -1,6 +1,6 @@
 /**
  * The lives of chains in a closing. The ordinary marks of a closing are always those of the first
- * life, because release 0.1.0 reads them so. The marks of later lives stand beside them.
+ * life, because stored closings are signed and have that layout. The marks of later lives stand beside them.
  */
 
 import type { MarkRecord } from '@quorumsign/sign-state';

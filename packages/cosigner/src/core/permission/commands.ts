@@ -6,7 +6,6 @@
  * ended, a resume finds every pause that has succeeded, and both find the mark of every signature.
  */
 
-import { NUMBERED_HOLDS } from '../cluster/features.js';
 import { isAbove } from '../is-above.js';
 import { keysOf } from '../keys/chain-keys.js';
 import { FAR_HEIGHTS_MIN } from '../sight/witnesses.js';
@@ -81,9 +80,8 @@ export class Commands {
   begin(order: Order, answer: (outcome: OrderOutcome) => void): void {
     const { deps } = this.#context;
     const { chainId } = order;
-    const problem = this.#serves(chainId) ? this.#needsUpgrade(order) : notServed(chainId);
-    if (problem !== undefined) {
-      answer(problem);
+    if (!this.#serves(chainId)) {
+      answer(notServed(chainId));
       return;
     }
     const earlier = this.#commands.get(chainId);
@@ -158,7 +156,7 @@ export class Commands {
     );
     if (verdict.kind === 'refused') return refused(verdict.refusal.code, refusalText(chainId, verdict.refusal));
     const replaces = claim?.replaces;
-    // A member has that floor as a vote, as release 0.2.0 does. The correction would change nothing.
+    // A member has that floor as a mark that no correction lowers. So the correction would change nothing.
     if (replaces !== undefined && verdict.floor?.height === replaces && isAbove(verdict.floor, claim?.floor))
       return refused('NOT_CORRECTABLE', refusalText(chainId, { code: 'NOT_CORRECTABLE', height: replaces }));
     const isCovered = [permits.mark(chainId), ...answers]
@@ -167,17 +165,6 @@ export class Commands {
     const followsRefuted = [own, ...answers].some(isRefutedBelowFloor);
     const resume = { grant: verdict, keys, followsRefuted, coveredClaim: isCovered ? floor : undefined };
     return { ...resume, number: hold + Number(needsNumber(resume)), claimedMs: this.#context.deps.wallMs() };
-  }
-
-  /** Releases up to 0.2.0 do not follow a pause. One that cannot succeed would only take this member out. */
-  #needsUpgrade({ kind, chainId }: Order): OrderRefused | undefined {
-    const { options, connections, view } = this.#context;
-    const older = options.members.flatMap(({ name, identifier }) =>
-      connections.has(name) && !view.allHave(NUMBERED_HOLDS, [identifier]) ? name : [],
-    );
-    if (kind !== 'pause' || options.members.length - older.length >= options.threshold) return undefined;
-    const text = `pause needs ${options.threshold} cosigners of this release. Upgrade ${older.join(' and ')}, and run this again. Nothing was changed: ${chainId} may still be signed, so do not start another signer`;
-    return refused('NO_QUORUM', text);
   }
 
   #decide(command: Command): OrderRefused | undefined {
@@ -247,8 +234,8 @@ export class Commands {
       return answers.filter(
         (note) =>
           vouches(note) &&
-          (note.isOlder || this.#numbers.counts(order.chainId, note, resume)) &&
-          (note.isOlder || note.isOffer || !lacksClaim(note, resume.coveredClaim)) &&
+          this.#numbers.counts(order.chainId, note, resume) &&
+          (note.isOffer || !lacksClaim(note, resume.coveredClaim)) &&
           !isAbove(resume.grant.floor, highestOf([note.resumed, note.mark])),
       );
     // A lower hold does not count, because a resume that names it may be under way.
@@ -263,8 +250,7 @@ export class Commands {
   }
 
   #answers(command: Command): Note[] {
-    const { chainId, kind } = command.order;
-    return this.#notes.of(chainId).filter((note) => hasAnswered(note, command) && !(note.isOlder && kind === 'pause'));
+    return this.#notes.of(command.order.chainId).filter((note) => hasAnswered(note, command));
   }
 
   #areEnough(notes: readonly Note[], sinceMs: number): boolean {

@@ -1,7 +1,6 @@
 /** What the parts of this folder share, and the evidence that a running cosigner has for the gate. */
 
 import { compareHrs, type Hrs } from '@quorumsign/sign-state';
-import type { ClusterView } from '../cluster/cluster-view.js';
 import type { OwnLives } from '../lives/own-lives.js';
 import type { ReplicatedState } from '../replication/replicated-state.js';
 import type { Sight } from '../sight/sight.js';
@@ -19,7 +18,6 @@ export interface PermissionContext {
   readonly batches: Batches;
   readonly outbox: Outbox;
   readonly lives: OwnLives;
-  readonly view: Pick<ClusterView, 'allHave'>;
   readonly signer: Signer;
   readonly state: ReplicatedState;
   readonly sight: Sight;

@@ -28,7 +28,7 @@ export interface StoreFacts {
 
 export interface EntryVerdict {
   readonly record: ChainRecord;
-  /** The chain is new, and the gate is to be asked. `store`: release 0.2.0 would sign it. */
+  /** The chain is new, and the gate is to be asked. `store`: it was signed before stores had records. */
   readonly claimedBy: 'file' | 'store' | undefined;
 }
 
@@ -46,7 +46,7 @@ export function judgeEntry(stored: ChainRecord | undefined, entry: Entry, facts:
   const isUnused = before.number === 0 && (!isInUse || before.isUntried);
   if (entry.standBy && (before.entry === 'gone' || isUnused)) {
     // The lowest number that will do, so that a resume which this cosigner has missed ends the hold.
-    // Number 1 is the first stand-by, and the only hold that release 0.2.0 can end.
+    // Number 1 is the first stand-by, so a chain in use gets a higher one.
     const number = Math.max(before.number, Number(!isUnused)) + 1;
     return { record: { ...record, hold: 'standby', number }, claimedBy: undefined };
   }

@@ -120,5 +120,5 @@ export class Loads {
 }
 
 function isSame(chainId: string, a: ChainRecord, b: ChainRecord): boolean {
-  return equalBytes(storedRecord(chainId, a, true).payload, storedRecord(chainId, b, true).payload);
+  return equalBytes(storedRecord(chainId, a).payload, storedRecord(chainId, b).payload);
 }

@@ -43,8 +43,6 @@ export interface Note extends ChainRecord {
   /** These two are of its resume that is under way. */
   readonly isRenumbered: boolean;
   readonly coveredClaim: MarkRecord | undefined;
-  /** Its release knows no numbered hold, and answers no question. */
-  readonly isOlder: boolean;
   /** The last question of this cosigner that it had read. */
   readonly answers: number;
 }
@@ -170,7 +168,7 @@ export class Notes {
     const offer = heard !== undefined && hasAnswered(heard.note, asking) ? asking?.offer : undefined;
     const record = offer ?? permits.record(chainId);
     const { mark, covers } = permits.mark(chainId);
-    // Release 0.2.0 takes any floor of a resume for the end of its stand-by.
+    // Peers take this floor as the word to sign above it, so a held or removed chain names none.
     const resumed = record.hold === undefined && chains.has(chainId) ? record.resumed : undefined;
     const resume = asking?.decided?.resume;
     const sighting = sight.sightings.precommit(chainId);
@@ -231,7 +229,6 @@ export class Notes {
         coveredClaim?.chainId === pause.chainId ? { ...markFromPeer(coveredClaim), signBytes: undefined } : undefined,
       claimedMs: claimAgeMs === undefined ? undefined : this.#context.deps.wallMs() - Number(claimAgeMs),
       isRenumbered,
-      isOlder: pause.permit === undefined,
       peer,
       holdsBack,
       serves,
@@ -266,9 +263,8 @@ function reportedIn({ suspects, sighting }: PauseNote): Reported[] {
     }));
 }
 
-/** Release 0.2.0 tells of every change by itself, so its last note is its answer. */
-export function hasAnswered({ isOlder, answers }: Note, asking: Asking | undefined): boolean {
-  return isOlder || answers === asking?.question;
+export function hasAnswered({ answers }: Note, asking: Asking | undefined): boolean {
+  return answers === asking?.question;
 }
 
 /** Whether the peer signs, or has an operator's word to do so. */

@@ -210,8 +210,6 @@ export class Permits {
   /** The next start would come to the same record. So it waits for a batch that is written anyway. */
   derive(chainId: string, record: ChainRecord): void {
     this.#records.set(chainId, record);
-    this.#deps.batches.piggyback(`record of ${chainId}`, () =>
-      storedRecord(chainId, this.record(chainId), this.mark(chainId).mark !== undefined),
-    );
+    this.#deps.batches.piggyback(`record of ${chainId}`, () => storedRecord(chainId, this.record(chainId)));
   }
 }

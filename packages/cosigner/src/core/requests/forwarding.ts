@@ -80,7 +80,7 @@ export class Forwarding {
 
   /** On the leader: a follower forwards a request. */
   asked(from: Connection, { id, ...asked }: ForwardRequest): void {
-    // A follower of release 0.1.0 forwards whatever the leader's life of the chain is.
+    // A vote of another life of the chain must not be signed in this one.
     if ((asked.life ?? 0) !== this.#deps.life(asked.chainId)) return;
     if (!this.#deps.isLeader()) {
       this.#deps.outbox.urgentFrame(from.peer).forwardReplies.push({ id, ...EMPTY, notLeader: true });
@@ -93,7 +93,6 @@ export class Forwarding {
       signBytes: asked.signBytes,
       extensionSignBytes: asked.wantsExtension ? asked.extensionSignBytes : undefined,
       holdMs: asked.deadlineMs,
-      // A cosigner of release 3d3ecd5 does not send the node's name.
       node: asked.node === '' ? undefined : asked.node,
       key: asked.key,
       origin,

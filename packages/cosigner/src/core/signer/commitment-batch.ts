@@ -5,9 +5,6 @@ import type { NonceBatch, NonceCommitment } from '../../gen/cosigner/cosigner.js
 import { isFrostErrorByPeer } from '../errors.js';
 import type { CoreDeps, CoreMember, CoreOptions } from '../types.js';
 
-/** In the place of a chain id: the nonces serve any chain (ADR 31). */
-export const ANY_CHAIN = '';
-
 /** Pairs made for one request. */
 export const NONCES_PER_BATCH_MAX = 4;
 

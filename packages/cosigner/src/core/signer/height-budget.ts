@@ -14,6 +14,7 @@
  * within seconds, and so raise the line that should expose it.
  */
 
+import { UNSAID_PACE_MS } from '../storage/old-records.js';
 import type { HeightBudget } from '../storage/records.js';
 
 const HOUR_MS = 3_600_000;
@@ -27,8 +28,6 @@ const BLOCK_MS_MAX = 10_000;
  * long to catch up if it is a quarter faster than the chain.
  */
 const KEPT_PAUSES = 4;
-/** The weight of a stored pace that does not say how long it was measured. */
-const UNSAID_PACE_MS = 60_000;
 
 /**
  * The budget of a chain that was at a height at a time.
@@ -36,7 +35,7 @@ const UNSAID_PACE_MS = 60_000;
  * @param timeMs - wall clock; 0: the key has never signed, so the chain can be anywhere
  */
 export function beginBudget(height: bigint, timeMs: number): HeightBudget {
-  return { height, timeMs, pace: 0, hour: { height, timeMs, pace: 0 } };
+  return { height, timeMs, pace: 0 };
 }
 
 /** The room that one pause has earned. */
@@ -166,7 +165,7 @@ export class HeightEstimate {
     const timeMs = Math.max(1, this.#seenMs + wallOffsetMs);
     const pace = this.#pace * HOUR_MS;
     const learned = { pace, paceMs: this.#tookMs, behind: this.#behind };
-    return { height, timeMs, ...learned, room: Math.max(0, room), keptMs, hour: { height, timeMs, pace } };
+    return { height, timeMs, ...learned, room: Math.max(0, room), keptMs };
   }
 
   /** Heights a millisecond. */

@@ -6,7 +6,7 @@ import { concat } from '../bytes.js';
 import type { IdleWork } from '../idle-work.js';
 import type { Connection, CoreChain, CoreDeps, CoreMember, CoreOptions } from '../types.js';
 import type { Outbox } from '../wire/outbox.js';
-import { ANY_CHAIN, isSignerSet, NONCES_PER_BATCH_MAX } from './commitment-batch.js';
+import { isSignerSet, NONCES_PER_BATCH_MAX } from './commitment-batch.js';
 
 /**
  * Maximum number of requests in a frame that are served at once. The others wait for a moment
@@ -54,26 +54,26 @@ export class NonceIssuer {
     const issued = this.issue(to, request);
     if (issued.length === 0) return;
     const { self, outbox } = this.#deps;
-    const { chainId, signerSet, count } = request;
+    const { signerSet, count } = request;
     const commitments = issued.map(({ number, pair }) => ({
       identifier: self.identifier,
       number,
       commitment: concat(pair.commitment.hiding, pair.commitment.binding),
     }));
     const frame = count < NONCES_PER_BATCH_MAX ? outbox.urgentFrame(to.peer) : outbox.frame(to.peer);
-    frame.nonceBatches.push({ chainId, signerSet, commitments, forwarded: false });
+    frame.nonceBatches.push({ signerSet, commitments });
   }
 
   /**
-   * Makes nonce pairs for one coordinator and one connection. Makes none if the chain is unknown or
-   * the signer set is invalid.
+   * Makes nonce pairs for one coordinator and one connection. They serve any chain (ADR 31). Makes
+   * none if there is no chain or the signer set is invalid.
    */
-  issue(coordinator: Connection, { chainId, signerSet, count }: NonceRequest): IssuedPair[] {
+  issue(coordinator: Connection, { signerSet, count }: NonceRequest): IssuedPair[] {
     const { deps, options, chains } = this.#deps;
     // The share only stands in for a weak source of random numbers. Any chain's share does that.
-    const [chain] = chainId === ANY_CHAIN ? chains.values() : [chains.get(chainId)];
+    const [chain] = chains.values();
     if (chain === undefined || !isSignerSet(signerSet, options)) return [];
-    const reservation = { chainId, signerSet, coordinator: coordinator.peer, connectionId: coordinator.connectionId };
+    const reservation = { signerSet, coordinator: coordinator.peer, connectionId: coordinator.connectionId };
     return this.pairs.issue(reservation, Math.min(count, NONCES_PER_BATCH_MAX), deps.monotonicMs(), () =>
       deps.frost.generateNonces(chain.share, (length) => deps.randomBytes(length)),
     );

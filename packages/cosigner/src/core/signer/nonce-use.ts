@@ -16,7 +16,6 @@ import { bytesKey } from '../bytes.js';
 import { ImpossibleError } from '../errors.js';
 import { lazily } from '../lazily.js';
 import type { Connection, CoreChain } from '../types.js';
-import { ANY_CHAIN } from './commitment-batch.js';
 
 /** Commitments of other members remembered as used, per coordinator. */
 const COMMITMENTS_REMEMBERED_MAX = 8192;
@@ -31,8 +30,6 @@ export interface NonceUseDeps {
 export interface WantedNonce {
   readonly message: Uint8Array;
   readonly commitments: readonly ListedCommitment[];
-  /** Whether they were published for any chain. */
-  readonly anyChain: boolean | undefined;
   /**
    * The session, if this cosigner coordinates it and has already opened it. Undefined for a peer's
    * session, which is opened and checked here.
@@ -52,7 +49,7 @@ export interface Refusal {
    * Set if this cosigner does not have the pair. The coordinator then needs fresh commitments for
    * this set.
    */
-  readonly unknownNonces?: { readonly chainId: string; readonly signerSet: number[] };
+  readonly unknownNonces?: { readonly signerSet: number[] };
   readonly unknownChain?: true;
   /** Set if `chain-heights.ts` refused the height. */
   readonly height?: 'left-out' | 'too-high';
@@ -104,13 +101,12 @@ export class NonceUse {
 
   #takeOne(from: Connection, chain: CoreChain, wanted: WantedNonce): TakenNonce | Refusal {
     const { self, nonces } = this.#deps;
-    const chainId = wanted.anyChain === true ? ANY_CHAIN : chain.chainId;
     const signerSet = wanted.commitments.map((each) => each.identifier);
     const own = wanted.commitments.find((each) => each.identifier === self);
-    const reservation = { chainId, signerSet, coordinator: from.peer, connectionId: from.connectionId };
+    const reservation = { signerSet, coordinator: from.peer, connectionId: from.connectionId };
     const pair = own && nonces.take(reservation, own.number);
     if (own === undefined || pair === undefined) {
-      return { ...refused('unknown nonce'), unknownNonces: { chainId, signerSet } };
+      return { ...refused('unknown nonce'), unknownNonces: { signerSet } };
     }
     const published = pair.commitment;
     const matches =

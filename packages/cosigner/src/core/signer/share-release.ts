@@ -136,7 +136,6 @@ export class ShareRelease {
     const wanted = request.messages.map(({ extensionSignBytes, commitments }, at) => ({
       message: extensionSignBytes.length > 0 ? extensionSignBytes : message.bytes,
       commitments,
-      anyChain: request.anyChain,
       bound: sessions?.[at],
     }));
     const taken = this.#nonces.take(from, chain, wanted);
@@ -198,7 +197,7 @@ export class ShareRelease {
    * @param session - already opened, if this cosigner asks itself
    */
   releaseRaw(from: Connection, request: RawShareRequest, session?: () => BoundSession): ShareAnswer {
-    const { chainId, rawBytes, commitments, anyChain } = request;
+    const { chainId, rawBytes, commitments } = request;
     const closed = this.#deps.whyNoShares();
     if (closed !== undefined) return refused(closed);
     const known = this.#deps.chain(chainId);
@@ -209,7 +208,7 @@ export class ShareRelease {
     if (kind === undefined) return refused(`raw bytes of an unknown kind, ${request.kind}`);
     const reason = checkRawBytes(kind, rawBytes, { chainId, policy: chain.rawBytes });
     if (reason !== undefined) return refused(reason);
-    const taken = this.#nonces.take(from, chain, [{ message: rawBytes, commitments, anyChain, bound: session }]);
+    const taken = this.#nonces.take(from, chain, [{ message: rawBytes, commitments, bound: session }]);
     if ('kind' in taken) return taken;
     try {
       return { kind: 'shares', shares: taken.map(({ bound, pair }) => bound().signShare(chain.share, pair)) };

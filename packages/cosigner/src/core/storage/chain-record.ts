@@ -1,9 +1,6 @@
 /**
  * What the store says of a chain beside its mark and its lives: whether it may be signed, above which
  * floor, and with which keys (ADR 35). The record outlives the chain's entry in quorumsign.yaml.
- *
- * It is stored as a pause record with further fields. It has version 1 if release 0.2.0, which ignores
- * those fields, misses no hold. Otherwise it has version 2, which that release refuses.
  */
 
 import { FORMATS } from '@quorumsign/runtime';
@@ -16,6 +13,7 @@ import {
 } from '@quorumsign/sign-state';
 import { PauseRecord, type SignedPrecommit } from '../../gen/cosigner/cosigner.js';
 import type { CoreRecord } from '../types.js';
+import { missingPermit } from './old-records.js';
 
 export const RECORD_PAUSE = 13;
 /** A record keeps so many covered floors, and so many corrected ones. */
@@ -93,8 +91,8 @@ export function recordInLife(record: ChainRecord, life: number): ChainRecord {
 }
 
 /**
- * The record after its mark has moved. So a vote needs no further write, and the record stays true
- * while release 0.2.0 signs. To say anything else, write the record after the mark.
+ * The record after its mark has moved. So a vote needs no further write. To say anything else, write
+ * the record after the mark.
  */
 export function afterMark(record: ChainRecord): ChainRecord {
   if (!record.covers && !record.unsharedAbove && !record.claimedMs && !record.suspect && !record.isUntried)
@@ -122,7 +120,7 @@ export function sentRecord(chainId: string, record: ChainRecord): PauseRecord {
     record;
   const bytesOf = (mark: MarkRecord | undefined): Uint8Array => (mark ? encodeMarkRecord(mark) : new Uint8Array());
   return {
-    version: 1,
+    version: FORMATS.pause.version,
     chainId,
     life,
     foreign: foreign && sentPrecommit(foreign),
@@ -145,24 +143,19 @@ export function sentRecord(chainId: string, record: ChainRecord): PauseRecord {
   };
 }
 
-/** @param hasMark - release 0.2.0 stands by only without a mark, and only while its file says so */
-export function storedRecord(chainId: string, record: ChainRecord, hasMark: boolean): CoreRecord {
-  const { hold, entry } = record;
-  const isUnderstood = hold === undefined || (!hasMark && (hold === 'new' || entry === 'standby'));
-  const version = isUnderstood && hold !== 'operator' ? 1 : FORMATS.pause.version;
-  const stored = { ...sentRecord(chainId, record), version, suspect: record.suspect && sentPrecommit(record.suspect) };
+export function storedRecord(chainId: string, record: ChainRecord): CoreRecord {
+  const stored = { ...sentRecord(chainId, record), suspect: record.suspect && sentPrecommit(record.suspect) };
   return { type: RECORD_PAUSE, payload: PauseRecord.encode(stored).finish() };
 }
 
 /** To be written after the marks. */
-export function storedRecords(records: ChainRecords | undefined, marks: readonly MarkRecord[]): CoreRecord[] {
-  const marked = new Set(marks.map(({ chainId }) => chainId));
-  return [...(records ?? [])].map(([chainId, record]) => storedRecord(chainId, record, marked.has(chainId)));
+export function storedRecords(records: ChainRecords | undefined): CoreRecord[] {
+  return [...(records ?? [])].map(([chainId, record]) => storedRecord(chainId, record));
 }
 
 /** Voids a mark that is a mistyped floor. The right mark follows in the same batch. */
 export function voidingRecord(chainId: string, record: ChainRecord): CoreRecord {
-  const voiding = { ...sentRecord(chainId, record), version: FORMATS.pause.version, voidsMark: true };
+  const voiding = { ...sentRecord(chainId, record), voidsMark: true };
   return { type: RECORD_PAUSE, payload: PauseRecord.encode(voiding).finish() };
 }
 
@@ -178,9 +171,7 @@ export function readRecord({ chainId, life, foreign, suspect, resumed, permit }:
     suspect: suspect && readPrecommit(suspect),
     resumed: markOf(resumed),
   };
-  // Release 0.2.0 knows only one numbered hold: the stand-by of a new store.
-  if (permit === undefined)
-    return { ...NO_RECORD, ...paused, hold: undefined, number: resumed === undefined ? 0 : 1, entry: 'unknown' };
+  if (permit === undefined) return { ...NO_RECORD, ...paused, ...missingPermit(resumed !== undefined) };
   return {
     hold: permit.hold < HOLDS.length ? HOLDS[permit.hold] : 'operator',
     number: Math.min(Number(permit.number), Number.MAX_SAFE_INTEGER),

@@ -67,8 +67,6 @@ export interface HeightBudget {
   readonly keptMs?: number | undefined;
   /** The key had never signed. Until this time that is believed. */
   readonly openUntilMs?: number | undefined;
-  /** Only release 0.1.0 reads this, after a rollback. */
-  readonly hour: { readonly height: bigint; readonly timeMs: number; readonly pace: number };
 }
 
 /** Positions that were passed on: by the owner of the store, then by the witness. */
@@ -164,15 +162,12 @@ export function changeRecord(change: ChangeRecord): CoreRecord {
 }
 
 export function heightBudgetRecord(chainId: string, budget: HeightBudget): CoreRecord {
-  const { height, timeMs, pace, paceMs = 0, behind = 0, room = 0, keptMs = 0, openUntilMs = 0, hour } = budget;
+  const { height, timeMs, pace, paceMs = 0, behind = 0, room = 0, keptMs = 0, openUntilMs = 0 } = budget;
   const payload = HeightBudgetRecord.encode({
     chainId,
     height,
     timeMs: BigInt(Math.trunc(timeMs)),
     pace,
-    hourHeight: hour.height,
-    hourTimeMs: BigInt(Math.trunc(hour.timeMs)),
-    hourPace: hour.pace,
     paceMs,
     behind,
     room,
@@ -235,7 +230,7 @@ export function dumpRecords(state: RestoredStore): CoreRecord[] {
     ...(closedFor === '' ? [] : [closingRecord(closedFor)]),
     ...livesRecords(state.lives),
     ...marks.map(markRecord),
-    ...storedRecords(state.pauses, marks),
+    ...storedRecords(state.pauses),
     ...[...heights].map(([chainId, budget]) => heightBudgetRecord(chainId, budget)),
     ...(changes === NO_CHANGES ? [] : [changeRecord(changes)]),
   ];

@@ -24,11 +24,11 @@ import { type Epoch, FIRST_EPOCH, isSameEpoch } from '../epoch.js';
 import { StoreContentError } from '../errors.js';
 import type { ChainLives } from '../lives/chain-lives.js';
 import type { CoreRecord } from '../types.js';
-import { firstLayoutOfChanges } from '../wire/first-layout.js';
 import { decodeEntry, decodeSnapshot } from '../wire/log-codec.js';
 import { rawField } from '../wire/raw-fields.js';
 import { afterMark, type ChainRecord, RECORD_PAUSE, readRecord } from './chain-record.js';
 import { decodeLivesRecord, RECORD_LIVES } from './lives-record.js';
+import { firstLayoutOfChanges } from './old-records.js';
 import {
   type HeardStores,
   type HeightBudget,
@@ -218,14 +218,13 @@ function byCosigner({ positions }: KnownStores): Map<string, StorePosition> {
 }
 
 function budgetOf(record: HeightBudgetRecord): HeightBudget {
-  const { height, timeMs, pace, paceMs, behind, room, keptMs, openUntilMs, hourHeight, hourTimeMs, hourPace } = record;
+  const { height, timeMs, pace, paceMs, behind, room, keptMs, openUntilMs } = record;
   return {
     height,
     timeMs: Number(timeMs),
     pace,
     ...(paceMs === 0 ? {} : { paceMs, behind, room, keptMs }),
     ...(openUntilMs === 0n ? {} : { openUntilMs: Number(openUntilMs) }),
-    hour: { height: hourHeight, timeMs: Number(hourTimeMs), pace: hourPace },
   };
 }
 

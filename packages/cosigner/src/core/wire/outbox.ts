@@ -10,6 +10,7 @@
 import { BinaryWriter } from '@bufbuild/protobuf/wire';
 import { FORMATS } from '@quorumsign/runtime';
 import { Frame } from '../../gen/cosigner/cosigner.js';
+import { ALL_FEATURES } from './features.js';
 import { NUMBERS_MAX } from './peer-decoding.js';
 import { emptyFrame, splitFrame } from './split-frame.js';
 
@@ -29,15 +30,9 @@ export class Outbox {
    */
   readonly #writer = new BinaryWriter();
   readonly #epoch: Uint8Array;
-  readonly #features: number | undefined;
 
-  /**
-   * Both are written into every frame.
-   *
-   * @param epoch - name of the epoch; empty: the first
-   */
-  constructor(epoch: Uint8Array, features?: number) {
-    this.#features = features;
+  /** @param epoch - name of the epoch, for every frame; empty: the first */
+  constructor(epoch: Uint8Array) {
     this.#epoch = epoch;
   }
 
@@ -117,7 +112,7 @@ export class Outbox {
 
   #encode(frame: Frame): Uint8Array {
     frame.epoch = this.#epoch;
-    frame.features = this.#features;
+    frame.features = ALL_FEATURES;
     frame.version = FORMATS.frame.version;
     return Frame.encode(frame, this.#writer).finish();
   }

@@ -3,7 +3,6 @@
 import { FORMATS } from '@quorumsign/runtime';
 import { bytesToHex } from '../../core/bytes.js';
 import { PeerInputError } from '../../core/errors.js';
-import { hasFirstLayoutOfState } from '../../core/wire/first-layout.js';
 import { decodeFrame } from '../../core/wire/peer-decoding.js';
 import { emptyFrame } from '../../core/wire/split-frame.js';
 import { type Ceremony, Frame } from '../../gen/cosigner/cosigner.js';
@@ -28,12 +27,8 @@ export function encodeCeremony(ceremony: Ceremony): Uint8Array {
   return Frame.encode(frame).finish();
 }
 
-/** @throws PeerInputError `NEWER_RELEASE`, `FRAME_MALFORMED`, `STATE_REFUSED` */
+/** @throws PeerInputError `NEWER_RELEASE`, `FRAME_MALFORMED` */
 export function decodeCeremony(frame: Uint8Array): Ceremony | undefined {
-  if (hasFirstLayoutOfState(frame)) {
-    const problem = 'it runs the first release (commit 3d3ecd5), which cannot take part in this change. Upgrade it';
-    throw new PeerInputError({ code: 'STATE_REFUSED', problem });
-  }
   return decodeFrame(frame).ceremony;
 }
 

@@ -33,7 +33,7 @@ const MARKS_BYTES_MAX = 1280;
 /** Room for signatures in a closing: so much for each of so many keys. More keys share it. */
 const RESULTS_BYTES_MAX = 2816;
 const KEYS_WITH_ROOM = 32;
-/** Room for the chains that a change does not pass on, in the closings that release 0.2.0 takes. */
+/** Room for the chains that a change does not pass on, in a closing of the usual length. */
 const OTHERS_BYTES = 16 * 96;
 /** Length of a chain's record, without a floor or a second signer. */
 const RECORD_BYTES = 80;
@@ -105,7 +105,7 @@ export function closingBytesMax(change: Pick<EpochChange, 'fromMembers' | 'chain
   return closingBytesUsual(change) + MARKS_BYTES_MAX * others + RECORD_BYTES * CHAIN_RECORDS_MAX;
 }
 
-/** The limit of release 0.2.0. Only the marks of very many removed chains take a closing beyond it. */
+/** A closing leaves out signatures to stay within this. Only the marks of very many removed chains take a closing beyond it. */
 export function closingBytesUsual({ fromMembers, chains }: Pick<EpochChange, 'fromMembers' | 'chains'>): number {
   const ofChains = MARKS_BYTES_MAX * chains.length + RESULTS_BYTES_MAX * Math.min(chains.length, KEYS_WITH_ROOM);
   return MEMBER_BYTES_MAX * fromMembers.length + ofChains + OTHERS_BYTES;

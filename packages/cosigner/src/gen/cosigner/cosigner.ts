@@ -37,7 +37,7 @@ export namespace Admission {
 
 /** Tells the coordinator what to do after a refusal. */
 export const Refusal = {
-  /** UNSAID - Nothing was refused, or the sender's version does not know this field. */
+  /** UNSAID - Nothing was refused. */
   UNSAID: 0,
   /** BY_RULE - A rule forbids the share: ask another member. */
   BY_RULE: 1,
@@ -118,7 +118,7 @@ export interface Frame {
   stores?:
     | KnownStores
     | undefined;
-  /** What the sender can do beyond release 23270f7, as bits (`features.ts`); missing: nothing. */
+  /** What the sender can do, as bits (`features.ts`). A peer that lacks the bit of release 0.4.0 is refused. */
   features?: number | undefined;
   shareCopies?:
     | ShareCopies
@@ -127,7 +127,7 @@ export interface Frame {
   served?:
     | ServedChainIds
     | undefined;
-  /** Sent one to five times a second, if the receiver has that feature. */
+  /** Sent one to five times a second. */
   pulse?:
     | Pulse
     | undefined;
@@ -137,7 +137,6 @@ export interface Frame {
 
 export interface ServedChainIds {
   chainIds: string[];
-  /** Missing: the sender's release ranks leaders by the number of their chains. */
   priorities?: ChainPriorities | undefined;
 }
 
@@ -384,10 +383,7 @@ export interface RecoveredEpoch {
   name: Uint8Array;
 }
 
-/**
- * How far the sender is. It reports this of itself, after the sync. The first release used these
- * numbers otherwise (`first-layout.ts`).
- */
+/** How far the sender is. It reports this of itself, after the sync. */
 export interface CeremonyState {
   position:
     | StorePosition
@@ -489,7 +485,7 @@ export interface ClosingContent {
   lives?:
     | ClosedLives
     | undefined;
-  /** Missing: the member runs release 0.2.0 or an older one. */
+  /** Missing: a stored closing of release 0.2.0 or an older one. */
   records?: ClosedRecords | undefined;
 }
 
@@ -526,7 +522,7 @@ export interface ClosedChain {
   results: Result[];
   /**
    * The highest height that the member would have signed. Missing: it does not know where the chain is, or
-   * runs release 0.3.0 or an older one.
+   * this is a stored closing of release 0.3.0 or an older one.
    */
   ceiling?: bigint | undefined;
 }
@@ -567,7 +563,7 @@ export interface RememberedState {
   position:
     | StorePosition
     | undefined;
-  /** The sender's own marks. The first release reads this number otherwise (`first-layout.ts`). */
+  /** The sender's own marks. */
   marks: ReportedMark[];
 }
 
@@ -695,7 +691,7 @@ export interface ShareRequest {
   key?:
     | Uint8Array
     | undefined;
-  /** The nonces were published for any chain. */
+  /** Always true: the nonces serve any chain. Release 0.4.0 would not find them without it. */
   anyChain?:
     | boolean
     | undefined;
@@ -750,21 +746,13 @@ export interface ShareReply {
 }
 
 export interface NonceRequest {
-  /** Empty: for any chain (ADR 31). So it is in the answer. */
-  chainId: string;
   signerSet: number[];
   count: number;
 }
 
 export interface NonceBatch {
-  chainId: string;
   signerSet: number[];
   commitments: NonceCommitment[];
-  /**
-   * The sender will coordinate with these commitments, not the receiver. Only release 0.1.0 sends
-   * such a batch, and it is ignored.
-   */
-  forwarded: boolean;
 }
 
 export interface ForwardRequest {
@@ -902,7 +890,7 @@ export interface ClosingRecord {
 
 /**
  * The changes of epoch that this cosigner knows of. The last record counts. The first release used
- * these numbers otherwise (`first-layout.ts`).
+ * these numbers otherwise (`old-records.ts`).
  */
 export interface ChangeRecord {
   /**
@@ -966,10 +954,6 @@ export interface HeightBudgetRecord {
   timeMs: bigint;
   /** Heights an hour; 0: not known yet. */
   pace: number;
-  /** Copies of the three fields above. Only release 0.1.0 reads them, after a rollback. */
-  hourHeight: bigint;
-  hourTimeMs: bigint;
-  hourPace: number;
   /** How long the pace was measured; 0: not said. */
   paceMs: number;
   /** Heights by which the signatures have fallen behind that pace. */
@@ -5446,14 +5430,11 @@ export const ShareReply: MessageFns<ShareReply> = {
 };
 
 function createBaseNonceRequest(): NonceRequest {
-  return { chainId: "", signerSet: [], count: 0 };
+  return { signerSet: [], count: 0 };
 }
 
 export const NonceRequest: MessageFns<NonceRequest> = {
   encode(message: NonceRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.chainId !== "") {
-      writer.uint32(10).string(message.chainId);
-    }
     if (message.signerSet.length !== 0) {
       writer.uint32(18).fork();
       for (const v of message.signerSet) {
@@ -5480,14 +5461,6 @@ export const NonceRequest: MessageFns<NonceRequest> = {
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
-          case 1: {
-            if (tag !== 10) {
-              break;
-            }
-
-            message.chainId = reader.string();
-            continue;
-          }
           case 2: {
             if (tag === 16) {
               message.signerSet.push(reader.uint32());
@@ -5528,14 +5501,11 @@ export const NonceRequest: MessageFns<NonceRequest> = {
 };
 
 function createBaseNonceBatch(): NonceBatch {
-  return { chainId: "", signerSet: [], commitments: [], forwarded: false };
+  return { signerSet: [], commitments: [] };
 }
 
 export const NonceBatch: MessageFns<NonceBatch> = {
   encode(message: NonceBatch, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
-    if (message.chainId !== "") {
-      writer.uint32(10).string(message.chainId);
-    }
     if (message.signerSet.length !== 0) {
       writer.uint32(18).fork();
       for (const v of message.signerSet) {
@@ -5545,9 +5515,6 @@ export const NonceBatch: MessageFns<NonceBatch> = {
     }
     for (const v of message.commitments) {
       NonceCommitment.encode(v!, writer.uint32(26).fork()).join();
-    }
-    if (message.forwarded !== false) {
-      writer.uint32(32).bool(message.forwarded);
     }
     return writer;
   },
@@ -5565,14 +5532,6 @@ export const NonceBatch: MessageFns<NonceBatch> = {
       while (reader.pos < end) {
         const tag = reader.uint32();
         switch (tag >>> 3) {
-          case 1: {
-            if (tag !== 10) {
-              break;
-            }
-
-            message.chainId = reader.string();
-            continue;
-          }
           case 2: {
             if (tag === 16) {
               message.signerSet.push(reader.uint32());
@@ -5597,14 +5556,6 @@ export const NonceBatch: MessageFns<NonceBatch> = {
             }
 
             message.commitments.push(NonceCommitment.decode(reader, reader.uint32()));
-            continue;
-          }
-          case 4: {
-            if (tag !== 32) {
-              break;
-            }
-
-            message.forwarded = reader.bool();
             continue;
           }
         }
@@ -7033,20 +6984,7 @@ export const EpochStart: MessageFns<EpochStart> = {
 };
 
 function createBaseHeightBudgetRecord(): HeightBudgetRecord {
-  return {
-    chainId: "",
-    height: 0n,
-    timeMs: 0n,
-    pace: 0,
-    hourHeight: 0n,
-    hourTimeMs: 0n,
-    hourPace: 0,
-    paceMs: 0,
-    behind: 0,
-    openUntilMs: 0n,
-    room: 0,
-    keptMs: 0,
-  };
+  return { chainId: "", height: 0n, timeMs: 0n, pace: 0, paceMs: 0, behind: 0, openUntilMs: 0n, room: 0, keptMs: 0 };
 }
 
 export const HeightBudgetRecord: MessageFns<HeightBudgetRecord> = {
@@ -7068,21 +7006,6 @@ export const HeightBudgetRecord: MessageFns<HeightBudgetRecord> = {
     }
     if (message.pace !== 0) {
       writer.uint32(33).double(message.pace);
-    }
-    if (message.hourHeight !== 0n) {
-      if (BigInt.asUintN(64, message.hourHeight) !== message.hourHeight) {
-        throw new globalThis.Error("value provided for field message.hourHeight of type uint64 too large");
-      }
-      writer.uint32(40).uint64(message.hourHeight);
-    }
-    if (message.hourTimeMs !== 0n) {
-      if (BigInt.asIntN(64, message.hourTimeMs) !== message.hourTimeMs) {
-        throw new globalThis.Error("value provided for field message.hourTimeMs of type int64 too large");
-      }
-      writer.uint32(48).int64(message.hourTimeMs);
-    }
-    if (message.hourPace !== 0) {
-      writer.uint32(57).double(message.hourPace);
     }
     if (message.paceMs !== 0) {
       writer.uint32(65).double(message.paceMs);
@@ -7148,30 +7071,6 @@ export const HeightBudgetRecord: MessageFns<HeightBudgetRecord> = {
             }
 
             message.pace = reader.double();
-            continue;
-          }
-          case 5: {
-            if (tag !== 40) {
-              break;
-            }
-
-            message.hourHeight = reader.uint64() as bigint;
-            continue;
-          }
-          case 6: {
-            if (tag !== 48) {
-              break;
-            }
-
-            message.hourTimeMs = reader.int64() as bigint;
-            continue;
-          }
-          case 7: {
-            if (tag !== 57) {
-              break;
-            }
-
-            message.hourPace = reader.double();
             continue;
           }
           case 8: {

@@ -31,13 +31,9 @@ export interface Packet {
     | { readonly $case: "ping"; readonly value: Ping }
     | { readonly $case: "pong"; readonly value: Pong }
     | { readonly $case: "goodbye"; readonly value: Goodbye }
-    | //
-    /** Since version 2. */
-    { readonly $case: "question"; readonly value: Question }
+    | { readonly $case: "question"; readonly value: Question }
     | { readonly $case: "answer"; readonly value: Answer }
-    | //
-    /** Since version 3. */
-    { readonly $case: "bundle"; readonly value: Bundle }
+    | { readonly $case: "bundle"; readonly value: Bundle }
     | undefined;
 }
 
@@ -57,7 +53,7 @@ export interface Hello {
   readonly bootId: Uint8Array;
   /** 16 random bytes, drawn for this connection. */
   readonly random: Uint8Array;
-  /** Opaque here. It decides between two processes of one name. Release 0.1.0 sends none. */
+  /** Opaque here. It decides between two processes of one name. */
   readonly claim?: Uint8Array | undefined;
 }
 
