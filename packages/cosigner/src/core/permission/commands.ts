@@ -6,6 +6,7 @@
  * ended, a resume finds every pause that has succeeded, and both find the mark of every signature.
  */
 
+import type { MarkRecord } from '@quorumsign/sign-state';
 import { isAbove } from '../is-above.js';
 import { keysOf } from '../keys/chain-keys.js';
 import { FAR_HEIGHTS_MIN } from '../sight/witnesses.js';
@@ -17,7 +18,7 @@ import { isSameKey, lacksClaim } from './following.js';
 import { askGate } from './gate.js';
 import { holdText, refusalText } from './gate-words.js';
 import { handedOver } from './hand-over.js';
-import { highestOf } from './highest-of.js';
+import { highestOf, highestReachedBy } from './highest-of.js';
 import { HoldNumbers } from './hold-numbers.js';
 import {
   type Asking,
@@ -136,12 +137,11 @@ export class Commands {
     const later = answers.filter((note) => note.hold !== undefined && note.number > hold);
     if (own.number > hold || later.length > this.#context.liars || (claim === undefined && !isSigning))
       return heldAgain(chainId);
-    // A member that joins a signing cluster needs its floor too.
-    const floors = answers.filter(vouches).flatMap(({ resumed, fileFloor }) => highestOf([resumed, fileFloor]) ?? []);
-    const joined = floors.sort((a, b) => Number(b.height - a.height))[this.#context.liars];
-    const isJoining = [own, ...answers].some(({ hold: held }) => held !== undefined);
-    const floor =
-      isSigning && isJoining && claim?.replaces === undefined ? highestOf([claim?.floor, joined]) : claim?.floor;
+    const joinsSigningCluster = isSigning && [own, ...answers].some((record) => record.hold !== undefined);
+    const replaces = claim?.replaces;
+    let floor = claim?.floor;
+    // A member that joins a signing cluster needs its floor too, unless that floor is being corrected.
+    if (joinsSigningCluster && replaces === undefined) floor = highestOf([floor, this.#floorOfPeers(answers)]);
     const evidence = ownEvidence(this.#context, chainId);
     const verdict = askGate(
       { ...claim, floor, chainId, by: 'operator' },
@@ -155,7 +155,6 @@ export class Commands {
       },
     );
     if (verdict.kind === 'refused') return refused(verdict.refusal.code, refusalText(chainId, verdict.refusal));
-    const replaces = claim?.replaces;
     // A member has that floor as a mark that no correction lowers. So the correction would change nothing.
     if (replaces !== undefined && verdict.floor?.height === replaces && isAbove(verdict.floor, claim?.floor))
       return refused('NOT_CORRECTABLE', refusalText(chainId, { code: 'NOT_CORRECTABLE', height: replaces }));
@@ -165,6 +164,12 @@ export class Commands {
     const followsRefuted = [own, ...answers].some(isRefutedBelowFloor);
     const resume = { grant: verdict, keys, followsRefuted, coveredClaim: isCovered ? floor : undefined };
     return { ...resume, number: hold + Number(needsNumber(resume)), claimedMs: this.#context.deps.wallMs() };
+  }
+
+  /** The highest floor above which an honest peer signs. */
+  #floorOfPeers(answers: readonly Note[]): MarkRecord | undefined {
+    const floors = answers.filter(vouches).map(({ resumed, fileFloor }) => highestOf([resumed, fileFloor]));
+    return highestReachedBy(this.#context.liars + 1, floors);
   }
 
   #decide(command: Command): OrderRefused | undefined {
@@ -282,7 +287,10 @@ export class Commands {
   }
 }
 
-/** Each of two mistyped floors would have the other's correction refused. So a far one stays where it is. */
+/**
+ * While one mistyped floor is corrected, other floors far above the chain are ignored. Otherwise each
+ * would block the other's correction.
+ */
 function withoutOtherTypos(member: MemberMark, claim: ResumeOrder['claim'], { chain }: Evidence): MemberMark {
   if (claim?.replaces === undefined) return member;
   const farAbove = chain?.farAbove ?? (claim.floor?.height ?? 0n) + BigInt(FAR_HEIGHTS_MIN);

@@ -9,11 +9,12 @@ import { compareHrs, equalBytes, type MarkRecord } from '@quorumsign/sign-state'
 import { isAbove } from '../is-above.js';
 import { keysOf } from '../keys/chain-keys.js';
 import { QUIET_BLOCKS } from '../sight/quiet.js';
+import type { ChainRecord } from '../storage/chain-record.js';
 import type { MemberMark } from './claims.js';
 import { isUntried, ownEvidence, type PermissionContext } from './context.js';
 import { believedWithdrawn, hasFloor, sureMark } from './floors.js';
 import { askGate } from './gate.js';
-import { highestOf } from './highest-of.js';
+import { highestOf, highestReachedBy } from './highest-of.js';
 import { type Note, vouches } from './notes.js';
 import { endsSecondSigner, storeResume } from './resuming.js';
 
@@ -53,18 +54,17 @@ function followResume(context: PermissionContext, chainId: string, notes: readon
     if (keys !== undefined) return note.number > own.number && isSameKey(note.keys[0], keys[0]);
     return pause?.cause !== 'second-signer' || endsSecondSigner(note, own);
   });
-  const sure = believed(vouchers, liars);
-  const note = sure ?? (pause && !keys ? vouchers.find((each) => isQuietAt(context, each.resumed)) : undefined);
-  if (note === undefined) return;
-  const { number } = sure ?? own;
-  const agreed = sure === undefined ? [note] : vouchers.filter((each) => each.number >= number);
+  const endpointsCanConfirm = pause !== undefined && keys === undefined;
+  const word = wordOfMany(vouchers, liars) ?? (endpointsCanConfirm ? wordOfOne(context, vouchers, own) : undefined);
+  if (word === undefined) return;
+  const { number, agreed, needed } = word;
   // A corrected floor can be given again. A peer may have missed that, so only a later resume corrects one here.
   const theirs = believedWithdrawn(number > own.number ? agreed.map((each) => each.withdrawn) : [], liars);
   const floors = agreed
     // A member whose number is ahead of all others follows none of their corrections.
     .filter((each) => each.number <= number || !theirs.some((height) => height === each.resumed?.height))
     .map(({ resumed, fileFloor }) => resumed ?? (own.hold === 'new' ? fileFloor : undefined));
-  const floor = floors.filter((each) => each !== undefined).sort((a, b) => compareHrs(b, a))[sure ? liars : 0];
+  const floor = highestReachedBy(needed, floors);
   if (pause === undefined && number === own.number && !isAbove(floor, own.resumed)) return;
   if (pause !== undefined && isOvertaken(context, chainId, notes, number)) return;
   const { own: mine, canBeAt } = ownEvidence(context, chainId);
@@ -80,10 +80,40 @@ function followResume(context: PermissionContext, chainId: string, notes: readon
   );
   if (verdict.kind === 'refused') return;
   if (own.hold === 'new') takeVotes(context, chainId, notes);
-  // A member that follows late must judge votes by the time of the command too.
-  const times = agreed.flatMap((each) => (isAbove(floor, each.resumed) ? [] : (each.claimedMs ?? [])));
-  const claimedMs = times.sort((a, b) => a - b)[sure ? liars : 0];
-  storeResume(context, chainId, { grant: verdict, number, keys, claimedMs });
+  storeResume(context, chainId, { grant: verdict, number, keys, claimedMs: timeOfClaim(word, floor) });
+}
+
+/** A resume that this cosigner takes from its peers. */
+interface Word {
+  /** It ends the holds up to this number. */
+  readonly number: number;
+  /** The peers that vouch for it. */
+  readonly agreed: readonly Note[];
+  /** How many of them must stand behind a floor or a time. */
+  readonly needed: number;
+}
+
+/** More peers vouch for it than may be Byzantine, so an honest one is among them. */
+function wordOfMany(vouchers: readonly Note[], liars: number): Word | undefined {
+  const number = believed(vouchers, liars)?.number;
+  if (number === undefined) return undefined;
+  return { number, agreed: vouchers.filter((each) => each.number >= number), needed: liars + 1 };
+}
+
+/** This cosigner's own endpoints agree with one peer's floor. That peer may lie, so its number does not count. */
+function wordOfOne(context: PermissionContext, vouchers: readonly Note[], own: ChainRecord): Word | undefined {
+  const note = vouchers.find(({ resumed }) => isQuietAt(context, resumed));
+  return note && { number: own.number, agreed: [note], needed: 1 };
+}
+
+/**
+ * A member that follows late must judge votes by the time of the command too.
+ *
+ * @returns the earliest time by which enough peers had claimed this floor
+ */
+function timeOfClaim({ agreed, needed }: Word, floor: MarkRecord | undefined): number | undefined {
+  const times = agreed.flatMap(({ resumed, claimedMs }) => (isAbove(floor, resumed) ? [] : (claimedMs ?? [])));
+  return times.sort((a, b) => a - b)[needed - 1];
 }
 
 /** Any peer with a higher number would second its number, which would then be taken without the correction. */

@@ -13,3 +13,9 @@ export function highestOf(marks: readonly (MarkRecord | undefined)[]): MarkRecor
     return isSame ? found : bareUnless(false, found);
   }, undefined);
 }
+
+/** The highest mark that so many members have reached. Fewer members cannot raise it by lying. */
+export function highestReachedBy(members: number, marks: readonly (MarkRecord | undefined)[]): MarkRecord | undefined {
+  const highestFirst = marks.filter((mark) => mark !== undefined).sort((a, b) => compareHrs(b, a));
+  return highestFirst[members - 1];
+}

@@ -4,9 +4,9 @@
  * members can sign from now on.
  */
 
-import { compareHrs } from '@quorumsign/sign-state';
 import { believedWithdrawn } from '../../core/permission/floors.js';
 import { believed } from '../../core/permission/following.js';
+import { highestReachedBy } from '../../core/permission/highest-of.js';
 import { endsSecondSigner } from '../../core/permission/resuming.js';
 import { afterMark, type ChainRecord, NO_RECORD, recordInLife } from '../../core/storage/chain-record.js';
 import type { Beginner } from './carried-lives.js';
@@ -37,7 +37,7 @@ export function chainsToCarry(
   return new Set([...sure, ...lone]);
 }
 
-/** @returns undefined if only release 0.2.0 knows the chain. The record is then derived as at an upgrade */
+/** @returns undefined if all closings are stored ones of release 0.2.0, which have no records. The record is then derived as at an upgrade */
 export function recordToBegin(
   chainId: string,
   closings: readonly VerifiedClosing[],
@@ -61,7 +61,10 @@ export function recordToBegin(
 function agreedRecord(all: readonly ChainRecord[], { threshold, liars, life, wallMs }: RecordCarrying): ChainRecord {
   const free = all.filter(({ hold }) => hold === undefined);
   const ended = believed(free, liars)?.number;
-  const resumed = all.flatMap((each) => each.resumed ?? []).sort((a, b) => compareHrs(b, a))[liars];
+  const resumed = highestReachedBy(
+    liars + 1,
+    all.map((each) => each.resumed),
+  );
   const proofs = all.filter((each) => each.foreign && !endsSecondSigner({ number: ended ?? 0, resumed }, each));
   const { foreign, isEveryKey } = proofs[liars] ?? NO_RECORD;
   const withdrawn = believedWithdrawn(
