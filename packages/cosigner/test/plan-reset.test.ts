@@ -14,7 +14,11 @@ import { voteOf } from './epochs/epoch-cluster.js';
 
 /** Plans a reset, and appends its records. */
 function reset(disk: CoreRecord[], claim: Partial<ResetClaim> = {}, shown?: ResetEvidence): ResetVerdict {
-  const verdict = planReset(foldRecords(disk), { chainId: CHAIN, floor: undefined, nowMs: 7, ...claim }, shown);
+  const verdict = planReset(
+    foldRecords(disk),
+    { chainId: CHAIN, floor: undefined, life: 1, nowMs: 7, ...claim },
+    shown,
+  );
   if (verdict.kind === 'plan') disk.push(...verdict.records);
   return verdict;
 }
@@ -50,14 +54,14 @@ describe('planReset', () => {
   it('lowers no other floor within a life, because that may hide votes', () => {
     const disk = [...resetOnce({ floor: 5n }), markRecord(floorMark(80n, CHAIN, 1))];
     expect(reset([...disk], { life: 1, floor: 5n })).toMatchObject({ mark: { height: 80n } });
-    expect(reset(disk, { floor: 5n })).toMatchObject({ life: 2, mark: { height: 5n } });
+    expect(reset(disk, { life: 2, floor: 5n })).toMatchObject({ life: 2, mark: { height: 5n } });
   });
 
   it('names the votes that a later run forgets, also those that only the log knows', () => {
     const data = encodeIntent(parseSignBytes(voteOf(7n)), 1);
     const entry = { type: RECORD_ENTRY, payload: LogEntry.encode({ index: 1n, term: 1n, data, kind: 0 }).finish() };
     for (const vote of [markRecord(markAt(7n)), entry])
-      expect(reset([...resetOnce(), vote])).toMatchObject({ from: 1, life: 2, forgets: 7n, earlierMs: 7 });
+      expect(reset([...resetOnce(), vote], { life: 2 })).toMatchObject({ from: 1, life: 2, forgets: 7n, earlierMs: 7 });
   });
 
   it('forgets nothing if the store has the wanted number already', () => {
@@ -99,7 +103,7 @@ describe('beside a chain that makes blocks', () => {
 
   it('a reset is refused while the chain goes on with our votes', () => {
     for (const shown of [chain(900n, 60_000), chain(880n, -20_000), chain(950n, 50_000), passed(-1000)])
-      for (const claim of [{}, { life: 1 }, { floor: 5n }, { forgets: 899n }])
+      for (const claim of [{}, { floor: 5n }, { forgets: 899n }])
         expect(reset(voted(), claim, shown)).toMatchObject({ refusal: { code: 'CHAIN_GOES_ON', height: 900n } });
   });
 

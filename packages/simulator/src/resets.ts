@@ -79,7 +79,7 @@ export class Resets {
   readonly #reset: ResetPlan;
   readonly #world: ResetSurroundings;
   /** The commands that are typed on each machine before its cosigner starts again. */
-  readonly #commands = new Map<string, { readonly life: number | undefined }[]>();
+  readonly #commands = new Map<string, { readonly life: number }[]>();
   #nodes: SimulatedNode[];
   #probed: Extract<WorldEvent, { kind: 'probed' }> | undefined;
   #isFinishing = false;
@@ -94,7 +94,7 @@ export class Resets {
     this.#nodes = this.#newNodes('old', reset.oldHeight, 0);
     const { beginsMs } = reset;
     if (beginsMs !== undefined) queue.at(beginsMs, () => this.#beginAgain(beginsMs));
-    for (const { name, atMs, times } of reset.visits) queue.at(atMs, () => this.#type(name, undefined, times));
+    for (const { name, atMs, times } of reset.visits) queue.at(atMs, () => this.#type(name, 1, times));
   }
 
   /** The life in which the chain is signed in the end. */
@@ -123,11 +123,6 @@ export class Resets {
         if (verdict.kind === 'refused') {
           this.#commands.delete(name);
           this.#stuck(`${name} refuses it with ${verdict.refusal.code}`);
-          return opened(found);
-        }
-        // A change of epoch has reset this cosigner. The operator reads of new votes, and says no.
-        if (command.life === undefined && verdict.from > 0 && verdict.forgets !== undefined) {
-          this.#commands.delete(name);
           return opened(found);
         }
         // If the machine dies before this is done, the operator types the command again.
@@ -214,9 +209,9 @@ export class Resets {
   }
 
   /** Stops a cosigner, and types the command there. */
-  #type(name: string, life: number | undefined, times: number): void {
+  #type(name: string, life: number, times: number): void {
     const { tell, machine, random } = this.#world;
-    tell({ kind: 'fault', text: `state reset on ${name}${life === undefined ? '' : `, to number ${life}`}` });
+    tell({ kind: 'fault', text: `state reset on ${name}, to number ${life}` });
     this.#commands.set(
       name,
       Array.from({ length: times }, () => ({ life })),

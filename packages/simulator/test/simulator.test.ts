@@ -61,7 +61,7 @@ describe('a schedule', () => {
 
   it('demands no signature after a reset if Raft is broken on purpose', async () => {
     let probesGivenUp = 0;
-    const { violation } = await runPlan(drawPlan(7657, { raft: 'broken' }), (event) => {
+    const { violation } = await runPlan(drawPlan(11, { raft: 'broken', resets: 1 }), (event) => {
       if (event.kind === 'answered' && event.node === 'operator' && event.outcome.kind === 'gave-up') probesGivenUp++;
     });
     expect(violation).toBeUndefined();

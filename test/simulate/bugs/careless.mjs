@@ -45,7 +45,8 @@ export const CARELESS_BUGS = [
   careless('an old floor counts after a reset', patch('gate', 'isOldFile || isOldState', 'isOldState')),
   careless(
     'a used reset number forgets again',
-    patch('../../recovery/reset', 'const life = claim.life ?? ', 'const life = '),
+    patch('../../recovery/reset', '{ chainId, life, configuredFloor', '{ chainId, configuredFloor'),
+    patch('../../recovery/reset', 'const from = before.life;', 'const from = before.life;\n  const life = from + 1;'),
   ),
   careless('a chain that goes on is reset', patch('../../recovery/reset', 'signed: vote,', 'signed: undefined,')),
   careless('the key is not recorded', patch('entries', 'keys = keysAfter(before, entry, facts)', 'keys = entry.keys')),

@@ -13,7 +13,10 @@ export const RESET_BUGS = [
   ),
   bug(
     'a repeated reset begins one more life',
-    [{ file: RESET, from: '(isRepeated ? from : from + 1)', to: 'from + 1' }],
+    [
+      { file: RESET, from: '{ chainId, life, configuredFloor', to: '{ chainId, configuredFloor' },
+      { file: RESET, from: 'const from = before.life;', to: 'const from = before.life;\n  const life = from + 1;' },
+    ],
     RESETS,
   ),
   bug(

@@ -123,11 +123,6 @@ function resultOf(
 function refusalError(refusal: ResetRefusal, chainId: string, cosigner: string): CliError {
   const renew = `quorumsign members change --renew ${cosigner}`;
   switch (refusal.code) {
-    case 'CONFIGURED_FLOOR':
-      return usageError(
-        `quorumsign.yaml has the floor ${refusal.floor} for ${chainId}, so the chain that begins again would not be signed up to there. ` +
-          'Remove chains[].floor on every cosigner, then run this again. Nothing was changed',
-      );
     case 'CHAIN_GOES_ON':
       return new CliError({
         code: 'REFUSED',

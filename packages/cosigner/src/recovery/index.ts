@@ -26,7 +26,7 @@ export type {
 export { approveRecovery, planRecovery } from './plan-recovery.js';
 export { type RecoveredHome, recoveredRecords } from './recovered-records.js';
 export type { DatedHeight, ResetEvidence } from './reset-evidence.js';
-export { isBinding, standingsOf } from './standings.js';
+export { standingsOf } from './standings.js';
 export type {
   ChainStanding,
   ClaimedSignature,

@@ -32,17 +32,14 @@ export interface LastKnown extends DatedHeight {
   readonly isVote: boolean;
 }
 
-/**
- * @param isNumbered - only then may the endpoints' bare height show another life
- * @returns the highest vote that is shown, unless the chain is in another life than the store
- */
-export function voteOfThisLife(shown: ResetEvidence, last: LastKnown, isNumbered: boolean): Hrs | undefined {
+/** @returns the highest vote that is shown, unless the chain is in another life than the store */
+export function voteOfThisLife(shown: ResetEvidence, last: LastKnown): Hrs | undefined {
   const { votes, header, farAbove = last.height } = shown;
   const dated = header !== undefined && last.isVote ? [...votes, header] : votes;
   const isLater = ({ height, timeMs }: DatedHeight): boolean =>
     height < last.height && timeMs > last.timeMs + CLOCKS_APART_MS;
   if (last.timeMs > 0 && dated.some(isLater)) return undefined;
-  if (isNumbered && last.isVote && last.height > farAbove) return undefined;
+  if (last.isVote && last.height > farAbove) return undefined;
   return highestVote(votes);
 }
 

@@ -3,8 +3,8 @@
  * next life of that chain (ADR 25). The plan is one batch for the existing store. Everything else
  * in the store stays, and so does the mark of the life that it leaves.
  *
- * The command may be repeated, after a kill or by a script. A store that knows of nothing that was
- * signed since its last reset stays in its life.
+ * The command may be repeated, after a kill or by a script. The operator names the life to go to,
+ * so a store that is there already stays in it.
  */
 
 import {
@@ -37,8 +37,8 @@ export interface ResetClaim {
   readonly floor: bigint | undefined;
   /** The floor of the configuration. It is of the life that ends. */
   readonly configuredFloor?: bigint | undefined;
-  /** The life to go to, if the other cosigners show which. Default: the next one. */
-  readonly life?: number | undefined;
+  /** The life to go to. Operators know it as the reset number. */
+  readonly life: number;
   /** The chain's entry has `standBy`. */
   readonly standBy?: boolean | undefined;
   /** The floor once more, if it is right although the endpoints are far below it. */
@@ -67,8 +67,6 @@ export interface ResetPlan {
 }
 
 export type ResetRefusal =
-  /** Never returned, because a start ignores the floor of an earlier life. */
-  | { readonly code: 'CONFIGURED_FLOOR'; readonly floor: bigint }
   /** The store may have dropped the mark of that life. */
   | { readonly code: 'TOO_FAR'; readonly from: number; readonly life: number }
   /** The chain was signed in the current life, so the reset to it was no lone mistake. */
@@ -85,7 +83,7 @@ export type ResetRefusal =
 export type ResetVerdict = ResetPlan | { readonly kind: 'refused'; readonly refusal: ResetRefusal };
 
 export function planReset(known: RestoredStore, claim: ResetClaim, shown?: ResetEvidence): ResetVerdict {
-  const { chainId, configuredFloor = 0n, nowMs } = claim;
+  const { chainId, life, configuredFloor = 0n, nowMs } = claim;
   const before = known.lives?.get(chainId) ?? FIRST_LIFE;
   const from = before.life;
   const marks = marksByLife(known, chainId);
@@ -94,12 +92,10 @@ export function planReset(known: RestoredStore, claim: ResetClaim, shown?: Reset
   const isOwnFloor = own !== undefined && isFloor(own) && own.height === before.floor;
   if (isOwnFloor) marks.delete(from);
   // A command without a floor corrects nothing.
-  const given = claim.floor ?? (isOwnFloor && (claim.life ?? from) === from ? before.floor : undefined);
+  const given = claim.floor ?? (isOwnFloor && life === from ? before.floor : undefined);
   const floor = given ?? 0n;
   const logged = loggedVotes(known, chainId);
   const signed = highest([own === undefined || isFloor(own) ? undefined : own, ...logged])?.height;
-  const isRepeated = from > 0 && signed === undefined && (marks.get(from)?.height ?? 0n) <= floor;
-  const life = claim.life ?? (isRepeated ? from : from + 1);
   if (!isNear(from, life) || life > LIFE_MAX) return refused({ code: 'TOO_FAR', from, life });
   if (life < from && signed !== undefined) return refused({ code: 'SIGNED_SINCE', from, life, height: signed });
 
@@ -114,7 +110,7 @@ export function planReset(known: RestoredStore, claim: ResetClaim, shown?: Reset
   const lowered = isOwnFloor && life >= from && stays < own.height ? lastKnown(own, []) : undefined;
   const dropped = (life > from ? last : undefined) ?? lowered;
   const isOverruled = dropped?.height === claim.forgets;
-  const vote = shown && dropped && !isOverruled ? voteOfThisLife(shown, dropped, claim.life !== undefined) : undefined;
+  const vote = shown && dropped && !isOverruled ? voteOfThisLife(shown, dropped) : undefined;
   const verdict = askGate(
     {
       chainId,
@@ -174,7 +170,6 @@ function lastKnown(own: MarkRecord | undefined, logged: readonly ParsedSignBytes
  * A higher one need not either, because homes that recover alone can end with different numbers.
  */
 function mayHideVotes({ wasRecovered, begunMs, pauses }: RestoredStore, claim: ResetClaim, from: number): boolean {
-  if (claim.life === undefined) return false;
   if (claim.life > from) return wasRecovered === true && begunMs === 0;
   const record = pauses?.get(claim.chainId);
   return wasRecovered === true || (record?.life === from && record.resumed !== undefined);

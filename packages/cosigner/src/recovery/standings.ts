@@ -31,11 +31,6 @@ export function standingsOf({ stores, backedUp = [], standBy = [], shareSets }: 
   return sortedBy(told, ({ chainId }) => chainId);
 }
 
-/** Whether release 0.2.0, which ignores this standing, would miss a hold or a reset. */
-export function isBinding({ life, hold = 'new', foreign }: ChainStanding): boolean {
-  return life > 0 || hold !== 'new' || foreign !== undefined;
-}
-
 /** The key of a chain and then its next one, in the latest epoch that has it. */
 export function sharedKeys(shareSets: readonly KnownShares[], chainId: string): Uint8Array[] {
   const latest = shareSets

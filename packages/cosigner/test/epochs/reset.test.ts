@@ -41,7 +41,7 @@ class TwoChains extends EpochCluster {
   reset(name: string, claim: Partial<ResetClaim> = {}): void {
     this.kill(name);
     const { disk } = this.member(name);
-    const verdict = planReset(foldRecords(disk), { chainId: CHAIN, floor: undefined, nowMs: 5, ...claim });
+    const verdict = planReset(foldRecords(disk), { chainId: CHAIN, floor: undefined, life: 1, nowMs: 5, ...claim });
     if (verdict.kind === 'refused') throw new Error(verdict.refusal.code);
     disk.push(...verdict.records);
   }
@@ -232,7 +232,7 @@ describe('a cosigner that has missed a reset', () => {
     cluster.passTo(NAMES, NAMES);
     cluster.kill('c');
     const unread = { ...foldRecords(cluster.member('c').disk), lives: undefined, marks: [] };
-    const verdict = planReset(unread, { chainId: CHAIN, floor: undefined, nowMs: 5 });
+    const verdict = planReset(unread, { chainId: CHAIN, floor: undefined, life: 1, nowMs: 5 });
     expect(verdict).toMatchObject({ life: 1, mark: { height: 1n } });
   });
 });

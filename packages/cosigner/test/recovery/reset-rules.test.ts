@@ -34,7 +34,7 @@ function table(...cases: Case[]): void {
   for (const [name, parts, claim, expected, shown] of cases)
     it(name, () => {
       const known = Object.assign(foldRecords([]), ...parts);
-      const verdict = planReset(known, { chainId: 'one', floor: undefined, nowMs: NOW_MS, ...claim }, shown);
+      const verdict = planReset(known, { chainId: 'one', floor: undefined, life: 1, nowMs: NOW_MS, ...claim }, shown);
       const batch = verdict.kind === 'plan' ? verdict.records : [];
       const { lives, heights } = foldRecords(batch);
       const [sent] = batch.flatMap(({ type, payload }) => (type === RECORD_PAUSE ? PauseRecord.decode(payload) : []));
@@ -48,8 +48,8 @@ describe('a reset', () => {
   const unused = { isUsed: false, hasBudget: false };
   table(
     ['leaves the first life without a vote too', [], {}, { life: 1 }],
-    ['goes to the highest number', [inLife(LIFE_MAX - 1), VOTED], {}, { life: LIFE_MAX }],
-    ['goes no further', [inLife(LIFE_MAX), VOTED], {}, refused('TOO_FAR')],
+    ['goes to the highest number', [inLife(LIFE_MAX - 1), VOTED], { life: LIFE_MAX }, { life: LIFE_MAX }],
+    ['goes no further', [inLife(LIFE_MAX), VOTED], { life: LIFE_MAX + 1 }, refused('TOO_FAR')],
     [
       'goes back to the mark of the life before',
       [inLife(1, marksOf(0, 90n))],
@@ -125,7 +125,6 @@ describe('a floor that may hide votes', () => {
     ],
     ['is forgotten by a flag that names it', [floored, RECOVERED], { life: 2, forgets: 90n }, PLAN],
     ['bars no higher number after a pooled recovery', [floored, pooled], { life: 2 }, PLAN],
-    ['bars no reset without a number', [floored, RECOVERED], {}, PLAN],
     ['stays under the same number', [floored, RECOVERED], { life: 1 }, { mark: floor(90n) }],
     ['bars nothing once the cluster has signed', [FLOORED, RECOVERED, LOGGED], { life: 1 }, PLAN],
     ['is not one of a store without records', [floored, { pauses: undefined }], { life: 0 }, PLAN],
@@ -167,7 +166,6 @@ describe('a chain that makes blocks', () => {
   const shown = { tip: 6n, farAbove: 20n, votes: [{ height: 5n, timeMs: NOW_MS }] };
   const later = { ...shown, votes: [{ height: 5n, timeMs: NOW_MS + 2001 }] };
   table(
-    ['shows no new life by its height without a number', [LOGGED], {}, refused('CHAIN_GOES_ON'), shown],
     ['shows no new life by its height below a floor', [FLOORED], { life: 1 }, refused('CHAIN_GOES_ON'), shown],
     ['shows a new life by a vote dated after those of the log', [LOGGED], {}, PLAN, later],
     ['does not bar the way back', [inLife(1), FLOORED], { life: 0 }, PLAN, shown],
@@ -180,7 +178,7 @@ describe('a chain that makes blocks', () => {
     ['if the mark has no date', { timeMs: 0 }],
     ['if the mark is as far ahead as an honest one can be', { height: 20n }],
   ])('shows its highest vote as one of this life %s', (_, last) => {
-    const vote = voteOfThisLife({ ...shown, votes }, { height: 10n, timeMs: 9000, isVote: true, ...last }, true);
+    const vote = voteOfThisLife({ ...shown, votes }, { height: 10n, timeMs: 9000, isVote: true, ...last });
     expect(vote).toEqual({ height: 5n, round: 0, step: 'precommit' });
   });
 });

@@ -57,7 +57,7 @@ const backupOf = (name: string, state: Partial<RestoredStore>): HomeContents => 
   backedUp: standingsOf(survivor(name, state)),
 });
 const reset = (store: RestoredStore, claim: Partial<ResetClaim>) =>
-  planReset(store, { chainId: 'one', floor: undefined, nowMs: NOW_MS, ...claim });
+  planReset(store, { chainId: 'one', floor: undefined, life: 1, nowMs: NOW_MS, ...claim });
 const manyMarks = (name: string, length: number) => ({
   marks: Array.from({ length }, (_, at) => floorMark(9n, `${name}-${at}`, 1)),
 });

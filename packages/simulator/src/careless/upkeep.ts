@@ -81,13 +81,14 @@ export function* disaster(scene: Scene): Script {
 /**
  * `state reset`. It leaves the cosigner stopped.
  *
- * @param mistake - it has no number, and the chain goes on. `unchecked`: no endpoint answers the command
+ * @param mistake - it names the next number, although the chain goes on. `unchecked`: no endpoint
+ *   answers the command
  */
 function* resetStore({ stage, ledger }: Scene, host: Host, mistake?: 'checked' | 'unchecked'): Script {
   const isMistake = mistake !== undefined;
   let isDone = false;
   host.stop();
-  const life = isMistake ? undefined : ledger.life;
+  const life = isMistake ? ledger.life + 1 : ledger.life;
   const { floor: configuredFloor, standBy } = host.entry ?? {};
   const claim = { chainId: CHAIN, floor: undefined, configuredFloor, standBy, life, nowMs: host.wallMs };
   stage.say(`reset number ${life} on ${host.name}`);
