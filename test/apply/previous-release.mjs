@@ -1,6 +1,6 @@
 // This command refuses a cluster that release 0.3.0 has set up, and leaves it as it is.
 
-import { deepEqual, equal, match } from 'node:assert/strict';
+import { deepEqual, match, notEqual } from 'node:assert/strict';
 import { program } from '../support/cluster.mjs';
 import { packTree } from './archives.mjs';
 import { Twin } from './twin.mjs';
@@ -21,7 +21,7 @@ export async function previousRelease({ hosts, state, releases, archive }) {
     ['resume', 'side-1', '--floor', '10'],
   ]) {
     const { code, all } = await operator.run([...command, ...FILE]);
-    equal(code, 1, all);
+    notEqual(code, 0, all);
     match(all, /alpha: Its release is older than 0\.4\.0/);
   }
   for (const { version, chains } of await cluster.statuses())

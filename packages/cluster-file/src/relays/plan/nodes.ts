@@ -13,7 +13,7 @@ export function pinOf({ address = '' }: NodeEntry): { readonly id: string; reado
   return id && rest ? { id: id.toLowerCase(), address: rest } : undefined;
 }
 
-/** An entry has no name if it was made by hand or by Helm, or if it stems from release 0.3.0. So the address counts first. */
+/** An entry has no name if it was made by hand, by Helm, or for release 0.3.0. So the address counts first. */
 export function relayOf({ relays = [] }: Wanted, node: NodeEntry): string | undefined {
   const pin = pinOf(node);
   return relays.find(({ chains }) => chains.some(({ address }) => address === pin?.address))?.name ?? node.relay;
