@@ -37,7 +37,10 @@ export function chainsToCarry(
   return new Set([...sure, ...lone]);
 }
 
-/** @returns undefined if all closings are stored ones of release 0.2.0, which have no records. The record is then derived as at an upgrade */
+/**
+ * @returns undefined if this member has no record, and all closings are stored ones of release 0.2.0,
+ *   which have none either. The record is then derived as at an upgrade
+ */
 export function recordToBegin(
   chainId: string,
   closings: readonly VerifiedClosing[],
