@@ -2,7 +2,7 @@
 // `node link.mjs [CHECKOUT]`, after the compiler.
 
 import { realpathSync, statSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join, relative } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'rolldown';
 
@@ -21,8 +21,11 @@ const threads = {
     filter: { code: MAIN },
     handler(code, file) {
       return code.replace(new RegExp(MAIN, 'g'), (_, main) => {
-        const fileName = `${ourPackage(file)}-${basename(main, '.js')}.cjs`;
-        this.emitFile({ type: 'chunk', id: join(dirname(file), main), fileName });
+        const id = join(dirname(file), main);
+        const fileName = relative(root, id)
+          .replace(/^.*?\/dist\/(.*)js$/, '$1cjs')
+          .replaceAll('/', '-');
+        this.emitFile({ type: 'chunk', id, fileName });
         return `new URL('${fileName}', import.meta.url)`;
       });
     },

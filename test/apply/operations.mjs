@@ -6,7 +6,7 @@ import { generateKeyPairSync } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { TABLE } from '../../packages/cluster-file/dist/commands/table.js';
+import { TABLE } from '../../packages/cli/dist/cluster-file/commands/table.js';
 import { sleep } from '../support/cluster.mjs';
 import { MockChain, MockEndpoint } from '../support/mock-rpc.mjs';
 import { closeLogins, refuseLogins, silenceLogins } from './firewall.mjs';

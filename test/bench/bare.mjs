@@ -9,12 +9,12 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep, setImmediate as turn } from 'node:timers/promises';
 import grpc from '@grpc/grpc-js';
+import { silentLogger, systemClock } from '@quorumsign/base';
 import { loadFrost } from '@quorumsign/frost';
 import { createNodeDialer } from '@quorumsign/privval';
-import { silentLogger, systemClock } from '@quorumsign/runtime';
 import { parseSignBytes } from '@quorumsign/sign-state';
 import { collectLessOftenWhenBusy } from '../../packages/cli/dist/heap.js';
-import { createVerifier } from '../../packages/cosigner/dist/shell/verifier.js';
+import { createVerifier } from '../../packages/home/dist/verifier.js';
 
 const METHOD = '/bare/Stream';
 const [NONCES, SHARES] = [1, 2];

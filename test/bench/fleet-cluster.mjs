@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { loadFrost } from '@quorumsign/frost';
 import { dealKey, loadConfig, readCurrentEpoch } from '@quorumsign/home';
-import { shareSetFolder, writeShare } from '@quorumsign/keystore';
+import { shareSetFolder, writeShare } from '@quorumsign/home/keystore';
 import { Cluster, HEIGHT_JUMP_MAX, program, sleep } from '../support/cluster.mjs';
 
 export const NAMES = ['alpha', 'beta', 'gamma'];

@@ -5,7 +5,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { createClusterAuthority, issueCosignerCertificate } from '@quorumsign/pki';
+import { createClusterAuthority, issueCosignerCertificate } from '@quorumsign/net/pki';
 import { install } from '../support/chain/nodes.mjs';
 import { freePorts } from '../support/cluster.mjs';
 import { CHAIN, runnableHomes } from '../support/horcrux.mjs';

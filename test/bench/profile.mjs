@@ -7,14 +7,14 @@ import { join } from 'node:path';
 /** A sample counts for the first part that its innermost known frame belongs to. */
 const PARTS = [
   ['garbage collection', /^\(garbage collector\)/],
-  ['curve arithmetic and verification', /sodium|packages\/frost|shell\/verifier/],
+  ['curve arithmetic and verification', /sodium|packages\/frost|dist\/verifier/],
   ['encoding of frames, records and sign bytes', /@bufbuild|\/gen\/|packages\/sign-state/],
-  ['gRPC between cosigners', /@grpc|packages\/peer|node:internal\/http2/],
-  ["the nodes' connections", /packages\/(privval|dial)/],
-  ['the store', /packages\/store/],
-  ['Raft, and the state in its log', /raft-ts|core\/replication/],
-  ['the rest of the signing core', /packages\/cosigner/],
-  ['history, metrics and health', /packages\/(daemon|history|console|home|keystore)/],
+  ['gRPC between cosigners', /@grpc|dist\/peer\/|node:internal\/http2/],
+  ["the nodes' connections", /packages\/privval|dist\/dial\//],
+  ['the store', /dist\/store\//],
+  ['Raft, and the state in its log', /raft-ts|signing\/replication/],
+  ['the rest of the signing core', /packages\/core|dist\/cosigner\//],
+  ['history, metrics and health', /packages\/(daemon|home)/],
 ];
 const OTHER = "Node's event loop and streams";
 const FUNCTIONS_SHOWN = 20;

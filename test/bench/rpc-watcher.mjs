@@ -1,9 +1,9 @@
 // Watches one endpoint for `rpc.mjs`. It gets a number of blocks, and answers with the CPU time that
 // the next so many took, in ms.
 
-import { RpcWatch } from '@quorumsign/chain-watch';
-import { createAddressBook } from '@quorumsign/dial';
-import { systemClock as clock, silentLogger } from '@quorumsign/runtime';
+import { systemClock as clock, silentLogger } from '@quorumsign/base';
+import { RpcWatch } from '@quorumsign/daemon/chain-watch';
+import { createAddressBook } from '@quorumsign/net/dial';
 
 const [chainId, url, publicKey] = process.argv.slice(2);
 let counted = () => {};

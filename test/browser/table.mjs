@@ -1,6 +1,6 @@
 // The page with many chains. The server is the real one, and the status is made up.
 
-import { createHttpServer, createMetrics } from '@quorumsign/console';
+import { createHttpServer, createMetrics } from '@quorumsign/daemon/status';
 import { sleep } from '../support/cluster.mjs';
 import { fleetStatus } from '../support/fleet-status.mjs';
 import { ACTIVE, agreeing, judged } from '../support/judged-status.mjs';
@@ -74,7 +74,7 @@ export async function lookAtTable(browser, { widths, picture }) {
   return problems;
 }
 
-/** @returns {Record<string, [headline: string, status: import('@quorumsign/console').ConsoleStatus]>} */
+/** @returns {Record<string, [headline: string, status: import('@quorumsign/daemon/status').ConsoleStatus]>} */
 function badDays() {
   const fleet = fleetStatus(9, { isBadDay: true });
   const [good, lost] = [fleet.chains.slice(0, 2), fleet.chains[8]];

@@ -11,7 +11,7 @@
 //   --report         writes its part of docs/report, in about 20 minutes
 //   --section NAME   with --report: prints only this part
 
-import { SCENARIOS } from 'quorumsign-chaos';
+import { SCENARIOS } from '@quorumsign/testkit/chaos';
 import { prng } from '../support/prng.mjs';
 import { check, oneOf, refuse, suite, whole } from '../support/suite.mjs';
 import { writeReport } from './report.mjs';

@@ -4,7 +4,7 @@
 import { execFile } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Chain, ChainWitness, runScenario } from 'quorumsign-chaos';
+import { Chain, ChainWitness, runScenario } from '@quorumsign/testkit/chaos';
 import { SENTRIES } from '../support/chain/net.mjs';
 import { install } from '../support/chain/nodes.mjs';
 import { dialled, onChain } from '../support/chain/served-row.mjs';

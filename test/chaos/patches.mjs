@@ -4,32 +4,32 @@
 export const PATCHES = {
   /** The share is another number, so it does not fit its holder's key. */
   'wrong-shares': [
-    '/cosigner/dist/core/signer/share-answers.js',
+    '/core/dist/signing/signer/share-answers.js',
     'shares: answer.shares,',
     'shares: answer.shares.map((share) => share.map((byte, at) => (at === 0 ? byte ^ 1 : byte))),',
   ],
   /** While the control file says `isMute`, Raft and the pulses go on, but nothing about a signature leaves. */
   'no-answers': [
-    '/cosigner/dist/core/wire/outbox.js',
+    '/core/dist/signing/wire/outbox.js',
     'Frame.encode(frame,',
     'Frame.encode(globalThis.isMute() ? { ...frame, shareRequests: [], shareReplies: [], shareCopies: undefined, forwardReplies: [] } : frame,',
   ],
   /** In a change of epoch, the dealt shares do not fit the dealer's commitments. */
   'wrong-deals': [
-    '/cosigner/dist/epochs/ceremony/deals.js',
+    '/core/dist/epochs/ceremony/deals.js',
     'subShare: deal.subShare }',
     // The liar deals rightly to itself, or it would end.
     'subShare: deal.subShare.map((byte, at) => (at === 0 && identifier !== own.identifier ? byte ^ 1 : byte)) }',
   ],
   /** It sends closings that their members have not attested. */
   'forged-closings': [
-    '/cosigner/dist/epochs/ceremony/reporter.js',
+    '/core/dist/epochs/ceremony/reporter.js',
     'closings: news }',
     'closings: news.map((each) => ({ ...each, attestation: each.attestation.toReversed() })) }',
   ],
   /** Its closing has marks that the chain will not reach for weeks. */
   'high-closing': [
-    '/cosigner/dist/epochs/proofs/closings.js',
+    '/core/dist/epochs/proofs/closings.js',
     'reportedMark(bareUnless(keepsBytes, mark), true)',
     'reportedMark({ ...mark, height: mark.height + 1000000n, signBytes: undefined }, true)',
   ],
@@ -52,13 +52,13 @@ export const PATCHES = {
   ],
   /** No lie: it tells its closing only when it has three others. */
   'last-closing': [
-    '/cosigner/dist/epochs/ceremony/closer.js',
+    '/core/dist/epochs/ceremony/closer.js',
     'if (closings.of(this.#identifier) !== undefined)',
     'if (closings.of(this.#identifier) !== undefined || closings.size < 3)',
   ],
   /** It says that it holds other shares than those that it has attested. */
   'other-shares': [
-    '/cosigner/dist/epochs/ceremony/reporter.js',
+    '/core/dist/epochs/ceremony/reporter.js',
     'const holds = this.#receiver?.statement;',
     'const holds = this.#receiver?.statement && { ...this.#receiver.statement, digest: new Uint8Array(32) };',
   ],

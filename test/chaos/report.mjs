@@ -2,7 +2,7 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { percentile } from 'quorumsign-chaos';
+import { percentile } from '@quorumsign/testkit/chaos';
 import { FOLDER, writeFigures } from '../report/page.mjs';
 import { prng } from '../support/prng.mjs';
 import { provenance } from '../support/provenance.mjs';

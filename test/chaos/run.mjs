@@ -1,6 +1,6 @@
 // Runs scenarios on a signer on this machine, while a validator votes.
 
-import { isGood, percentile, runScenario } from 'quorumsign-chaos';
+import { isGood, percentile, runScenario } from '@quorumsign/testkit/chaos';
 import { stopAtEnd } from '../support/fixture.mjs';
 import { sleep } from '../support/patience.mjs';
 import { check, checkNone, onEnd, pass, skip, test } from '../support/suite.mjs';
@@ -25,7 +25,7 @@ export const needsOf = ({ fault, whom }) => FAULTS[fault].needs ?? (whom === 'al
 /**
  * Prepares scenarios, and reports those that cannot run here as skipped.
  *
- * @param {readonly import('quorumsign-chaos').Scenario[]} scenarios
+ * @param {readonly import('@quorumsign/testkit/chaos').Scenario[]} scenarios
  * @returns the others
  */
 export function prepared(scenarios) {

@@ -4,7 +4,7 @@
 // under `quorumsign-chaos`; `single`, a signer with the whole key. `options` go to that run.
 // With `shown`, the other scenarios share one row, as far as they have cost no vote.
 
-import { SCENARIOS } from 'quorumsign-chaos';
+import { SCENARIOS } from '@quorumsign/testkit/chaos';
 
 const MAIN = ['leader-killed', 'leader-hangs', 'leader-cut-off', 'all-killed'];
 const named = (...names) => SCENARIOS.filter(({ name }) => names.includes(name));

@@ -1,5 +1,5 @@
 // Reads the marks from the stores of cosigners, without the product's code. The format is described
-// in `packages/store/src/batch.ts` and `packages/sign-state/src/mark-record.ts`.
+// in `packages/home/src/store/batch.ts` and `packages/sign-state/src/mark-record.ts`.
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

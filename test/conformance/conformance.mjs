@@ -4,7 +4,7 @@
 
 import { spawn, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { conforms, runSuite } from 'quorumsign-conformance';
+import { conforms, runSuite } from '@quorumsign/testkit/conformance';
 import { install } from '../support/chain/nodes.mjs';
 import { Cluster, freePorts } from '../support/cluster.mjs';
 import { stopAtEnd } from '../support/fixture.mjs';

@@ -3,8 +3,8 @@
 
 import assert from 'node:assert/strict';
 import { createRequire } from 'node:module';
+import { NewerFormatError } from '@quorumsign/base';
 import { loadFrost } from '@quorumsign/frost';
-import { NewerFormatError } from '@quorumsign/runtime';
 import { packArchive, unpackArchive } from '../../packages/home/dist/backup/archive.js';
 import { BackupError } from '../../packages/home/dist/backup/errors.js';
 import { checkShares } from '../../packages/home/dist/backup/open.js';

@@ -4,8 +4,8 @@
 // damage.
 
 import { randomBytes } from 'node:crypto';
-import { TestNode } from '@quorumsign/privval';
-import { systemClock } from '@quorumsign/runtime';
+import { systemClock } from '@quorumsign/base';
+import { TestNode } from '@quorumsign/privval/test-node';
 import { Cluster, sleep } from '../support/cluster.mjs';
 import { ContestingChecker } from '../support/contest.mjs';
 import { blockOf } from '../support/validator.mjs';

@@ -1,9 +1,9 @@
 // The connections of the lying cosigner to an honest one. Each speaks the next protocol version.
 
 import { connect } from 'node:http2';
-import { isCeremony } from '../../packages/cosigner/dist/epochs/ceremony/ceremony-frames.js';
-import { Frame } from '../../packages/cosigner/dist/gen/cosigner/cosigner.js';
-import { Packet } from '../../packages/peer/dist/gen/peer/peer.js';
+import { isCeremony } from '../../packages/core/dist/epochs/ceremony/ceremony-frames.js';
+import { Frame } from '../../packages/core/dist/gen/cosigner/cosigner.js';
+import { Packet } from '../../packages/net/dist/peer/gen/peer/peer.js';
 import { sleep } from '../support/cluster.mjs';
 import { grpcFrame } from './http2.mjs';
 import { Liar } from './lies.mjs';

@@ -4,7 +4,7 @@
 import { randomBytes } from 'node:crypto';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { PROTOCOL_VERSION, PROTOCOL_VERSION_MIN } from '@quorumsign/peer';
+import { PROTOCOL_VERSION, PROTOCOL_VERSION_MIN } from '@quorumsign/net/peer';
 import { createCertificates } from './cluster.mjs';
 import { call, frame, grpcFrame, oddConnection, PREFACE, SETTINGS } from './http2.mjs';
 import { mutateBytes, mutateFields } from './mutate.mjs';

@@ -6,15 +6,9 @@ import { randomBytes, sign } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import {
-  createNodeDialer,
-  decodeRequest,
-  encodeReply,
-  handleRequest,
-  secretConnectionIdOf,
-  TestNode,
-} from '@quorumsign/privval';
-import { silentLogger, systemClock } from '@quorumsign/runtime';
+import { silentLogger, systemClock } from '@quorumsign/base';
+import { createNodeDialer, decodeRequest, encodeReply, handleRequest, secretConnectionIdOf } from '@quorumsign/privval';
+import { TestNode } from '@quorumsign/privval/test-node';
 import { parseSignBytes } from '@quorumsign/sign-state';
 import { sleep } from '../support/cluster.mjs';
 import { RelayProcess } from '../support/relay.mjs';

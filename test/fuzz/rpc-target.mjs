@@ -3,10 +3,10 @@
 
 import assert from 'node:assert/strict';
 import { generateKeyPairSync, verify } from 'node:crypto';
-import { EndpointError } from '../../packages/chain-watch/dist/problem.js';
-import { EndpointReader } from '../../packages/chain-watch/dist/rpc/endpoint-reader.js';
-import { resultOf } from '../../packages/chain-watch/dist/rpc/response.js';
-import { ValidatorKeys } from '../../packages/chain-watch/dist/validator-keys.js';
+import { EndpointError } from '../../packages/daemon/dist/chain-watch/problem.js';
+import { EndpointReader } from '../../packages/daemon/dist/chain-watch/rpc/endpoint-reader.js';
+import { resultOf } from '../../packages/daemon/dist/chain-watch/rpc/response.js';
+import { ValidatorKeys } from '../../packages/daemon/dist/chain-watch/validator-keys.js';
 import { readUpdates, readValidators } from '../../packages/daemon/dist/rotation/read-validators.js';
 import { MockChain, MockEndpoint } from '../support/mock-rpc.mjs';
 import { mutateBytes } from './mutate.mjs';

@@ -2,9 +2,9 @@
 // throw, and whatever it reports must fit the status.
 
 import assert from 'node:assert/strict';
-import { validator } from '../../packages/console/dist/status-schema.js';
-import * as sdk from '../../packages/cosmos-sdk/dist/gen/cosmos-sdk/modules.js';
-import { ValidatorReader } from '../../packages/cosmos-sdk/dist/index.js';
+import { ValidatorReader } from '@quorumsign/daemon';
+import * as sdk from '../../packages/daemon/dist/cosmos-sdk/gen/cosmos-sdk/modules.js';
+import { validator } from '../../packages/daemon/dist/status/status-schema.js';
 import { mutateBytes } from './mutate.mjs';
 import { mutateJson } from './mutate-json.mjs';
 

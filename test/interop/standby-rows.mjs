@@ -5,8 +5,8 @@
 import { deepEqual, doesNotMatch, equal, match, ok } from 'node:assert/strict';
 import { copyFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { READ_BACK } from '../../packages/chain-watch/dist/reading.js';
 import { tmkmsLines } from '../../packages/cli/dist/commands/keys/tmkms-lines.js';
+import { READ_BACK } from '../../packages/daemon/dist/chain-watch/reading.js';
 import { run, SENTRIES } from '../support/chain/net.mjs';
 import { listenForSigner, onNet } from '../support/chain/served-row.mjs';
 import { Cluster, HEIGHT_JUMP } from '../support/cluster.mjs';

@@ -11,11 +11,11 @@
 
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
-import { RECORD_CHANGE, RECORD_CLOSING, RECORD_EPOCH } from '../../packages/cosigner/dist/core/storage/records.js';
-import { decodeCeremony, isCeremony } from '../../packages/cosigner/dist/epochs/ceremony/ceremony-frames.js';
-import { EpochedCore } from '../../packages/cosigner/dist/epochs/epoched-core.js';
-import { CoreHost } from '../../packages/cosigner/dist/shell/core-host.js';
-import { LogWriter } from '../../packages/store/dist/log-writer.js';
+import { decodeCeremony, isCeremony } from '../../packages/core/dist/epochs/ceremony/ceremony-frames.js';
+import { EpochedCore } from '../../packages/core/dist/epochs/epoched-core.js';
+import { RECORD_CHANGE, RECORD_CLOSING, RECORD_EPOCH } from '../../packages/core/dist/signing/storage/records.js';
+import { CoreHost } from '../../packages/daemon/dist/cosigner/core-host.js';
+import { LogWriter } from '../../packages/home/dist/store/log-writer.js';
 
 const [file] = process.argv.splice(2, 1);
 /**

@@ -5,8 +5,8 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { generateHomeKey } from '../../packages/keystore/dist/home-key.js';
-import { unsealFile } from '../../packages/keystore/dist/index.js';
+import { unsealFile } from '@quorumsign/home/keystore';
+import { generateHomeKey } from '../../packages/home/dist/keystore/home-key.js';
 import { Net, SENTRIES } from '../support/chain/net.mjs';
 import { faultsOf, isVoting, judge } from '../support/chain/outcome.mjs';
 import { root, sleep } from '../support/cluster.mjs';

@@ -2,7 +2,7 @@
 // cosigners see. The real checks and metrics turn that into series. Each case lists every alert that
 // may ever page, and nothing may fire at its end.
 
-import { createMetrics } from '@quorumsign/console';
+import { createMetrics } from '@quorumsign/daemon/status';
 import { fleetStatus } from '../support/fleet-status.mjs';
 import { ACTIVE, createJudge } from '../support/judged-status.mjs';
 import { RULES, SCRAPE_SECONDS } from './prometheus.mjs';

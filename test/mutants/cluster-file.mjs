@@ -3,7 +3,7 @@
 
 const CLUSTER_FILE = [
   [
-    'cluster-file/src/plan/plan',
+    'cli/src/cluster-file/plan/plan',
     'plan',
     ['a refusal leaves no step', 'if (refusals.length > 0) return', 'if (false) return'],
     ['a key is split only with every machine', 'isWhole && draft.absent.length === 0', 'isWhole'],
@@ -12,20 +12,20 @@ const CLUSTER_FILE = [
     ['a removed chain that is still signed is named', 'planStillSigned(draft, machine);', ';'],
   ],
   [
-    'cluster-file/src/plan/settings',
+    'cli/src/cluster-file/plan/settings',
     'plan',
     ['an existing key begins in standby', 'standBy: true', 'standBy: false'],
     ['new settings keep a floor', 'floor, standBy, nextKey }];', 'standBy, nextKey }];'],
     ['new settings keep a standby', 'floor, standBy, nextKey }];', 'floor, nextKey }];'],
   ],
   [
-    'cluster-file/src/plan/endpoints',
+    'cli/src/cluster-file/plan/endpoints',
     'plan-rpc',
     ['an old file keeps the last endpoint', 'given.length === 0 ? present :', 'given.length === 0 ? undefined :'],
     ['a new chain needs rpc', 'listed.has(chain.chainId) || without.length === 0', 'true'],
   ],
   [
-    'cluster-file/src/plan/refusals',
+    'cli/src/cluster-file/plan/refusals',
     'plan',
     ['two entries are not one machine', 'probe && other.probe?.id === probe.id', 'false'],
     ['two entries are not one home', 'homeKey && other.homeKey === homeKey', 'false'],
@@ -40,7 +40,7 @@ const CLUSTER_FILE = [
     ['a home without a store stays while it is needed', 'hasWholeQuorum(seen)', 'true'],
   ],
   [
-    'cluster-file/src/plan/homes',
+    'cli/src/cluster-file/plan/homes',
     'plan',
     ['no second cluster is made', 'trace !== undefined', 'false'],
     ['a backup shows that a cluster was made', 'wanted.fetched[0] && wanted.backups', 'undefined'],
@@ -48,7 +48,7 @@ const CLUSTER_FILE = [
     ['first homes are of one dealing', 'key.dealing === dealing', 'true'],
   ],
   [
-    'cluster-file/src/plan/keys',
+    'cli/src/cluster-file/plan/keys',
     'plan',
     ['only the accepted dealing is finished', 'key.dealing === dealing', 'true'],
     ['mixed dealings are refused', 'mixed !== undefined', 'false'],
@@ -61,13 +61,13 @@ const CLUSTER_FILE = [
     ['a home that lacks a key stays while it is needed', 'hasWholeQuorum(seen)', 'true'],
   ],
   [
-    'cluster-file/src/plan/other-keys',
+    'cli/src/cluster-file/plan/other-keys',
     'plan',
     ['another key of a held chain fails', '=> !pause', '=> true'],
     ['another key of an inactive validator fails', 'onChain?.active !== false', 'true'],
   ],
   [
-    'cluster-file/src/plan/quorum',
+    'cli/src/cluster-file/plan/quorum',
     'plan',
     ['a split needs all ready', '!status?.ready', '!status'],
     ['a split needs all connected', 'missing !== undefined', 'false'],
@@ -75,12 +75,12 @@ const CLUSTER_FILE = [
     ['a start counts chains with keyOf', '(keyOf || keys', '(keys'],
   ],
   [
-    'cluster-file/src/plan/quorum',
+    'cli/src/cluster-file/plan/quorum',
     'plan-members',
     ['no stop in a change of epoch', 'underWay || changes?.isEnding', 'false'],
   ],
   [
-    'cluster-file/src/plan/upkeep',
+    'cli/src/cluster-file/plan/upkeep',
     'plan',
     ['a stop leaves t cosigners', 'others.length < draft.wanted.threshold', 'false'],
     ['a run without every lease waits for its turn', 'draft.absent.length === 0', 'true'],
@@ -88,13 +88,13 @@ const CLUSTER_FILE = [
     ['a backup counts only with the current content', ' && content === backup', ''],
   ],
   [
-    'cluster-file/src/plan/turns',
+    'cli/src/cluster-file/plan/turns',
     'plan',
     ['a turn is of one member', 'names[turn % names.length] !== name', 'false'],
     ['a late look allows no stop', '>= LOOK_SECONDS', '>= TURN_SECONDS'],
   ],
   [
-    'cluster-file/src/plan/members',
+    'cli/src/cluster-file/plan/members',
     'plan',
     ['a member that is left out stays', '!leavers(wanted).includes(each)', 'false'],
     ['t members keep their homes', '- renew.length <', '<'],
@@ -102,7 +102,7 @@ const CLUSTER_FILE = [
     ['a newcomer gets floor and standby', '    floor,\n    standBy,\n', ''],
   ],
   [
-    'cluster-file/src/plan/members',
+    'cli/src/cluster-file/plan/members',
     'plan-members',
     ['a change keeps the stayers', 'before?.name === name', 'true'],
     ['a newcomer has a new identifier', 'before === undefined && ', ''],
@@ -124,7 +124,7 @@ const CLUSTER_FILE = [
     ['one machine may still fail', 'wanted.threshold > from.threshold', 'false'],
   ],
   [
-    'cluster-file/src/plan/unfinished',
+    'cli/src/cluster-file/plan/unfinished',
     'plan-members',
     ['only a hopeless change is withdrawn from', 'lost.includes(member.name)', 'true'],
     ['only a cluster that never met begins again', 'each.awaitsAll === true && ', ''],
@@ -132,7 +132,7 @@ const CLUSTER_FILE = [
     ['a cluster begins again only if all answer', 'absent.length > 0 || ', ''],
   ],
   [
-    'cluster-file/src/apply/apply',
+    'cli/src/cluster-file/apply/apply',
     'approvals',
     ['the plan needs an approval', 'await request.approve(next);', ''],
     ['each new step needs an approval', 'steps.some((step) => !approved', 'steps.every((step) => !approved'],
@@ -140,42 +140,42 @@ const CLUSTER_FILE = [
     ['a step waits for what it needs', 'waitsFor !== undefined', "first.kind === 'wait'"],
   ],
   [
-    'cluster-file/src/apply/old-backups',
+    'cli/src/cluster-file/apply/old-backups',
     'offline',
     ['the last copy of a key stays', '!later.addresses.has(address)', 'false'],
     ['old backups wait for every member', 'unsettled !== undefined', 'false'],
   ],
   [
-    'cluster-file/src/recover/plan/testimony',
+    'cli/src/cluster-file/recover/plan/testimony',
     'recover-testimony',
     ['a backup testifies to a pause', 'hold !== undefined || ', ''],
     ['an unopened backup holds the chain', ' || unread.length > 0', ''],
     ['a backup testifies to a reset', 'each.life > life)', 'false)'],
   ],
   [
-    'cluster-file/src/apply/deliveries',
+    'cli/src/cluster-file/apply/deliveries',
     'approvals',
     ['only the approved key is split', 'key.address !== address', 'false'],
     ['all have a delivery before one accepts', 'delivery === undefined || ', ''],
     ['a proposal is compared with the file', 'isWantedChange(wanted, change, proposed)', 'true'],
   ],
   [
-    'cluster-file/src/commands/forward',
+    'cli/src/cluster-file/commands/forward',
     'approvals',
     ['a forwarded command needs an approval', '!row.asksItself', 'false'],
   ],
   [
-    'cluster-file/src/commands/keys',
+    'cli/src/cluster-file/commands/keys',
     'approvals',
     ['a refresh is compared with the file', 'if (!isWantedChange(', 'if (false && !isWantedChange('],
   ],
   [
-    'cluster-file/src/file/load',
+    'cli/src/cluster-file/file/load',
     'approvals',
     ['a damaged backup does not count', '(await readIfWhole(backup)) !== undefined', 'true'],
   ],
   [
-    'cluster-file/src/apply/backups',
+    'cli/src/cluster-file/apply/backups',
     'approvals',
     ['a backup has its checksum', 'said.checksum !== checksumOfBackup(bytes)', 'false'],
     ['a backup has every key share', '!hasAll || ', ''],
@@ -184,62 +184,62 @@ const CLUSTER_FILE = [
     ['the backup of a machine that is away is missed', '...outdated, ...away,', '...outdated,'],
   ],
   [
-    'cluster-file/src/apply/deliveries',
+    'cli/src/cluster-file/apply/deliveries',
     'mishaps',
     ['no delivery replaces one that is owed', 'assertNothingOwed(session);', ''],
   ],
   [
-    'cluster-file/src/commands/keys',
+    'cli/src/cluster-file/commands/keys',
     'mishaps',
     ['no refresh leaves a delivery behind', 'assertNothingOwed(session);', ''],
   ],
   [
-    'cluster-file/src/commands/holds',
+    'cli/src/cluster-file/commands/holds',
     'mishaps',
     ['a lost resume is looked into', 'if (isUnclear(answer)) await', 'if (false) await'],
   ],
   [
-    'cluster-file/src/machines/host',
+    'cli/src/cluster-file/machines/host',
     'channel',
     ['a request that has begun is not sent again', "end.stage !== 'begun' && ", ''],
   ],
   [
-    'cluster-file/src/commands/next-key',
+    'cli/src/cluster-file/commands/next-key',
     'mishaps',
     ['a key that has signed needs a hold', 'held.includes(chainId)', 'true'],
   ],
   [
-    'cluster-file/src/machines/channel',
+    'cli/src/cluster-file/machines/channel',
     'channel',
     ['a signal ends the channel', "signal?.addEventListener('abort', interrupt);", ''],
     ['a late command does not begin', 'this.#child.stdin.writableEnded', 'false'],
   ],
   [
-    'cluster-file/src/plan/upkeep',
+    'cli/src/cluster-file/plan/upkeep',
     'machines',
     ['a cosigner that cannot start is not stopped', 'if (isLost(machine))', 'if (false)'],
   ],
   [
-    'cluster-file/src/commands/leave',
+    'cli/src/cluster-file/commands/leave',
     'way-out',
     ['no key leaves without a pause', 'await pausedMark(session, chainId)', 'undefined'],
   ],
-  ['cluster-file/src/commands/reset', 'commands', ['a reset stops no needed cosigner', 'verdict.may ?', 'true ?']],
-  ['cluster-file/src/file/git-ignore', 'paths', ['secrets stay out of Git', ', ...inside])]', '])]']],
+  ['cli/src/cluster-file/commands/reset', 'commands', ['a reset stops no needed cosigner', 'verdict.may ?', 'true ?']],
+  ['cli/src/cluster-file/file/git-ignore', 'paths', ['secrets stay out of Git', ', ...inside])]', '])]']],
   [
-    'home/src/channel/serve',
+    'daemon/src/channel/serve',
     'channel',
     ['a closed channel cancels', ".on('end', loseCaller)", ''],
     ['a silent channel cancels', 'unanswered++', 'unanswered'],
     ['a command begins only with an answer in time', ' || isCallerGone', ''],
   ],
   [
-    'home/src/apply/running',
+    'daemon/src/apply/running',
     'mishaps',
     ['a pending restart holds back no reload', 'await reload(stringify(reloadable))', 'undefined'],
   ],
   [
-    'cluster-file/src/commands/pause-homes',
+    'cli/src/cluster-file/commands/pause-homes',
     'pause-homes',
     ['a pause needs t homes', 'stored.length < epoch.threshold', 'false'],
     ['paused homes are of the newest epoch', 'isSameEpoch(machine.epoch, epoch)', 'true'],
@@ -278,7 +278,7 @@ const BACKUPS = [
 
 const STOPS = [
   [
-    'console/src/witness',
+    'daemon/src/status/witness',
     'may-stop',
     ['has the key', 'if (!chain?.address)', 'if (!chain)'],
     ['does not hold the chain', 'if (chain.pause)', 'if (false)'],
@@ -287,27 +287,27 @@ const STOPS = [
     ['is healthy for the others', 'healthy.includes(member) === false', 'healthy.length === -1'],
   ],
   [
-    'console/src/may-stop',
+    'daemon/src/status/may-stop',
     'may-stop',
     ['is in the newest epoch', 'status.epoch !== epoch', 'false'],
     ['is ready', 'return status.ready ?', 'return true ?'],
   ],
 ];
 
-function mutantsOf(groups, title, testPackage) {
+function mutantsOf(groups, title, tests) {
   return groups.flatMap(([file, test, ...rules]) =>
     rules.map(([rule, from, to]) => ({
       rule: `${title} ${rule}`,
       file: `packages/${file}.ts`,
       from,
       to,
-      tests: [`packages/${testPackage}/test/${test}.test.ts`],
+      tests: [`packages/${tests}/${test}.test.ts`],
     })),
   );
 }
 
 export const CLUSTER_FILE_MUTANTS = [
-  ...mutantsOf(CLUSTER_FILE, 'cluster file:', 'cluster-file'),
-  ...mutantsOf(STOPS, 'a stand-in', 'cluster-file'),
-  ...mutantsOf(BACKUPS, 'a backup counts only if', 'daemon'),
+  ...mutantsOf(CLUSTER_FILE, 'cluster file:', 'cli/test/cluster-file'),
+  ...mutantsOf(STOPS, 'a stand-in', 'cli/test/cluster-file'),
+  ...mutantsOf(BACKUPS, 'a backup counts only if', 'daemon/test'),
 ];

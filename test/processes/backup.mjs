@@ -5,7 +5,7 @@
 
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { generateHomeKey } from '../../packages/keystore/dist/home-key.js';
+import { generateHomeKey } from '../../packages/home/dist/keystore/home-key.js';
 import { signingCluster } from '../support/fixture.mjs';
 import { fail, suite } from '../support/suite.mjs';
 

@@ -8,7 +8,7 @@
 
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { createHomeKey, lockShare } from '../../packages/keystore/dist/home-key.js';
+import { createHomeKey, lockShare } from '../../packages/home/dist/keystore/home-key.js';
 import { createFleet } from '../bench/fleet-cluster.mjs';
 import { cpuMs, residentMiB } from '../bench/usage.mjs';
 import { sleep } from '../support/cluster.mjs';

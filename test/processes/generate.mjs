@@ -5,7 +5,7 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { heldShareFolder } from '@quorumsign/keystore';
+import { heldShareFolder } from '@quorumsign/home/keystore';
 import { Cluster } from '../support/cluster.mjs';
 import { stopAtEnd } from '../support/fixture.mjs';
 import { pass, suite } from '../support/suite.mjs';

@@ -3,7 +3,7 @@
 // the Raft traces of all processes are checked against Raft's rules. `--seed N`: the seed.
 // `--seconds S`: the length.
 
-import { parseTraceEvent, TraceChecker } from 'raft-ts/trace-check';
+import { parseTraceEvent, TraceChecker } from '@quorumsign/testkit/trace-check';
 import { sleep } from '../support/cluster.mjs';
 import { signingCluster } from '../support/fixture.mjs';
 import { prng } from '../support/prng.mjs';

@@ -3,7 +3,7 @@
 // order. `--only TEXT`: the checks whose name has this text, as `valkey with Sentinels`.
 
 import { connect, createServer } from 'node:net';
-import { connectRedis } from '../../packages/redis/dist/connection.js';
+import { connectRedis } from '../../packages/daemon/dist/redis/connection.js';
 import { skip, suite } from '../support/suite.mjs';
 import { until } from '../support/until.mjs';
 import { Lab, MASTER } from './lab.mjs';

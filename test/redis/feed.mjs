@@ -2,9 +2,9 @@
 
 import { mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { HistoryWriter } from '@quorumsign/history';
-import { RedisThread } from '@quorumsign/redis';
-import { silentLogger, systemClock } from '@quorumsign/runtime';
+import { silentLogger, systemClock } from '@quorumsign/base';
+import { RedisThread } from '@quorumsign/daemon/redis';
+import { HistoryWriter } from '@quorumsign/home/history';
 import { until } from '../support/until.mjs';
 
 const SEND_MS_MAX = 60_000;

@@ -88,7 +88,7 @@ function patch({ file, from, to }) {
  * exist it would only crash, and any schedule would find that.
  */
 function build() {
-  const { stdout, error } = spawnSync('node_modules/.bin/tsc', ['-b', 'packages/simulator'], {
+  const { stdout, error } = spawnSync('node_modules/.bin/tsc', ['-b', 'packages/testkit'], {
     cwd: copy,
     encoding: 'utf8',
     timeout: 120_000,

@@ -44,7 +44,7 @@ const { flags } = suite({
     workers: whole(1, Math.min(availableParallelism(), 8)),
   },
 });
-const options = /** @type {import('@quorumsign/simulator').PlanOptions} */ (
+const options = /** @type {import('@quorumsign/testkit/simulator').PlanOptions} */ (
   Object.fromEntries(Object.keys(PLAN).map((name) => [name === 'lost-disks' ? 'lostDisks' : name, flags[name]]))
 );
 const first = flags.seed;
@@ -104,7 +104,7 @@ async function simulate() {
 }
 
 async function explain() {
-  const { describePlan, drawPlan, runPlan, shrink, tellLine } = await import('@quorumsign/simulator');
+  const { describePlan, drawPlan, runPlan, shrink, tellLine } = await import('@quorumsign/testkit/simulator');
   const drawn = drawPlan(first, options);
   const plan = flags.shrink ? await shrink(drawn) : drawn;
   for (const line of describePlan(plan)) console.log(line);

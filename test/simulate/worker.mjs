@@ -1,6 +1,6 @@
 // Runs slices of seeds for simulate.mjs.
 
-import { drawPlan, runPlan } from '@quorumsign/simulator';
+import { drawPlan, runPlan } from '@quorumsign/testkit/simulator';
 
 process.on('message', async ({ from, to, options }) => {
   const before = process.cpuUsage();

@@ -28,7 +28,7 @@ export class ContestingChecker extends Checker {
   /**
    * Each node asks for another block at the highest signed vote. Other votes may go on meanwhile.
    *
-   * @param {readonly import('@quorumsign/privval').TestNode[]} nodes
+   * @param {readonly import('@quorumsign/privval/test-node').TestNode[]} nodes
    * @param {string} fault - what has just happened, for messages
    * @param options - `mayGoUnanswered`: the fault still lasts, and may keep the signer from answering
    */

@@ -5,7 +5,7 @@ const NAMES = ['alpha', 'beta', 'gamma'];
 /**
  * On a bad day `chain-5` misses blocks, and the chains from `chain-8` on have lost their nodes.
  *
- * @returns {import('@quorumsign/console').ConsoleStatus}
+ * @returns {import('@quorumsign/daemon/status').ConsoleStatus}
  */
 export function fleetStatus(count, { isBadDay = false, cosigner = 'alpha' } = {}) {
   const chains = Array.from({ length: count }, (_, at) => chainOf(at, isBadDay));

@@ -1,9 +1,9 @@
 // Gives a status that is made up the findings of the real table of checks.
 
-import { renderStatus } from '@quorumsign/console';
 import { checkRunning, runningFacts, warningsOf } from '@quorumsign/daemon';
+import { renderStatus } from '@quorumsign/daemon/status';
 
-/** @typedef {import('@quorumsign/console').ConsoleStatus} ConsoleStatus */
+/** @typedef {import('@quorumsign/daemon/status').ConsoleStatus} ConsoleStatus */
 /** @typedef {Parameters<typeof runningFacts>[0]} Given */
 
 /** The answers of connected peers that see the same. @param {ConsoleStatus} status */

@@ -3,7 +3,7 @@
 
 import { mkdtempSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { adminRequest } from '@quorumsign/console';
+import { adminRequest } from '@quorumsign/net/http';
 import { freePorts } from './cluster.mjs';
 
 /** Exit code of a cosigner that a change has removed. */

@@ -6,7 +6,7 @@ import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { homePaths, readNodeIdentity } from '@quorumsign/home';
-import { secretConnectionIdOf } from '@quorumsign/privval/socket/internal';
+import { secretConnectionIdOf } from '@quorumsign/privval';
 import { freePorts, program } from './cluster.mjs';
 
 const REQUEST_MS_MAX = 3000;

@@ -2,7 +2,7 @@
 // store fills whole segments with zeros, syncs them and reads them, and the tests do that thousands
 // of times. Tests that run the built program keep the real size.
 
-const LIMITS = /\/packages\/store\/(src|dist)\/limits\.[jt]s$/;
+const LIMITS = /\/packages\/home\/(src|dist)\/store\/limits\.[jt]s$/;
 const REAL = 'SEGMENT_BYTES_DEFAULT = 16 * 1024 * 1024;';
 const SMALL = 'SEGMENT_BYTES_DEFAULT = 1024 * 1024;';
 

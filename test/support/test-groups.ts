@@ -5,37 +5,47 @@
 
 const ALL = ['packages/*/test/**/*.test.ts', 'test/unit/**/*.test.ts'];
 
-const files = (inPackage: string, ...names: string[]): string[] =>
-  names.map((name) => `packages/${inPackage}/test/${name}.test.ts`);
+/** @param where - a package, or `PACKAGE/DIRECTORY` for a directory of its tests */
+const files = (where: string, ...names: string[]): string[] =>
+  names.map((name) => `packages/${where.replace(/^[^/]+/, '$&/test')}/${name}.test.ts`);
 
 const SLOW: Record<string, string[]> = {
   clusters: files('cli', 'demo/command', 'released-homes', 'released-states', 'recover'),
   'cluster-file': [
-    ...files('cluster-file', 'apply', 'approvals', 'commands', 'converges', 'halfway', 'interrupt', 'kills'),
-    ...files('cluster-file', 'offline', 'recover-testimony'),
-    ...files('cluster-file', 'mishaps', 'old-shares', 'other-key', 'recover', 'recover-mishaps', 'relays', 'way-out'),
+    ...files('cli/cluster-file', 'apply', 'approvals', 'commands', 'converges', 'halfway', 'interrupt', 'kills'),
+    ...files('cli/cluster-file', 'offline', 'recover-testimony'),
+    ...files(
+      'cli/cluster-file',
+      'mishaps',
+      'old-shares',
+      'other-key',
+      'recover',
+      'recover-mishaps',
+      'relays',
+      'way-out',
+    ),
   ],
   scenarios: [
     // An operator's procedures, with a new running cluster for each.
     ...files('cli', 'backup', 'backup-running', 'keys-export', 'keys-rescue', 'keys-rotation', 'later-epochs'),
     ...files('cli', 'members-recover', 'migrate-home', 'pause-stopped', 'reset-and-recover', 'resume'),
     ...files('cli', 'old-heights', 'recovered-marks', 'unlisted-keys', 'way-out'),
-    ...files('chaos', 'command'),
+    ...files('testkit/chaos', 'command'),
     // Many seeds, or hours of simulated time.
-    ...files('cosigner', 'epochs/every-step', 'height-budget', 'heights-used-up'),
+    ...files('core', 'epochs/every-step', 'height-budget', 'heights-used-up'),
     ...files('daemon', 'silence'),
     ...files('raft-ts', 'random-schedules'),
-    ...files('simulator', 'simulator'),
+    ...files('testkit/simulator', 'simulator'),
   ],
 };
 
 /** They replace a module with `vi.mock`, which only reaches code that Vitest loads. */
 const MOCKING = [
   ...files('cli', 'no-home-directory'),
-  ...files('cluster-file', 'sealing'),
+  ...files('cli/cluster-file', 'sealing'),
   ...files('frost', 'native-curve'),
   ...files('home', 'file-system'),
-  ...files('keystore', 'interrupted', 'old-files', 'power-loss', 'read-only-disk'),
+  ...files('home/keystore', 'interrupted', 'old-files', 'power-loss', 'read-only-disk'),
 ];
 
 export interface Files {

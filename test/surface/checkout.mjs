@@ -1,4 +1,4 @@
-// A built checkout of any release: its packages, their modules and the libraries that it installed.
+// A built checkout: its packages, their modules and the libraries that it installed.
 
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -21,7 +21,17 @@ export class Checkout {
       manifest: JSON.parse(readFileSync(this.path('packages', name, 'package.json'), 'utf8')),
     }));
     for (const { folder } of this.packages)
-      if (!existsSync(join(folder, 'dist', 'index.d.ts'))) throw new Error(`${folder} is not built: npm run build`);
+      if (!existsSync(join(folder, 'dist'))) throw new Error(`${folder} is not built: npm run build`);
+  }
+
+  /** The source file of each command. @returns {{ command: string, folder: string, source: string }[]} */
+  get programs() {
+    return this.packages.flatMap(({ folder, manifest }) =>
+      Object.keys(manifest.bin ?? {}).map((command) => {
+        const source = join(folder, 'src', command.replace(/^quorumsign-?/, ''), 'bin.ts');
+        return { command, folder, source };
+      }),
+    );
   }
 
   /** @param {...string} parts @returns {string} */

@@ -19,8 +19,8 @@ import { needsLine } from './needs.mjs';
 export async function commandLines(checkout) {
   const lines = [];
   const actions = [];
-  for (const { folder } of checkout.packages.filter(({ manifest }) => manifest.bin !== undefined)) {
-    const { program, places } = await catchProgram(checkout, folder);
+  for (const { folder, source } of checkout.programs) {
+    const { program, places } = await catchProgram(checkout, folder, source);
     for (const command of commandsOf(program)) {
       lines.push(...linesOf(command));
       if (places.has(command)) actions.push({ command: nameOf(command), ...places.get(command) });
@@ -34,8 +34,8 @@ export async function commandLines(checkout) {
   return { lines, actions };
 }
 
-/** @param {import('./checkout.mjs').Checkout} checkout @param {string} folder */
-async function catchProgram(checkout, folder) {
+/** @param {import('./checkout.mjs').Checkout} checkout @param {string} folder @param {string} source */
+async function catchProgram(checkout, folder, source) {
   const { prototype } = checkout.library(folder, 'commander').Command;
   const { parse, parseAsync, action } = prototype;
   /** @type {Map<Command, Omit<Action, 'command'>>} */
@@ -63,7 +63,7 @@ async function catchProgram(checkout, folder) {
     if (folder === checkout.path('packages', 'cli')) {
       const { run } = await checkout.load(join(folder, 'dist', 'index.js'));
       await run([], { environment: {}, userDirectory: '~', stderr: process.stderr, assertUnexposed: () => {} });
-    } else await checkout.load(join(folder, 'dist', 'bin.js'));
+    } else await checkout.load(source.replace(/^(.*)\/src\/(.*)ts$/, '$1/dist/$2js'));
   } catch (error) {
     if (error !== caught) throw error;
   } finally {

@@ -1,7 +1,6 @@
 // The fields of every JSON answer, from the type of what a command prints. Types have the fields
 // that a run would show only on a bad day. An answer belongs to each command whose handler reaches it.
 
-import { join } from 'node:path';
 import { SyntaxKind } from 'typescript/unstable/ast';
 import { TypeFlags } from 'typescript/unstable/sync';
 import { alternativesOf, hasMembers } from './types.mjs';
@@ -35,14 +34,13 @@ export function jsonLines(checkout, project, actions) {
     // The call's last child is its argument. The rest of the chain may define other commands.
     return { command, node: childrenOf(names.sort((a, b) => a.pos - b.pos)[index].parent.parent).at(-1) };
   });
-  for (const { folder, manifest } of checkout.packages)
-    for (const command of Object.keys(manifest.bin ?? {}).filter((name) => name !== 'quorumsign'))
-      handlers.push({ command, node: program.getSourceFile(join(folder, 'src', 'bin.ts')) });
+  for (const { command, source } of checkout.programs)
+    if (command !== 'quorumsign') handlers.push({ command, node: program.getSourceFile(source) });
   const answersFrom = answerFinder(project);
   const monitored = checker.getSymbolAtLocation(
-    program.getSourceFile(checkout.path('packages/console/dist/index.d.ts')),
+    program.getSourceFile(checkout.path('packages/daemon/dist/status/status.d.ts')),
   );
-  const status = checker.getAliasedSymbol(checker.getMemberInModuleExports(monitored, 'StatusJson'));
+  const status = checker.getMemberInModuleExports(monitored, 'StatusJson');
   /** @param {string} subject */
   const statusLines = (subject) => fieldLines(project, subject, checker.getDeclaredTypeOfSymbol(status));
   const lines = handlers.flatMap(({ command, node }) =>

@@ -8,13 +8,13 @@ export async function monitoringLines(checkout) {
   /** @param {string | undefined} text @param {RegExp} pattern */
   const found = (text, pattern) => [...(text ?? '').matchAll(pattern)].map((match) => match.slice(1).join(' '));
   const admin = [
-    ...found(checkout.read('packages/console/src/admin-server.ts'), /method === '(\w+)' && url === '(\/[^']*)'/g),
+    ...found(checkout.read('packages/daemon/src/admin/admin-server.ts'), /method === '(\w+)' && url === '(\/[^']*)'/g),
     // Further routes are the keys of objects. The first releases have them in the command.
     ...['packages/cli/src/commands', 'packages/daemon/src/admin']
       .flatMap((folder) => checkout.sources(folder))
       .flatMap((file) => found(readFileSync(file, 'utf8'), /^ +'(\/[a-z/-]+)': /gm).map((path) => `POST ${path}`)),
   ];
-  const http = found(checkout.read('packages/console/src/http-server.ts'), /case '(\/[^']*)':/g);
+  const http = found(checkout.read('packages/daemon/src/status/http-server.ts'), /case '(\/[^']*)':/g);
   const alerts = found(checkout.read('deploy/helm/quorumsign/rules.yaml'), /- alert: (\w+)/g);
   return [
     ...admin.map((route) => `route admin ${route}`),
@@ -26,14 +26,14 @@ export async function monitoringLines(checkout) {
 
 /** A scrape shows only the series that have a value. The registry knows all. @param {import('./checkout.mjs').Checkout} checkout */
 async function metricLines(checkout) {
-  const { prototype } = checkout.library(checkout.path('packages/console'), 'prom-client').Registry;
+  const { prototype } = checkout.library(checkout.path('packages/daemon'), 'prom-client').Registry;
   const { registerMetric } = prototype;
   /** @type {{ name: string, type: string, labelNames: string[], upperBounds?: number[] }[]} */
   const metrics = [];
   prototype.registerMetric = (/** @type {(typeof metrics)[number]} */ metric) => metrics.push(metric);
   let created;
   try {
-    const { createMetrics } = await checkout.load(checkout.path('packages/console/dist/index.js'));
+    const { createMetrics } = await checkout.load(checkout.path('packages/daemon/dist/status/metrics.js'));
     // The metrics of the process are the library's, and depend on the platform.
     created = createMetrics({ processMetrics: false });
   } finally {
@@ -47,7 +47,7 @@ async function metricLines(checkout) {
   ]);
 }
 
-/** The histogram of latency is in no registry. @param {import('@quorumsign/console').Metrics} metrics */
+/** The histogram of latency is in no registry. @param {import('@quorumsign/daemon/status').Metrics} metrics */
 async function scrapedHistogram(metrics) {
   const text = await metrics.render(fleetStatus(1));
   const name = /^# TYPE (\S+) histogram$/m.exec(text)?.[1] ?? '';

@@ -6,7 +6,7 @@ const CHART = 'deploy/helm/quorumsign';
 /** Each has its word in the snapshot, a module, and the schema's name there. 0.2.0 has only the first. */
 const FILES = [
   ['setting ', 'packages/cli/dist/index.js', 'configSchema'],
-  ['cluster.yaml ', 'packages/cluster-file/dist/file/schema.js', 'clusterSchema'],
+  ['cluster.yaml ', 'packages/cli/dist/cluster-file/file/schema.js', 'clusterSchema'],
   ['relay.yaml ', 'packages/relay/dist/config.js', 'relayConfigSchema'],
 ];
 

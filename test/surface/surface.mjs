@@ -1,8 +1,7 @@
 // The public surface of a built checkout, as sorted lines.
 //
 //   npm run surface                       adds what this tree has to snapshot.txt
-//   npm run surface -- DIR                adds what the built checkout of a release has
-//   npm run surface -- --print [DIR]      only prints the lines
+//   npm run surface -- --print            only prints the lines
 //
 // The command never takes a line out. test/unit/surface.test.ts compares the snapshot with the tree.
 
@@ -18,9 +17,8 @@ import { withTypes } from './types.mjs';
 
 const SNAPSHOT = fileURLToPath(new URL('snapshot.txt', import.meta.url));
 
-const { values, positionals } = parseArgs({ options: { print: { type: 'boolean' } }, allowPositionals: true });
-if (positionals.length > 1) throw new Error('Give one checkout at a time.');
-const checkout = new Checkout(positionals[0] ?? fileURLToPath(new URL('../..', import.meta.url)));
+const { values } = parseArgs({ options: { print: { type: 'boolean' } } });
+const checkout = new Checkout(fileURLToPath(new URL('../..', import.meta.url)));
 const { lines: commands, actions } = await commandLines(checkout);
 const found = [
   ...commands,

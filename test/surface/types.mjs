@@ -1,5 +1,4 @@
 // Opens a checkout in TypeScript's type checker: the sources of the programs.
-// This tree's compiler reads every release.
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -21,8 +20,8 @@ export function withTypes(checkout, read) {
   const folder = mkdtempSync(join(tmpdir(), 'quorumsign-surface-'));
   const api = new API({ cwd: checkout.root });
   try {
-    const programs = checkout.packages.filter(({ manifest }) => manifest.bin !== undefined);
-    const files = programs.map(({ folder }) => join(folder, 'src', 'bin.ts'));
+    const status = checkout.path('packages/daemon/dist/status/status.d.ts');
+    const files = [status, ...checkout.programs.map(({ source }) => source)];
     const config = join(folder, 'tsconfig.json');
     const compilerOptions = { composite: false, types: ['node'], typeRoots: [checkout.path('node_modules/@types')] };
     writeFileSync(config, JSON.stringify({ extends: checkout.path('tsconfig.base.json'), compilerOptions, files }));

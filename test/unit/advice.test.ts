@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
+import { clusterJsonSchema } from '../../packages/cli/src/cluster-file/file/schema.js';
 import { build } from '../../packages/cli/src/program.js';
 import { systemContext } from '../../packages/cli/src/system-context.js';
-import { clusterJsonSchema } from '../../packages/cluster-file/src/index.js';
 import { configSchema } from '../../packages/home/src/config/schema.js';
 import { commandProblems, settingsOf, unknownSettings } from '../support/advice.js';
 import { literalsOf, VALUE } from '../support/literals.js';
@@ -33,7 +33,7 @@ const NO_ADVICE = [
   /^\s*(:root\{|setInterval\(|<svg )/,
 ];
 /** These packages are other programs, with flags of their own. */
-const OTHER_PROGRAMS = /^packages\/(chaos|privval-conformance)\//;
+const OTHER_PROGRAMS = /^packages\/testkit\//;
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');
@@ -64,7 +64,7 @@ describe('advice', () => {
   it('in the messages of every package names only commands, flags, settings and pages that exist', () => {
     const files = readdirSync(join(root, 'packages')).flatMap((name) =>
       readdirSync(join(root, 'packages', name, 'src'), { recursive: true, encoding: 'utf8' })
-        .filter((file) => file.endsWith('.ts') && !file.startsWith('gen/'))
+        .filter((file) => file.endsWith('.ts') && !/(^|\/)gen\//.test(file))
         .map((file) => `packages/${name}/src/${file}`),
     );
     const texts = files.map((file) => ({ file, literals: literalsOf(read(file)) }));

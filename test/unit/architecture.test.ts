@@ -3,33 +3,30 @@ import { basename, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 
-// Cores are pure: synchronous and deterministic, with every outside thing handed in
-// (packages/cosigner/README.md).
+// Cores are pure: synchronous and deterministic, with every outside thing handed in.
 const PURE = [
   'packages/frost/src',
   'packages/sign-state/src',
   'packages/raft-ts/src',
-  'packages/port-guard/src',
-  'packages/notify/src/formats',
+  'packages/core/src',
+  'packages/net/src/port-guard',
+  'packages/daemon/src/notify/formats',
   'packages/relay/src/core',
-  'packages/cluster-file/src/plan',
-  'packages/cluster-file/src/recover/plan',
-  'packages/cluster-file/src/relays/plan',
-  'packages/cosigner/src/core',
-  'packages/cosigner/src/epochs',
-  'packages/cosigner/src/recovery',
-  'packages/cosigner/src/key-generation',
-  'packages/cosigner/src/recovery',
+  'packages/cli/src/cluster-file/plan',
+  'packages/cli/src/cluster-file/recover/plan',
+  'packages/cli/src/cluster-file/relays/plan',
 ];
 
-/**
- * Packages from the bottom up: each may import those before it, and only those listed in its
- * package.json.
- */
-const LAYERS = readFileSync(new URL('../../docs/internals/architecture.md', import.meta.url), 'utf8')
-  .match(/(?<=\| )`.*`(?= \|$)/gm)
-  .map((row) => row.match(/[\w-]+/g))
-  .reverse();
+const page = readFileSync(new URL('../../docs/internals/architecture.md', import.meta.url), 'utf8');
+const rows = [...page.matchAll(/^\| `([\w-]+)` \|.*\| (.*) \|$/gm)];
+const PACKAGES = rows.map(([, name]) => name);
+/** By package: those that it may import. */
+const MAY_IMPORT = new Map(
+  rows.map(([, name, cell], at) => [
+    name,
+    cell === 'all above' ? PACKAGES.slice(0, at) : (cell.match(/(?<=`)[\w-]+(?=`)/g) ?? []),
+  ]),
+);
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -45,7 +42,7 @@ function imports(file: string): string[] {
   return [...readFileSync(file, 'utf8').matchAll(/(?:from|import)\s+'([^']+)'/g)].map((match) => match[1] ?? '');
 }
 
-function manifest(folder: string): { name: string; dependencies?: Record<string, string>; exports?: object } {
+function manifest(folder: string): { name: string; dependencies?: Record<string, string> } {
   return JSON.parse(readFileSync(join(root, 'packages', folder, 'package.json'), 'utf8'));
 }
 
@@ -66,11 +63,15 @@ describe('the cores', () => {
     });
   }
 
-  it('the internal entry of runtime is pure too', () => {
-    const entry = join(root, 'packages/runtime/src/internal.ts');
-    for (const file of imports(entry).map((each) => join(entry, '..', each.replace(/js$/, 'ts'))))
+  it('take from base only what is pure', () => {
+    for (const file of PURE.flatMap(sources))
+      expect(readFileSync(file, 'utf8'), file).not.toMatch(/\b(systemClock|readInput)\b/);
+    const rest = sources('packages/base/src').filter(
+      (file) => !/\/(clock|input-file|saved-text|index)\.ts$/.test(file),
+    );
+    for (const file of rest)
       expect(readFileSync(file, 'utf8'), file).not.toMatch(
-        /^import (?!type)|\b(Date|performance|process|crypto)\.\w|Math\.random|set(Timeout|Interval)/m,
+        /'node:|\b(Date|performance|process|crypto)\.\w|Math\.random|set(Timeout|Interval)/m,
       );
   });
 
@@ -82,34 +83,36 @@ describe('the cores', () => {
 });
 
 describe('the dependencies between packages', () => {
-  const layerOf = new Map(LAYERS.flatMap((names, layer) => names.map((name) => [manifest(name).name, layer] as const)));
-  const folderOf = new Map(LAYERS.flat().map((folder) => [manifest(folder).name, folder]));
-  for (const folder of LAYERS.flat()) {
-    it(`${folder} imports only what its manifest names, and nothing above it`, () => {
-      const { name, dependencies = {} } = manifest(folder);
-      for (const file of sources(`packages/${folder}/src`)) {
-        for (const imported of imports(file)) {
-          if (imported.startsWith('.') || imported.startsWith('node:')) continue;
-          const parts = imported.split('/');
-          const target = imported.startsWith('@') ? `${parts[0]}/${parts[1]}` : (parts[0] ?? '');
-          expect(Object.keys(dependencies), `${relative(root, file)} imports ${imported}`).toContain(target);
-          const layer = layerOf.get(target);
-          if (layer === undefined) continue;
-          expect(layer, `${folder} imports ${target}`).toBeLessThanOrEqual(layerOf.get(name) ?? -1);
-          const { exports } = manifest(folderOf.get(target) ?? '');
-          const entry = `.${imported.slice(target.length)}`;
-          expect(Object.keys(exports ?? {}), 'no deep imports across packages').toContain(entry);
-        }
+  const folderOf = new Map(PACKAGES.map((folder) => [manifest(folder).name, folder]));
+  it.each(PACKAGES)('%s imports only what its manifest and its row name', (folder) => {
+    const { dependencies = {} } = manifest(folder);
+    for (const file of sources(`packages/${folder}/src`)) {
+      for (const imported of imports(file).filter((each) => !/^(\.|node:)/.test(each))) {
+        const [target = ''] = /^(@[^/]+\/)?[^/]+/.exec(imported) ?? [];
+        const where = `${relative(root, file)} imports ${imported}`;
+        expect(Object.keys(dependencies), where).toContain(target);
+        if (folderOf.has(target)) expect(MAY_IMPORT.get(folder), where).toContain(folderOf.get(target));
       }
-    });
-  }
+    }
+  });
 
-  it('every package is in a layer', () => {
-    expect(readdirSync(join(root, 'packages')).sort()).toEqual(LAYERS.flat().sort());
+  it('each imports only from rows above its own', () => {
+    for (const [at, name] of PACKAGES.entries())
+      expect(PACKAGES.slice(0, at)).toEqual(expect.arrayContaining(MAY_IMPORT.get(name)));
+  });
+
+  it("the checker of Raft's traces takes only the type of an event from Raft", () => {
+    const lines = sources('packages/testkit/src/trace-check').flatMap((file) => readFileSync(file, 'utf8').split('\n'));
+    const outside = lines.filter((line) => /from '(?!\.\/)/.test(line));
+    expect([...new Set(outside)]).toEqual(["import type { TraceEvent } from 'raft-ts';"]);
+  });
+
+  it('every package has a row', () => {
+    expect(readdirSync(join(root, 'packages')).sort()).toEqual(PACKAGES.toSorted());
   });
 
   it('no relative import leaves its package', () => {
-    for (const folder of LAYERS.flat()) {
+    for (const folder of PACKAGES) {
       for (const file of sources(`packages/${folder}/src`)) {
         const depth = relative(join(root, 'packages', folder, 'src'), file).split('/').length - 1;
         for (const imported of imports(file).filter((each) => each.startsWith('.'))) {
@@ -121,7 +124,7 @@ describe('the dependencies between packages', () => {
   });
 
   it('no files import each other in a circle, not even types', () => {
-    for (const folder of LAYERS.flat()) {
+    for (const folder of PACKAGES) {
       const files = sources(`packages/${folder}/src`);
       const next = new Map(
         files.map((file) => {
@@ -139,7 +142,7 @@ describe('the dependencies between packages', () => {
   });
 
   it('only the command reads the environment', () => {
-    for (const folder of LAYERS.flat().filter((each) => each !== 'cli')) {
+    for (const folder of PACKAGES.filter((each) => each !== 'cli')) {
       for (const file of sources(`packages/${folder}/src`)) {
         expect(readFileSync(file, 'utf8'), relative(root, file)).not.toMatch(/process\.env/);
       }
@@ -155,18 +158,18 @@ describe('the core of the cosigner', () => {
   const ROOMS = [
     'requests',
     'coordinator',
-    'permission',
-    'sight',
+    'holds',
+    'readings',
     'signer',
     'replication',
     'fence',
     'cluster',
     'storage',
-    'lives',
+    'resets',
     'keys',
     'wire',
   ];
-  const core = 'packages/cosigner/src/core';
+  const core = 'packages/core/src/signing';
   const roomOf = (path: string) => ROOMS.indexOf(relative(join(root, core), path).split('/')[0] ?? '');
 
   it('every folder of the core is in the layering', () => {
@@ -175,7 +178,7 @@ describe('the core of the cosigner', () => {
   });
 
   it('only the policy and the operator move the leader', () => {
-    const calls = ['cosigner', 'daemon']
+    const calls = ['core', 'daemon']
       .flatMap((folder) => sources(`packages/${folder}/src`))
       .flatMap((file) =>
         [
@@ -189,6 +192,8 @@ describe('the core of the cosigner', () => {
     );
     const raft = ['replicated-log.ts: raft.transferLeadership(', 'replicated-log.ts: raft.campaign(true'];
     const leaderTransfer = [
+      'admin-server.ts: options.transferLeadership(',
+      'admin-server.ts: options.transferLeadership()',
       'routes.ts: cosigner.transferLeadership(',
       'cosigner.ts: core.transferLeadership(',
       'epoched-core.ts: core.transferLeadership(',
@@ -212,54 +217,57 @@ describe('the core of the cosigner', () => {
 
 describe('the core of one epoch', () => {
   it('knows nothing of what is built around it', () => {
-    for (const file of sources('packages/cosigner/src/core'))
-      for (const imported of imports(file)) expect(imported, file).not.toMatch(/\/(epochs|recovery|shell)\//);
+    for (const file of sources('packages/core/src/signing'))
+      for (const imported of imports(file)) expect(imported, file).not.toMatch(/\/(epochs|recovery)\//);
   });
 });
 
 describe('a store', () => {
-  const product = ['home', 'daemon', 'cli', 'cosigner'].flatMap((folder) => sources(`packages/${folder}/src`));
+  const product = ['home', 'daemon', 'cli', 'core'].flatMap((folder) => sources(`packages/${folder}/src`));
   const callers = (pattern: RegExp) =>
-    product.filter((file) => pattern.test(readFileSync(file, 'utf8'))).map((file) => relative(root, file));
+    product
+      .filter((file) => !file.includes('/home/src/store/') && pattern.test(readFileSync(file, 'utf8')))
+      .map((file) => relative(root, file));
 
   it('is made, replaced or edited offline by one file', () => {
-    const offline = 'packages/home/src/store/offline-store.ts';
+    const offline = 'packages/home/src/state/offline-store.ts';
     expect(callers(/\b(createStore|replaceStore)\b/)).toEqual([offline]);
     // The other two open it for the running cosigner.
-    const opens = 'packages/home/src/open-home.ts';
-    expect(callers(/\bopenStore\(/).sort()).toEqual(['packages/cosigner/src/shell/cosigner.ts', opens, offline]);
+    const opens = 'packages/daemon/src/open-home.ts';
+    expect(callers(/\bopenStore\(/).sort()).toEqual(['packages/daemon/src/cosigner/cosigner.ts', opens, offline]);
     expect(readFileSync(join(root, opens), 'utf8')).not.toMatch(/\.append\(/);
   });
 });
 
 describe('a running signer', () => {
   it('does not load the code for cluster.yaml', () => {
-    const product = ['home', 'daemon', 'cli', 'cosigner'].flatMap((folder) => sources(`packages/${folder}/src`));
-    const isLazy = (file: string) => /home\/src\/(apply|channel)\/|commands\/cluster\/(?!define|file-here)/.test(file);
+    const product = ['home', 'daemon', 'cli', 'core'].flatMap((folder) => sources(`packages/${folder}/src`));
+    const isLazy = (file: string) =>
+      /daemon\/src\/(apply|channel)\/|\/cluster-file\/|commands\/cluster\/(?!define|file-here)/.test(file);
     for (const file of product.filter((each) => !isLazy(each))) {
       const text = readFileSync(file, 'utf8').replace(/^import type .*/gm, '');
       for (const [, imported = ''] of text.matchAll(/(?:from|import) '([^']+)'/g)) {
-        expect(imported, file).not.toMatch(/^@quorumsign\/(cluster-file|home\/(apply|channel))/);
+        expect(imported, file).not.toMatch(/^@quorumsign\/daemon\/(apply|channel)/);
         expect(imported.startsWith('.') && isLazy(join(file, '..', imported)), `${file}: ${imported}`).toBe(false);
       }
     }
   });
 
   it('does not load the test node with its faults', () => {
-    const product = ['home', 'daemon', 'cli', 'cosigner'].flatMap((folder) => sources(`packages/${folder}/src`));
+    const product = ['home', 'daemon', 'cli', 'core'].flatMap((folder) => sources(`packages/${folder}/src`));
     const isDemo = (file: string) => /\/demo(\/|\.ts$)/.test(relative(root, file));
     for (const file of product.filter((each) => !isDemo(each)))
-      for (const imported of imports(file)) expect(imported, file).not.toMatch(/^@quorumsign\/privval$|\/demo[/.]/);
-    expect(imports(join(root, 'packages/privval/src/signer.ts')).join()).not.toMatch(/test-node/);
+      for (const imported of imports(file)) expect(imported, file).not.toMatch(/\/test-node$|\/demo[/.]/);
+    expect(imports(join(root, 'packages/privval/src/index.ts')).join()).not.toMatch(/test-node/);
   });
 });
 
 describe('what the SDK modules say', () => {
   it('is imported by nothing that decides about signing', () => {
-    const all = LAYERS.flat().flatMap((folder) => sources(`packages/${folder}/src`));
+    const all = PACKAGES.flatMap((folder) => sources(`packages/${folder}/src`));
     const importers = (pattern: RegExp) =>
       all.filter((file) => imports(file).some((each) => pattern.test(each))).map((file) => basename(file));
-    expect(importers(/^@quorumsign\/cosmos-sdk/)).toEqual(['validator-watch.ts']);
+    expect(importers(/\.\.\/cosmos-sdk\//)).toEqual(['validator-watch.ts']);
     // These start it, and put its report into the status.
     expect(importers(/validator-watch/).sort()).toEqual(['list-services.ts', 'open-parts.ts', 'reports.ts']);
   });
@@ -281,7 +289,7 @@ describe('an error', () => {
   const LIBRARY = "message.startsWith('no identity matched')";
 
   it('is recognised by its class and code, never by its text', () => {
-    const all = LAYERS.flat().flatMap((folder) => sources(`packages/${folder}/src`));
+    const all = PACKAGES.flatMap((folder) => sources(`packages/${folder}/src`));
     for (const file of all.filter((each) => !each.includes('/gen/'))) {
       const lines = readFileSync(file, 'utf8').split('\n');
       const found = lines.filter((line) => !line.includes(LIBRARY) && BRANCHES.some((pattern) => pattern.test(line)));
@@ -292,10 +300,10 @@ describe('an error', () => {
 
 describe('the rule', () => {
   it('has one caller that releases shares', () => {
-    const callers = sources('packages/cosigner/src').filter((file) => /\.signShare\(/.test(readFileSync(file, 'utf8')));
-    expect(callers.map((file) => relative(root, file))).toEqual(['packages/cosigner/src/core/signer/share-release.ts']);
+    const callers = sources('packages/core/src').filter((file) => /\.signShare\(/.test(readFileSync(file, 'utf8')));
+    expect(callers.map((file) => relative(root, file))).toEqual(['packages/core/src/signing/signer/share-release.ts']);
     // The warm-up signs dummy data with a key that it makes itself. It gets no real share.
-    expect(readFileSync(join(root, 'packages/cosigner/src/shell/warm-up.ts'), 'utf8')).not.toMatch(
+    expect(readFileSync(join(root, 'packages/daemon/src/cosigner/warm-up.ts'), 'utf8')).not.toMatch(
       /config|importShare/,
     );
   });

@@ -5,17 +5,15 @@ import { describe, expect, it } from 'vitest';
 
 const packages = fileURLToPath(new URL('../../packages', import.meta.url));
 const page = readFileSync(join(packages, '../docs/internals/audit-scope.md'), 'utf8');
-/** They run in no signer. */
-const TOOLS = ['simulator', 'chaos', 'privval-conformance'];
 
 const sources = readdirSync(packages)
-  .filter((name) => !TOOLS.includes(name))
+  .filter((name) => name !== 'testkit')
   .flatMap((name) =>
     readdirSync(join(packages, name, 'src'), { recursive: true, encoding: 'utf8' }).map(
       (file) => `${name}/src/${file}`,
     ),
   )
-  .filter((file) => file.endsWith('.ts') && !file.includes('/gen/') && !/^[^/]+\/src\/(index|pure)\.ts$/.test(file));
+  .filter((file) => file.endsWith('.ts') && !file.includes('/gen/') && !file.endsWith('/index.ts'));
 
 const textOf = (file: string) => readFileSync(join(packages, file), 'utf8');
 const sectionOf = (title: string, level = '##') =>

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { LASTING_SCENARIOS } from 'quorumsign-chaos';
+import { LASTING_SCENARIOS } from '@quorumsign/testkit/chaos';
 import { expect, it } from 'vitest';
 // @ts-expect-error: plain JavaScript
 import { FAULTS } from '../chaos/sick/faults.mjs';

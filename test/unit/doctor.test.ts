@@ -3,8 +3,8 @@
 import { appendFile, cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type ConsoleStatus, createAdminServer, renderStatus } from '@quorumsign/console';
-import { CHECKS } from '@quorumsign/daemon';
+import { CHECKS, createAdminServer } from '@quorumsign/daemon';
+import { type ConsoleStatus, renderStatus } from '@quorumsign/daemon/status';
 import { loadConfig } from '@quorumsign/home';
 import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { run } from '../../packages/cli/src/program.js';

@@ -1,5 +1,6 @@
 /** The table of checks says one true thing, and `status` and the page begin with it. */
 
+import { CHECKS } from '@quorumsign/daemon';
 import {
   type ConsoleChain,
   type ConsoleStatus,
@@ -7,12 +8,11 @@ import {
   renderStatus,
   viewChain,
   viewCluster,
-} from '@quorumsign/console';
-import { CHECKS } from '@quorumsign/daemon';
+} from '@quorumsign/daemon/status';
 import { describe, expect, it } from 'vitest';
 import { clusterText } from '../../packages/cli/src/commands/cluster-text.js';
-import { renderStatusPage } from '../../packages/console/src/status-page.js';
 import { HALT_MS_MAX, UNWITNESSED_MS_MAX } from '../../packages/daemon/src/checks/running/halts.js';
+import { renderStatusPage } from '../../packages/daemon/src/status/status-page.js';
 import { PLAIN, STANDBY, statusOf, watching } from '../../packages/daemon/test/watched-chain.js';
 import { fleetStatus } from '../support/fleet-status.mjs';
 import { ACTIVE, agreeing, createJudge, judged } from '../support/judged-status.mjs';

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { PROTOCOL_VERSION } from '@quorumsign/peer';
-import { checkVersion, FORMATS, versionKey, versionLine } from '@quorumsign/runtime';
+import { checkVersion, FORMATS, versionKey, versionLine } from '@quorumsign/base';
+import { PROTOCOL_VERSION } from '@quorumsign/net/peer';
 import { describe, expect, it } from 'vitest';
 import { VERSION } from '../../packages/cli/src/version.js';
 import { FORMAT_ROWS, FORMATS_PAGE } from '../support/formats-page.js';
@@ -27,7 +27,7 @@ describe('docs/reference/formats.md', () => {
 it('every format has a test with data of a newer release', () => {
   const folder = new URL('../../packages/cli/test/formats/', import.meta.url);
   const files = readdirSync(folder).map((file) => new URL(file, folder));
-  const tests = [...files, new URL('../../packages/cosigner/test/formats.test.ts', import.meta.url)]
+  const tests = [...files, new URL('../../packages/daemon/test/cosigner/formats.test.ts', import.meta.url)]
     .map((file) => readFileSync(file, 'utf8'))
     .join('\n');
   const isTested = (format: string) =>

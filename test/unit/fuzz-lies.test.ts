@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { Frame } from '../../packages/cosigner/src/gen/cosigner/cosigner.js';
+import { Frame } from '../../packages/core/src/gen/cosigner/cosigner.js';
 
 const load = (name: string) => import(new URL(`../fuzz/${name}.mjs`, import.meta.url).href);
 const [{ Liar }, { Random }, { encode }] = await Promise.all([load('lies'), load('random'), load('wire')]);

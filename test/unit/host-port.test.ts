@@ -2,13 +2,13 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { parseListenAddress } from '../../packages/console/src/listen-address.js';
-import { isMemberAddress } from '../../packages/cosigner/src/epochs/planning/epoch-change.js';
-import { checkPeers } from '../../packages/peer/src/options.js';
-import { splitAddress } from '../../packages/peer/src/tcp-probe.js';
+import { isMemberAddress } from '../../packages/core/src/epochs/planning/epoch-change.js';
+import { parsePlace } from '../../packages/daemon/src/redis/client.js';
+import { parseListenAddress } from '../../packages/net/src/http/listen-address.js';
+import { checkPeers } from '../../packages/net/src/peer/options.js';
+import { splitAddress } from '../../packages/net/src/peer/tcp-probe.js';
 import { parseNodeAddress } from '../../packages/privval/src/channel/node-address.js';
 import { parseGrpcListen } from '../../packages/privval/src/grpc/listen-address.js';
-import { parsePlace } from '../../packages/redis/src/client.js';
 
 const ALL = 'listen member node grpc peer redis';
 
@@ -68,5 +68,5 @@ it('nothing else parses HOST:PORT', () => {
       readdirSync(join(packages, name, 'src'), { recursive: true }).map((file) => `${name}/src/${file}`),
     )
     .filter((file) => file.endsWith('.ts') && parses.test(readFileSync(join(packages, file), 'utf8')));
-  expect(found).toEqual(['runtime/src/host-port.ts']);
+  expect(found).toEqual(['base/src/host-port.ts']);
 });

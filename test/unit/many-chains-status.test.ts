@@ -1,11 +1,18 @@
-import { type ConsoleStatus, createMetrics, renderStatus, tabulate, viewChain, viewCluster } from '@quorumsign/console';
-import { ANSWER_BYTES_MAX } from '@quorumsign/peer';
+import {
+  type ConsoleStatus,
+  createMetrics,
+  renderStatus,
+  tabulate,
+  viewChain,
+  viewCluster,
+} from '@quorumsign/daemon/status';
+import { ANSWER_BYTES_MAX } from '@quorumsign/net/peer';
 import { describe, expect, it } from 'vitest';
 import { clusterText } from '../../packages/cli/src/commands/cluster-text.js';
-import { renderStatusPage } from '../../packages/console/src/status-page.js';
 import { answerOther, askOthers } from '../../packages/daemon/src/cluster/others.js';
 import { encodeMessage } from '../../packages/daemon/src/cluster/question-format.js';
 import { SilenceWatch } from '../../packages/daemon/src/health/silence-watch.js';
+import { renderStatusPage } from '../../packages/daemon/src/status/status-page.js';
 import { fleetStatus } from '../support/fleet-status.mjs';
 import { agreeing, judged } from '../support/judged-status.mjs';
 

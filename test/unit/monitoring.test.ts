@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { createMetrics } from '@quorumsign/console';
 import { CHECKS } from '@quorumsign/daemon';
+import { createMetrics } from '@quorumsign/daemon/status';
 import { describe, expect, it } from 'vitest';
-import { sampleStatus } from '../../packages/console/test/sample-status.js';
+import { sampleStatus } from '../../packages/daemon/test/status/sample-status.js';
 import { metricsOf } from '../../packages/relay/src/shell/monitoring.js';
 
 const read = (path: string) => readFileSync(fileURLToPath(new URL(`../../${path}`, import.meta.url)), 'utf8');

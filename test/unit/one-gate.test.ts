@@ -6,9 +6,9 @@ import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 
 const packages = fileURLToPath(new URL('../../packages', import.meta.url));
-const SOURCES = ['cosigner', 'home', 'daemon', 'cli'].flatMap((name) =>
+const SOURCES = ['core', 'home', 'daemon', 'cli'].flatMap((name) =>
   readdirSync(join(packages, name, 'src'), { recursive: true, encoding: 'utf8' })
-    .filter((file) => file.endsWith('.ts') && !/^gen\/|(^|\/)(index|pure)\.ts$/.test(file))
+    .filter((file) => file.endsWith('.ts') && !/(^|\/)(gen\/|index\.ts$)/.test(file))
     .map((file) => ({ name: basename(file, '.ts'), text: readFileSync(join(packages, name, 'src', file), 'utf8') })),
 );
 const having = (pattern: RegExp) => SOURCES.flatMap(({ name, text }) => (pattern.test(text) ? name : [])).sort();

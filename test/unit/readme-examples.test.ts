@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 
@@ -14,8 +14,9 @@ it('the examples in the READMEs of privval, dial and keystore compile', () => {
   const directory = mkdtempSync(join(tmpdir(), 'quorumsign-examples-'));
   try {
     symlinkSync(join(root, 'node_modules'), join(directory, 'node_modules'));
-    for (const name of ['privval', 'dial', 'keystore']) {
-      const examples = blocksOf(`packages/${name}/README.md`).filter(({ language }) => language === 'ts');
+    for (const folder of ['privval', 'net/src/dial', 'home/src/keystore']) {
+      const name = basename(folder);
+      const examples = blocksOf(`packages/${folder}/README.md`).filter(({ language }) => language === 'ts');
       expect(examples.length).toBeGreaterThan(0);
       for (const [at, { text: code }] of examples.entries()) writeFileSync(join(directory, `${name}-${at}.mts`), code);
     }

@@ -6,7 +6,7 @@ import type { Command, Option } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { build } from '../../packages/cli/src/program.js';
 import { systemContext } from '../../packages/cli/src/system-context.js';
-import { FIXED_SETTINGS } from '../../packages/cosigner/src/shell/reload.js';
+import { FIXED_SETTINGS } from '../../packages/daemon/src/cosigner/reload.js';
 import { FIXED } from '../../packages/daemon/src/reload/fixed-settings.js';
 import { configJsonSchema } from '../../packages/home/src/config/json-schema.js';
 

@@ -1,14 +1,13 @@
 /** From the end of a request at one of two cosigners to the findings, the status and the metrics of both. */
 
-import { ManualChainWatch } from '@quorumsign/chain-watch';
-import { type ConsoleChain, createMetrics, renderStatus, viewCluster } from '@quorumsign/console';
-import { statusSchema } from '@quorumsign/console/internal';
+import { type ConsoleChain, createMetrics, renderStatus, statusSchema, viewCluster } from '@quorumsign/daemon/status';
 import { encodeProposalSignBytes, encodeVoteSignBytes } from '@quorumsign/sign-state';
+import { ManualChainWatch } from '@quorumsign/testkit/manual-watch';
 import { describe, expect, it, vi } from 'vitest';
 import { clusterText } from '../../packages/cli/src/commands/cluster-text.js';
-import { renderStatusPage } from '../../packages/console/src/status-page.js';
 import { RequestWatch } from '../../packages/daemon/src/health/request-watch.js';
 import { createObserver } from '../../packages/daemon/src/history/observer.js';
+import { renderStatusPage } from '../../packages/daemon/src/status/status-page.js';
 import { PLAIN, RPC, STANDBY, statusOf, watching } from '../../packages/daemon/test/watched-chain.js';
 import { judged } from '../support/judged-status.mjs';
 

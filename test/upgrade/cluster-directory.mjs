@@ -1,5 +1,5 @@
 // Lets a release run `cluster init` and `cluster apply`, on the machines of its own tests.
-// `packages/cluster-file/test/released-directory.test.ts` opens the directory and the homes.
+// `packages/cli/test/cluster-file/released-directory.test.ts` opens the directory and the homes.
 
 import { readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
@@ -17,8 +17,8 @@ export async function makeClusterDirectory(release) {
   const loader = await createViteServer({ root: release, configFile: false, logLevel: 'error', server });
   let lab;
   try {
-    const { Lab, VERSION } = await loader.ssrLoadModule('/packages/cluster-file/test/lab.ts');
-    const { initFile, isComplete, planText } = await loader.ssrLoadModule('/packages/cluster-file/src/index.ts');
+    const { Lab, VERSION } = await loader.ssrLoadModule('/packages/cli/test/cluster-file/lab.ts');
+    const { initFile, isComplete, planText } = await loader.ssrLoadModule('/packages/cli/src/cluster-file/index.ts');
     lab = await Lab.create();
     // Its own way to wait works only inside Vitest.
     lab.cluster.logs = (name, text) => untilLogged(lab.cluster, name, text);

@@ -15,7 +15,7 @@ export async function describeHomes(cluster, { isEncrypted, lastVotes }) {
   return { madeAt: new Date().toISOString(), passphrase: isEncrypted ? PASSPHRASE : null, lastVotes, homes };
 }
 
-/** @param {import('@quorumsign/privval').TestNode} node @param {bigint} height @returns the precommit */
+/** @param {import('@quorumsign/privval/test-node').TestNode} node @param {bigint} height @returns the precommit */
 export async function signHeight(node, height) {
   const seconds = Math.floor(Date.now() / 1000);
   const blockId = blockOf(height);

@@ -16,7 +16,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { renderCometbftKey, seedFileName } from '@quorumsign/keystore';
+import { renderCometbftKey, seedFileName } from '@quorumsign/home/keystore';
 import { Cluster, HEIGHT_JUMP, program } from '../support/cluster.mjs';
 import { changeMembers, refreshShares } from '../support/members.mjs';
 import { NAMES, roll, stopCosigner } from './operator.mjs';

@@ -7,8 +7,8 @@
  */
 
 import type { Readable } from 'node:stream';
-import type { Cosigner, CosignerConfig, CosignerDeps } from '@quorumsign/cosigner';
-import type { NextStep } from '@quorumsign/home/channel';
+import type { NextStep } from '@quorumsign/daemon/channel';
+import type { Cosigner, CosignerConfig, CosignerDeps } from '@quorumsign/daemon/cosigner';
 import { nextStepLines, type Place } from './next-steps.js';
 
 export interface CommandContext {

@@ -4,17 +4,17 @@
  * do. No message contains a passphrase or key material.
  */
 
-import type { ConsoleError } from '@quorumsign/console';
-import type { StoreContentError } from '@quorumsign/cosigner';
+import type { Format, NewerFormatError } from '@quorumsign/base';
+import type { StoreContentError } from '@quorumsign/core';
 import type { DaemonError } from '@quorumsign/daemon';
 import type { FrostError } from '@quorumsign/frost';
 import { type BackupError, describeHomeError, type HomeError, type HomeErrorDetail } from '@quorumsign/home';
-import type { KeystoreError } from '@quorumsign/keystore';
-import type { PkiError } from '@quorumsign/pki';
-import type { PrivvalError } from '@quorumsign/privval/signer';
-import type { Format, NewerFormatError } from '@quorumsign/runtime';
+import type { KeystoreError } from '@quorumsign/home/keystore';
+import type { StoreError } from '@quorumsign/home/store';
+import type { ConsoleError } from '@quorumsign/net/http';
+import type { PkiError } from '@quorumsign/net/pki';
+import type { PrivvalError } from '@quorumsign/privval';
 import type { MarkRecordError, SignBytesError } from '@quorumsign/sign-state';
-import type { StoreError } from '@quorumsign/store';
 import { EXIT_FAILED, EXIT_LOCKED, EXIT_SAFETY, EXIT_UNREACHABLE, EXIT_USAGE, type ExitCode } from './exit-code.js';
 
 export type CliErrorDetail =

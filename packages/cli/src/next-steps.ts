@@ -1,7 +1,7 @@
 /** Prints what the operator does next, in the form that works where the command was given. */
 
-import type { NextStep } from '@quorumsign/home/channel';
-import { shellWord } from '@quorumsign/runtime/internal';
+import { shellWord } from '@quorumsign/base';
+import type { NextStep } from '@quorumsign/daemon/channel';
 
 /** What the command line has named. */
 export type Place = { readonly file: string } | { readonly home: string } | undefined;

@@ -14,7 +14,7 @@ import { onDemand } from './on-demand.js';
 import { outputOf } from './output.js';
 import { promptSecret } from './prompt-secret.js';
 
-const { createCosigner } = onDemand(() => import('@quorumsign/cosigner'));
+const { createCosigner } = onDemand(() => import('@quorumsign/daemon/cosigner'));
 const { createInterface } = onDemand(() => import('node:readline/promises'));
 
 /** A cosigner or a relay that has stopped must not hold its nodes while nobody reads its log. */

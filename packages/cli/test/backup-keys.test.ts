@@ -5,8 +5,8 @@
 import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { ShareFiles } from '@quorumsign/cosigner';
-import { shareSetFolder } from '@quorumsign/keystore';
+import type { ShareFiles } from '@quorumsign/home';
+import { shareSetFolder } from '@quorumsign/home/keystore';
 import { Decrypter, generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createHomeShares } from '../../home/src/shares/home-shares.js';

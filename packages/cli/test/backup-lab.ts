@@ -3,7 +3,7 @@
 import { mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import { generateHomeKey } from '../../keystore/src/home-key.js';
+import { generateHomeKey } from '../../home/src/keystore/home-key.js';
 import { RunningCluster } from './running-cluster.js';
 
 export interface Lab {

@@ -1,8 +1,8 @@
 import { X509Certificate } from 'node:crypto';
 import { chmod, copyFile, mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { loadTlsIdentity } from '@quorumsign/pki';
-import { whileLocked } from '@quorumsign/store/internal';
+import { whileLocked } from '@quorumsign/home/store';
+import { loadTlsIdentity } from '@quorumsign/net/pki';
 import { afterAll, describe, expect, it } from 'vitest';
 import { createCertsLab } from './certs-lab.js';
 

@@ -1,7 +1,7 @@
 import { chmod, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { loadHome } from '@quorumsign/home';
+import { loadHome } from '@quorumsign/daemon';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseConfig, run } from '../src/index.js';
 import { testContext } from './context.js';

@@ -1,7 +1,7 @@
 import { chmod, chown, cp, mkdtemp, readdir, readFile, rm, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { openStore } from '@quorumsign/store';
+import { openStore } from '@quorumsign/home/store';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { run } from '../src/program.js';
 import { testContext } from './context.js';

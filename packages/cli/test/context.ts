@@ -4,7 +4,7 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import type { Cosigner } from '@quorumsign/cosigner';
+import type { Cosigner } from '@quorumsign/daemon/cosigner';
 import type { CommandContext } from '../src/context.js';
 
 export type TestContext = CommandContext & { out: string; err: string };

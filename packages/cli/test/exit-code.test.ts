@@ -1,4 +1,4 @@
-import { StoreContentError } from '@quorumsign/cosigner';
+import { StoreContentError } from '@quorumsign/core';
 import { MarkRecordError, SignBytesError } from '@quorumsign/sign-state';
 import { describe, expect, it } from 'vitest';
 import { exitCodeOf } from '../src/errors.js';

@@ -3,7 +3,7 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Cosigner } from '@quorumsign/cosigner';
+import type { Cosigner } from '@quorumsign/daemon/cosigner';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { run } from '../src/index.js';
 import { main } from '../src/main.js';

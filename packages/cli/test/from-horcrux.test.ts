@@ -1,10 +1,10 @@
 import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Admission } from '@quorumsign/cosigner';
+import { Admission } from '@quorumsign/core';
 import { loadFrost } from '@quorumsign/frost';
-import { addressOf, readGroup, readHomeKey, readShare } from '@quorumsign/keystore';
-import { openStore } from '@quorumsign/store';
+import { addressOf, readGroup, readHomeKey, readShare } from '@quorumsign/home/keystore';
+import { openStore } from '@quorumsign/home/store';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { run } from '../src/program.js';
 import { type TestContext, testContext } from './context.js';

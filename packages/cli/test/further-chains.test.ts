@@ -6,11 +6,11 @@
 import { cp, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type CosignerConfig, type CosignerDeps, changeRecord, newStoreRecords } from '@quorumsign/cosigner';
-import { epochRecord, NO_CHANGES } from '@quorumsign/cosigner/core';
+import { changeRecord, epochRecord, NO_CHANGES, newStoreRecords } from '@quorumsign/core';
+import type { CosignerConfig, CosignerDeps } from '@quorumsign/daemon/cosigner';
 import { loadFrost } from '@quorumsign/frost';
-import { readPublicPart, shareSetFolder, writeShareSet } from '@quorumsign/keystore';
-import { replaceStore } from '@quorumsign/store';
+import { readPublicPart, shareSetFolder, writeShareSet } from '@quorumsign/home/keystore';
+import { replaceStore } from '@quorumsign/home/store';
 import { Decrypter, generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { run } from '../src/program.js';

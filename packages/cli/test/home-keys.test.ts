@@ -3,10 +3,10 @@
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { listShares, readHomeKey } from '@quorumsign/keystore';
+import { listShares, readHomeKey } from '@quorumsign/home/keystore';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { unlockShare } from '../../keystore/src/home-key.js';
+import { unlockShare } from '../../home/src/keystore/home-key.js';
 import { checked } from './checksum.js';
 import { freePort } from './ports.js';
 import { ALL, RunningCluster } from './running-cluster.js';

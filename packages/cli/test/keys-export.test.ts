@@ -4,8 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { markRecord } from '@quorumsign/cosigner';
-import { epochRecord } from '@quorumsign/cosigner/core';
+import { epochRecord, markRecord } from '@quorumsign/core';
 import { clampedFromSecret, loadFrost } from '@quorumsign/frost';
 import {
   addressOf,
@@ -16,9 +15,9 @@ import {
   sealSeed,
   writeShare,
   writeShareSet,
-} from '@quorumsign/keystore';
+} from '@quorumsign/home/keystore';
+import { openStore, replaceStore } from '@quorumsign/home/store';
 import { encodeVoteSignBytes, floorMark, type MarkRecord, nextKeyId, parseSignBytes } from '@quorumsign/sign-state';
-import { openStore, replaceStore } from '@quorumsign/store';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { run } from '../src/program.js';
 import { type TestContext, testContext } from './context.js';

@@ -1,10 +1,11 @@
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type CosignerDeps, markRecord } from '@quorumsign/cosigner';
+import { markRecord } from '@quorumsign/core';
+import type { CosignerDeps } from '@quorumsign/daemon/cosigner';
 import { loadFrost } from '@quorumsign/frost';
+import { openStore } from '@quorumsign/home/store';
 import { floorMark } from '@quorumsign/sign-state';
-import { openStore } from '@quorumsign/store';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { run } from '../src/program.js';
 import { fakeCosigner, type TestContext, testContext } from './context.js';

@@ -2,7 +2,7 @@
 
 import { mkdir, readdir, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { addressOf, readGroup } from '@quorumsign/keystore';
+import { addressOf, readGroup } from '@quorumsign/home/keystore';
 import { afterEach, expect, it } from 'vitest';
 import { ALL, RunningCluster } from './running-cluster.js';
 

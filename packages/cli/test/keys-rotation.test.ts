@@ -2,8 +2,7 @@
 
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { loadConfig, readKnowledge } from '@quorumsign/home';
-import { halfRemovedTexts } from '@quorumsign/home/internal';
+import { halfRemovedTexts, loadConfig, readKnowledge } from '@quorumsign/home';
 import { afterEach, expect, it, vi } from 'vitest';
 import { NO_OLD_DISKS } from './recover-together.js';
 import { ALL, PATIENCE, RunningCluster } from './running-cluster.js';

@@ -115,7 +115,7 @@ describe('keys node-id', () => {
 });
 
 const nodeKeys: VectorSets<{ ed25519: { seed: string; node_id: string } }> = {
-  own: ownVectors('keystore', 'keys'),
+  own: ownVectors('home', 'keys'),
   file: 'keys.json',
   groups: { ed25519: 'ed25519' },
 };

@@ -5,9 +5,8 @@ import { existsSync } from 'node:fs';
 import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createAdminServer } from '@quorumsign/console';
-import { changeId, changeRecord, type EpochChange, newStoreRecords } from '@quorumsign/cosigner';
-import { epochRecord, NO_CHANGES } from '@quorumsign/cosigner/core';
+import { changeId, changeRecord, type EpochChange, epochRecord, NO_CHANGES, newStoreRecords } from '@quorumsign/core';
+import { createAdminServer } from '@quorumsign/daemon';
 import { loadFrost } from '@quorumsign/frost';
 import {
   encodeChange,
@@ -18,8 +17,8 @@ import {
   renderChangeFile,
   shellWord,
 } from '@quorumsign/home';
-import { copyShareSet, readGroup, writeShareSet } from '@quorumsign/keystore';
-import { replaceStore } from '@quorumsign/store';
+import { copyShareSet, readGroup, writeShareSet } from '@quorumsign/home/keystore';
+import { replaceStore } from '@quorumsign/home/store';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { memberCommands } from '../../daemon/src/admin/members.js';
 import { loadShares } from '../../home/src/shares/load-shares.js';

@@ -1,10 +1,10 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { adminRequest } from '@quorumsign/console';
+import { systemClock } from '@quorumsign/base';
 import { parseConfig } from '@quorumsign/home';
-import { TestNode } from '@quorumsign/privval';
-import { systemClock } from '@quorumsign/runtime';
+import { adminRequest } from '@quorumsign/net/http';
+import { TestNode } from '@quorumsign/privval/test-node';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { MockChain, MockEndpoint } from '../../../test/support/mock-rpc.mjs';
 import { ReloadShares } from '../../daemon/src/reload/reload-shares.js';

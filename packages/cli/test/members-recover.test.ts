@@ -16,10 +16,9 @@ import {
 } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Admission, foldRecords, newStoreRecords } from '@quorumsign/cosigner';
-import { admissionRecord, epochRecord } from '@quorumsign/cosigner/core';
+import { Admission, admissionRecord, epochRecord, foldRecords, newStoreRecords } from '@quorumsign/core';
+import { openStore, readStore, replaceStore } from '@quorumsign/home/store';
 import { encodeVoteSignBytes, parseSignBytes } from '@quorumsign/sign-state';
-import { openStore, readStore, replaceStore } from '@quorumsign/store';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { readOldStores } from '../../home/src/recovery/old-stores.js';
 import { run } from '../src/program.js';

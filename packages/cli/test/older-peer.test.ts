@@ -1,6 +1,6 @@
 /** A cosigner of a release before 0.4.0 is refused, and the operator is told what to do. */
 
-import { Frame } from '@quorumsign/cosigner/core';
+import { Frame } from '@quorumsign/core';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { PATIENCE, RunningCluster } from './running-cluster.js';
 

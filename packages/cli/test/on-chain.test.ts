@@ -1,12 +1,12 @@
 /** What a chain watch shows reaches the operator: in the status, on the page and in metrics. */
 
-import { ManualChainWatch } from '@quorumsign/chain-watch';
-import { type ConsoleChain, createMetrics, renderStatus, viewCluster } from '@quorumsign/console';
 import { reportedSchema } from '@quorumsign/daemon';
+import { type ConsoleChain, createMetrics, renderStatus, viewCluster } from '@quorumsign/daemon/status';
+import { ManualChainWatch } from '@quorumsign/testkit/manual-watch';
 import { describe, expect, it } from 'vitest';
 import { judged } from '../../../test/support/judged-status.mjs';
-import { renderStatusPage } from '../../console/src/status-page.js';
 import { BlockTally } from '../../daemon/src/chain/block-tally.js';
+import { renderStatusPage } from '../../daemon/src/status/status-page.js';
 import { PLAIN, RPC, STANDBY, statusOf, watching } from '../../daemon/test/watched-chain.js';
 import { CHAIN } from '../../daemon/test/watched-cluster.js';
 import { clusterText } from '../src/commands/cluster-text.js';

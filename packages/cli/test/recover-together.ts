@@ -1,4 +1,4 @@
-import { systemClock } from '@quorumsign/runtime';
+import { systemClock } from '@quorumsign/base';
 import { vi } from 'vitest';
 import { run } from '../src/program.js';
 import { type TestContext, testContext } from './context.js';

@@ -3,7 +3,7 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createNodeAuthority, issueNodeCertificate } from '@quorumsign/pki';
+import { createNodeAuthority, issueNodeCertificate } from '@quorumsign/net/pki';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { run } from '../src/program.js';
 import { testContext } from './context.js';

@@ -1,8 +1,8 @@
 /** What a released commit has stored opens whole. The tests of one cluster build on each other. */
 
 import { join } from 'node:path';
-import { TestNode } from '@quorumsign/privval';
-import { systemClock } from '@quorumsign/runtime';
+import { systemClock } from '@quorumsign/base';
+import { TestNode } from '@quorumsign/privval/test-node';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { run } from '../src/program.js';
 import { testContext } from './context.js';

@@ -9,7 +9,7 @@ import { mkdir, readFile, truncate, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { brotliDecompressSync } from 'node:zlib';
-import { createClusterAuthority, issueCosignerCertificate } from '@quorumsign/pki';
+import { createClusterAuthority, issueCosignerCertificate } from '@quorumsign/net/pki';
 import { parse, stringify } from 'yaml';
 import { z } from 'zod';
 import { freePort } from './ports.js';

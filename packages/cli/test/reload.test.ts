@@ -1,7 +1,7 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { CosignerConfig } from '@quorumsign/cosigner';
+import type { CosignerConfig } from '@quorumsign/daemon/cosigner';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { run } from '../src/index.js';
 import { fakeCosigner, testContext } from './context.js';

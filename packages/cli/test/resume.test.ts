@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { adminRequest } from '@quorumsign/console';
+import { adminRequest } from '@quorumsign/net/http';
 import { encodeMarkRecord, encodeVoteSignBytes, floorMark } from '@quorumsign/sign-state';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { parse } from 'yaml';

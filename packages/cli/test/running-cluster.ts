@@ -3,10 +3,10 @@
 import { cp, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Cosigner, type CosignerDeps, createCosigner } from '@quorumsign/cosigner';
-import { listDiskShares } from '@quorumsign/keystore';
-import { TestNode } from '@quorumsign/privval';
-import { systemClock } from '@quorumsign/runtime';
+import { systemClock } from '@quorumsign/base';
+import { type Cosigner, type CosignerDeps, createCosigner } from '@quorumsign/daemon/cosigner';
+import { listDiskShares } from '@quorumsign/home/keystore';
+import { TestNode } from '@quorumsign/privval/test-node';
 import { expect, vi } from 'vitest';
 import { run } from '../src/program.js';
 import { checked } from './checksum.js';

@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdir, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { findPassphrase, loadConfig, openHorcruxHome, parseConfig, parseDurationMs } from '@quorumsign/home';
-import { importValidatorState } from '@quorumsign/keystore';
+import { importValidatorState } from '@quorumsign/home/keystore';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { testContext } from './context.js';
 import { RunningCluster } from './running-cluster.js';

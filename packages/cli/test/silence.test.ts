@@ -3,7 +3,8 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createAdminServer, createHttpServer, createMetrics, renderStatus } from '@quorumsign/console';
+import { createAdminServer } from '@quorumsign/daemon';
+import { createHttpServer, createMetrics, renderStatus } from '@quorumsign/daemon/status';
 import { afterAll, describe, expect, it } from 'vitest';
 import { judged } from '../../../test/support/judged-status.mjs';
 import { CHAIN, NAMES, NODES, SECONDS_MAX, voting, type WatchedCluster } from '../../daemon/test/watched-cluster.js';

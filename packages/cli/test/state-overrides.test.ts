@@ -1,9 +1,9 @@
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { foldRecords, markRecord, newStoreRecords } from '@quorumsign/cosigner';
+import { foldRecords, markRecord, newStoreRecords } from '@quorumsign/core';
+import { openStore, readStore, replaceStore } from '@quorumsign/home/store';
 import { floorMark } from '@quorumsign/sign-state';
-import { openStore, readStore, replaceStore } from '@quorumsign/store';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { run } from '../src/program.js';
 import { type TestContext, testContext } from './context.js';

@@ -1,9 +1,10 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type AdminServerOptions, createAdminServer, renderStatus } from '@quorumsign/console';
+import { type AdminServerOptions, createAdminServer } from '@quorumsign/daemon';
+import { renderStatus } from '@quorumsign/daemon/status';
 import { expect, it, onTestFinished } from 'vitest';
-import { sampleStatus } from '../../console/test/sample-status.js';
+import { sampleStatus } from '../../daemon/test/status/sample-status.js';
 import { run } from '../src/program.js';
 import { testContext } from './context.js';
 

@@ -3,8 +3,8 @@
 import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createAdminServer } from '@quorumsign/console';
-import { createCosigner } from '@quorumsign/cosigner';
+import { createAdminServer } from '@quorumsign/daemon';
+import { createCosigner } from '@quorumsign/daemon/cosigner';
 import { expect, it, onTestFinished } from 'vitest';
 import { run } from '../src/index.js';
 import { testContext } from './context.js';

@@ -2,7 +2,7 @@
 
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { addressOf } from '@quorumsign/keystore';
+import { addressOf } from '@quorumsign/home/keystore';
 import { afterEach, expect, it } from 'vitest';
 import { freePort } from './ports.js';
 import { ALL, RunningCluster } from './running-cluster.js';

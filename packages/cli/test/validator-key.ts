@@ -10,7 +10,7 @@ interface TypedKey {
 const { ed25519, bech32 } = ownVectors<{
   ed25519: { priv_validator_key_json: { address: string; pub_key: TypedKey; priv_key: TypedKey } };
   bech32: { address: string; public_key: string };
-}>('keystore', 'keys');
+}>('home', 'keys');
 
 export const KEY = ed25519.priv_validator_key_json;
 export const BECH32 = bech32.address;

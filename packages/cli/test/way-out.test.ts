@@ -4,7 +4,7 @@ import { sign } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { findSealedSeed, openSeed, renderCometbftKey, renderSealedSeed, seedFileName } from '@quorumsign/keystore';
+import { findSealedSeed, openSeed, renderCometbftKey, renderSealedSeed, seedFileName } from '@quorumsign/home/keystore';
 import { afterEach, expect, it, vi } from 'vitest';
 import { checked } from './checksum.js';
 import { freePort } from './ports.js';

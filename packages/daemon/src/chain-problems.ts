@@ -1,8 +1,8 @@
 /** Tells the operator of the entries of `chains` that this cosigner could not use at its last start or reload. */
 
-import type { ConsoleBadChain } from '@quorumsign/console';
+import type { Logger } from '@quorumsign/base';
 import type { BadChain } from '@quorumsign/home';
-import type { Logger } from '@quorumsign/runtime';
+import type { ConsoleBadChain } from './status/status.js';
 
 /** Every cosigner gets these texts from every other one. The log has them whole. */
 const PROBLEM_CHARACTERS_MAX = 500;

@@ -1,7 +1,8 @@
 /** What the running process needs from the outside. The context of a command has all of it. */
 
-import type { Cosigner, CosignerConfig, CosignerDeps } from '@quorumsign/cosigner';
 import type { HomeContext } from '@quorumsign/home';
+import type { CosignerConfig } from './cosigner/config.js';
+import type { Cosigner, CosignerDeps } from './cosigner/cosigner-interface.js';
 
 export interface DaemonContext extends HomeContext {
   /** For a cosigner's log, in place of `stderr`. `write` never waits, and returns false if it drops the line. */

@@ -1,6 +1,6 @@
 /**
  * Writes the state changes of this cosigner's Raft to a file, one JSON line each. It is for
- * `raft-ts/trace-check` and for bug reports.
+ * `@quorumsign/testkit/trace-check` and for bug reports.
  */
 
 import { closeSync, openSync, writeSync } from 'node:fs';

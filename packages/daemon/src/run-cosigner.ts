@@ -3,7 +3,6 @@
  * After such a signal, it first hands over its leadership.
  */
 
-import type { FatalReason } from '@quorumsign/cosigner';
 import {
   assertNotRetired,
   assertNotRootIn,
@@ -12,11 +11,12 @@ import {
   HomeError,
   loadUsableConfig,
   openFilesWarnings,
-  openHome,
   readSwitchRecords,
 } from '@quorumsign/home';
 import type { DaemonContext } from './context.js';
+import type { FatalReason } from './cosigner/errors.js';
 import { createLogger } from './log/create-logger.js';
+import { openHome } from './open-home.js';
 import type { DaemonOptions } from './options.js';
 import { Hangups } from './reload/triggers.js';
 import { Lifecycle } from './services/lifecycle.js';

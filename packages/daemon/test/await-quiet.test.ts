@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { EndpointError } from '../../chain-watch/src/problem.js';
-import { World } from '../../chain-watch/test/world.js';
 import { awaitQuiet, type NoQuiet, type QuietDeps } from '../src/chain/await-quiet.js';
+import { EndpointError } from '../src/chain-watch/problem.js';
+import { World } from './chain-watch/world.js';
 
 /** The signer has signed all 60 blocks so far. */
 async function start(endpoints = ['a']): Promise<World> {

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { loadFrost } from '@quorumsign/frost';
 import { type Config, homePaths, parseConfig, takeSnapshot } from '@quorumsign/home';
-import { listDiskShares, writeShare } from '@quorumsign/keystore';
+import { listDiskShares, writeShare } from '@quorumsign/home/keystore';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { storeBackup } from '../../home/src/backup/directory.js';
 import {
@@ -19,7 +19,7 @@ import {
   unrecordedShares,
 } from '../../home/src/backup/record.js';
 import { manifestPart } from '../../home/src/backup/standings.js';
-import { generateHomeKey } from '../../keystore/src/home-key.js';
+import { generateHomeKey } from '../../home/src/keystore/home-key.js';
 import { type BackedUp, BackupWatch } from '../src/backup/backup-watch.js';
 
 const frost = await loadFrost();

@@ -1,4 +1,4 @@
-import { ManualChainWatch } from '@quorumsign/chain-watch';
+import { ManualChainWatch } from '@quorumsign/testkit/manual-watch';
 import { expect, it } from 'vitest';
 import { Evidence } from '../src/chain/testimony.js';
 

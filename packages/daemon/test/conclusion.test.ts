@@ -1,17 +1,17 @@
 /** `explain` gives the chain's verdict, and says whose fault a miss was. */
 
-import { ManualChainWatch } from '@quorumsign/chain-watch';
-import { renderStatus, validatorAddress } from '@quorumsign/console';
-import type { HistoryEntry } from '@quorumsign/history';
-import type { Clock } from '@quorumsign/runtime';
+import type { Clock } from '@quorumsign/base';
+import type { HistoryEntry } from '@quorumsign/home/history';
 import { encodeVoteSignBytes } from '@quorumsign/sign-state';
+import { ManualChainWatch } from '@quorumsign/testkit/manual-watch';
 import { describe, expect, it } from 'vitest';
-import { PUBLIC_KEY, sampleStatus } from '../../console/test/sample-status.js';
 import { askForBlock, type BlockReport, readBlock } from '../src/chain/block-question.js';
 import { BlockTally, haltOf } from '../src/chain/block-tally.js';
 import { answerOther } from '../src/cluster/others.js';
 import { concludeHeight } from '../src/explain/conclusion.js';
 import { explanationOf } from '../src/explain/explanation.js';
+import { renderStatus, validatorAddress } from '../src/status/status.js';
+import { PUBLIC_KEY, sampleStatus } from './status/sample-status.js';
 
 const NOON = '2026-01-01T12:00:00.000Z';
 const OURS = Buffer.alloc(64, 1).toString('base64');

@@ -3,10 +3,10 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type HistoryEvent, HistoryWriter } from '@quorumsign/history';
-import { silentLogger, systemClock } from '@quorumsign/runtime';
+import { silentLogger, systemClock } from '@quorumsign/base';
+import { type HistoryEvent, HistoryWriter } from '@quorumsign/home/history';
 import { expect, it, onTestFinished } from 'vitest';
-import { holdText } from '../../cosigner/src/core/permission/gate-words.js';
+import { holdText } from '../../core/src/signing/holds/gate-words.js';
 import type { BlockReport } from '../src/chain/block-question.js';
 import { decodeMessage } from '../src/cluster/question-format.js';
 import { explanationOf } from '../src/explain/explanation.js';

@@ -1,9 +1,9 @@
 /** An endpoint that is live, but does not give its commits, or is stuck, vouches for nothing. */
 
-import { testimonyOf } from '@quorumsign/home/internal';
 import { expect, it } from 'vitest';
 import { judged } from '../../../test/support/judged-status.mjs';
 import { hasOutrunEndpoints } from '../src/chain/outrun.js';
+import { testimonyOf } from '../src/chain/shown-blocks.js';
 import { PLAIN, statusOf } from './watched-chain.js';
 
 const LIVE = { name: 'a', state: 'live', height: '300' };

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { FRAME_BYTES_MAX } from '@quorumsign/peer';
+import { FRAME_BYTES_MAX } from '@quorumsign/net/peer';
 import { expect, it } from 'vitest';
 import { MESSAGE_BYTES_MAX, PartJoiner, partsOf } from '../src/recovery/frame-parts.js';
 

@@ -1,10 +1,10 @@
 import { generateKeyPairSync, sign } from 'node:crypto';
-import { neverSignedBudget } from '@quorumsign/cosigner';
-import type { Signed } from '@quorumsign/redis';
-import { silentLogger } from '@quorumsign/runtime';
+import { silentLogger } from '@quorumsign/base';
+import { neverSignedBudget } from '@quorumsign/core';
 import { encodeExtensionSignBytes, encodeVoteSignBytes, nextKeyId, parseSignBytes } from '@quorumsign/sign-state';
 import { describe, expect, it } from 'vitest';
 import { signedByRedis } from '../src/history/redis.js';
+import type { Signed } from '../src/redis/signed.js';
 
 const CHAIN = 'chain-1';
 const NOW = new Date('2026-01-01T12:00:00Z');

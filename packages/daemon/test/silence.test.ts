@@ -3,7 +3,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { HistoryEvent } from '@quorumsign/history';
+import type { HistoryEvent } from '@quorumsign/home/history';
 import { floorMark } from '@quorumsign/sign-state';
 import { afterAll, describe, expect, it } from 'vitest';
 import { CHAIN, NAMES, type Name, NODES, SECONDS_MAX, voting, WatchedCluster } from './watched-cluster.js';

@@ -3,7 +3,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { HistoryEntry, HistoryEvent } from '@quorumsign/history';
+import type { HistoryEntry, HistoryEvent } from '@quorumsign/home/history';
 import { encodeVoteSignBytes } from '@quorumsign/sign-state';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { encodeMessage } from '../src/cluster/question-format.js';

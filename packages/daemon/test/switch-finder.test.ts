@@ -1,8 +1,9 @@
-import { ManualChainWatch, type RpcAnswer } from '@quorumsign/chain-watch';
-import type { Rotation } from '@quorumsign/cosigner';
 import { switchHeightOf } from '@quorumsign/home';
-import { addressOf } from '@quorumsign/keystore';
+import { addressOf } from '@quorumsign/home/keystore';
+import { ManualChainWatch } from '@quorumsign/testkit/manual-watch';
 import { describe, expect, it } from 'vitest';
+import type { RpcAnswer } from '../src/chain-watch/chain-watch.js';
+import type { Rotation } from '../src/cosigner/rotations.js';
 import { PAGES_MAX } from '../src/rotation/read-validators.js';
 import { NEEDED_WAIT_MS_MAX, SwitchFinder, WAIT_MS_MAX } from '../src/rotation/switch-finder.js';
 import { foundAt, givenAt, merged, newRecord, SERIALS_AHEAD_MAX } from '../src/rotation/switch-words.js';

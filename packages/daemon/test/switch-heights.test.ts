@@ -1,7 +1,9 @@
-import type { Cosigner, CosignerStatus, Rotation } from '@quorumsign/cosigner';
-import type { HistoryEvent } from '@quorumsign/history';
-import { silentLogger } from '@quorumsign/runtime';
+import { silentLogger } from '@quorumsign/base';
+import type { HistoryEvent } from '@quorumsign/home/history';
 import { expect, it } from 'vitest';
+import type { Cosigner } from '../src/cosigner/cosigner-interface.js';
+import type { CosignerStatus } from '../src/cosigner/cosigner-status.js';
+import type { Rotation } from '../src/cosigner/rotations.js';
 import { rotationCommands } from '../src/rotation/commands.js';
 import { SwitchHeights } from '../src/rotation/switch-heights.js';
 

@@ -1,9 +1,9 @@
-import type { ConsoleStatus } from '@quorumsign/console';
 import { describe, expect, it } from 'vitest';
 import { judged } from '../../../test/support/judged-status.mjs';
 import { Memory } from '../src/checks/running/memory.js';
 import type { Other } from '../src/cluster/others.js';
 import { ThreadLoad } from '../src/health/thread-load.js';
+import type { ConsoleStatus } from '../src/status/status.js';
 import { PLAIN, statusOf } from './watched-chain.js';
 
 const MINUTE_MS = 60_000;

@@ -1,10 +1,11 @@
 /** A chain's status, as it is after a watch has shown some blocks. */
 
-import { type Inclusion, ManualChainWatch } from '@quorumsign/chain-watch';
-import type { ConsoleChain, ConsoleStatus } from '@quorumsign/console';
+import { ManualChainWatch } from '@quorumsign/testkit/manual-watch';
 import { judged } from '../../../test/support/judged-status.mjs';
-import { PUBLIC_KEY, sampleStatus } from '../../console/test/sample-status.js';
 import { BlockTally } from '../src/chain/block-tally.js';
+import type { Inclusion } from '../src/chain-watch/chain-watch.js';
+import type { ConsoleChain, ConsoleStatus } from '../src/status/status.js';
+import { PUBLIC_KEY, sampleStatus } from './status/sample-status.js';
 import { CHAIN, NAMES } from './watched-cluster.js';
 
 export const RPC = 'http://rpc:26657';

@@ -3,14 +3,16 @@
  * each other through the real questions and answers. The test decides what the cosigners sign.
  */
 
-import { type ConsoleChain, type ConsoleStatus, createMetrics, type OnChain, renderStatus } from '@quorumsign/console';
-import type { CosignerObserver } from '@quorumsign/cosigner';
 import { encodeVoteSignBytes, type MarkRecord } from '@quorumsign/sign-state';
-import { PUBLIC_KEY, sampleStatus } from '../../console/test/sample-status.js';
 import { answerOther, askOthers, type Other } from '../src/cluster/others.js';
+import type { CosignerObserver } from '../src/cosigner/config.js';
 import { SILENCE_LOOK_MS, SilenceWatch } from '../src/health/silence-watch.js';
 import { createObserver } from '../src/history/observer.js';
 import { Recent } from '../src/history/recent.js';
+import { createMetrics } from '../src/status/metrics.js';
+import type { OnChain } from '../src/status/on-chain.js';
+import { type ConsoleChain, type ConsoleStatus, renderStatus } from '../src/status/status.js';
+import { PUBLIC_KEY, sampleStatus } from './status/sample-status.js';
 
 export const CHAIN = 'one';
 export const NAMES = ['alpha', 'beta', 'gamma'] as const;

@@ -1,5 +1,5 @@
-import { type HistoryEvent, HistoryWriter } from '@quorumsign/history';
-import { silentLogger, systemClock } from '@quorumsign/runtime';
+import { silentLogger, systemClock } from '@quorumsign/base';
+import { type HistoryEvent, HistoryWriter } from '@quorumsign/home/history';
 
 /** Each event comes with its time in milliseconds. */
 export async function writeHistory(

@@ -5,11 +5,11 @@
  */
 
 import { FrostError } from '@quorumsign/frost';
-import { KeystoreError } from '@quorumsign/keystore';
-import { PkiError } from '@quorumsign/pki';
-import { PrivvalError } from '@quorumsign/privval/signer';
+import { PkiError } from '@quorumsign/net/pki';
+import { PrivvalError } from '@quorumsign/privval';
 import { chainOfKeyId } from '@quorumsign/sign-state';
 import { HomeError } from './errors.js';
+import { KeystoreError } from './keystore/errors.js';
 
 export interface BadChain {
   /** `chains.3` for an entry whose id cannot be read. */

@@ -5,11 +5,12 @@
  * does.
  */
 
-import { CHANGE_BYTES_MAX, changeId, EpochChange, hashes, problemOf } from '@quorumsign/cosigner';
-import { assertKnownVersion, FORMATS, NewerFormatError, versionKey } from '@quorumsign/runtime';
+import { assertKnownVersion, FORMATS, NewerFormatError, versionKey } from '@quorumsign/base';
+import { CHANGE_BYTES_MAX, changeId, EpochChange, problemOf } from '@quorumsign/core';
 import { z } from 'zod';
 import { CONFIG_BYTES_MAX } from './config/parse-config.js';
 import { HomeError } from './errors.js';
+import { hashes } from './hashes.js';
 import { homePaths } from './home-paths.js';
 import { readTextFile } from './text-file.js';
 

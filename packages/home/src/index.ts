@@ -1,35 +1,54 @@
 export { assertHome } from './assert-home.js';
 export { backupDirectoryWarnings, certificateProblem, NO_BACKUP_KEY, ONLY_PASSPHRASE } from './backup/advice.js';
+export { packArchive, unpackArchive } from './backup/archive.js';
 export { backUpHome } from './backup/back-up-home.js';
-export { isOfEpoch } from './backup/contents.js';
-export { isOpenedBy, writeBackup } from './backup/create.js';
-export { listBackups, readIfWhole } from './backup/directory.js';
-export { BackupError, type BackupErrorDetail } from './backup/errors.js';
+export {
+  IN_HOME,
+  isBackupPath,
+  isInside,
+  isOfEpoch,
+  MANIFEST_FILE,
+  namedFiles,
+  shareCopyOf,
+} from './backup/contents.js';
+export { contentName, isOpenedBy, writeBackup } from './backup/create.js';
+export { checksumOfBackup, listBackups, parseBackupName, readIfWhole, type StoredBackup } from './backup/directory.js';
+export { BackupError } from './backup/errors.js';
 export { type OpenedBackup, openBackup } from './backup/open.js';
 export { hasBackupOf, isBackupRequired, lastBackupNeedsPassphrase, stampOfBackupRecord } from './backup/record.js';
-export { assertRestorable, type Relock, restoreBackup } from './backup/restore.js';
+export { assertRestorable, assertSameCosigner, type Relock, restoreBackup } from './backup/restore.js';
 export { type Snapshot, takeSnapshot } from './backup/snapshot.js';
-export { readStandings } from './backup/standings.js';
+export { readStandings, standingBy } from './backup/standings.js';
 export { type UnlockedBackup, unlockBackup } from './backup/unlock.js';
 export { type BadChain, BadChains, forChain } from './bad-chains.js';
 export { createNodeCa, issueForNodes } from './certs/node-certificates.js';
 export { readChain, readPemText } from './certs/pem-files.js';
-export { type InstalledCertificate, installRenewed, renewInHome, renewInto } from './certs/renew-certificate.js';
+export {
+  type InstalledCertificate,
+  installCertificate,
+  installRenewed,
+  renewInHome,
+  renewInto,
+} from './certs/renew-certificate.js';
 export {
   type ChangeFile,
   decodeChange,
   encodeChange,
+  parseChangeFile,
   readAdmission,
   readChangeFile,
   renderChangeFile,
 } from './change-file.js';
 export { assertNotRootIn } from './checks/assert-not-root.js';
+export { checkCertificates } from './checks/check-certificates.js';
 export { checkChain } from './checks/check-chain.js';
 export { checkChainFiles } from './checks/check-chain-files.js';
 export { checkChainName } from './checks/check-chain-name.js';
+export { assertPlaceForHomes, assertPlaceForStore, fileSystemFault } from './checks/check-file-system.js';
 export { checkNodeTls } from './checks/check-node-tls.js';
 export { openFilesWarnings } from './checks/check-open-files.js';
 export { platformProblem } from './checks/check-platform.js';
+export { checkPorts } from './checks/check-ports.js';
 export { checkRoom } from './checks/check-room.js';
 export { checkListedHomeKey, countSharesWithoutBackup } from './checks/check-share-locks.js';
 export { checkSocketPath } from './checks/check-socket-path.js';
@@ -37,7 +56,6 @@ export { writableWarnings } from './checks/check-writable.js';
 export { messagesOf } from './checks/merge-permissions.js';
 export { safetyMarginWarning, thresholdProblem } from './config/check-config.js';
 export { formatDuration, parseDurationMs } from './config/duration.js';
-export { HEIGHT_MAX } from './config/height.js';
 export { loadConfig, loadUsableConfig } from './config/load-config.js';
 export {
   grpcListenProblem,
@@ -48,13 +66,16 @@ export {
   parseGrpcListen,
   TLS_MODES,
 } from './config/node-entry.js';
-export { offsetOf, parseConfig, parseUsableConfig, type UsableConfig } from './config/parse-config.js';
+export { receiverEntries, withReceiverFiles } from './config/notify-entry.js';
+export { CONFIG_BYTES_MAX, offsetOf, parseConfig, parseWritten, type UsableConfig } from './config/parse-config.js';
+export { passphraseCommandEntry } from './config/passphrase-command-entry.js';
 export { peerListenOf } from './config/peer-listen.js';
 export { CHAINS_MAX, LOG_FORMATS, LOG_LEVELS } from './config/ranges.js';
 export type { RedisConfig } from './config/redis-entry.js';
 export { asHttp, ENDPOINTS_MAX, isPlainEndpoint, type RpcConfig, rpcUrlProblem } from './config/rpc-entry.js';
 export { isSameSocket } from './config/same-socket.js';
 export {
+  COSIGNERS_MAX,
   type Config,
   chainIdText,
   configSchema,
@@ -75,20 +96,21 @@ export {
 } from './create/cluster-plan.js';
 export { createCluster, dealFirstKey } from './create/create-cluster.js';
 export { type DealtKey, dealKey } from './create/deal-key.js';
-export { assertNothingThere, writeFreshFolder } from './create/fresh-folder.js';
+export { assertMakeable, assertNothingThere, writeFreshFolder } from './create/fresh-folder.js';
 export { checkObjectName } from './create/helm-secrets.js';
 export { readNodeTlsFiles } from './create/node-tls-files.js';
-export { describeHomeError, HomeError, type HomeErrorDetail } from './errors.js';
+export { describeHomeError, HomeError, type HomeErrorDetail, refused, usageError } from './errors.js';
+export { hashes } from './hashes.js';
 export { homePaths } from './home-paths.js';
-export type { HorcruxHome } from './horcrux/horcrux-home.js';
-export { openHorcruxHome } from './horcrux/horcrux-home.js';
+export { type HorcruxHome, openHorcruxHome } from './horcrux/horcrux-home.js';
 export { type ImportedShard, type ImportRequest, importShards } from './horcrux/import-shards.js';
 export { writePublicShard, writePublicShards } from './horcrux/public-shards.js';
 export { readShards, shardFilesByChain } from './horcrux/read-shards.js';
 export { addSeed, type SeedSource, sealedSeedText, writeSealedSeed } from './keys/add-seed.js';
 export { dealNextKey } from './keys/deal-next-key.js';
-export { horcruxSize } from './keys/export-formats.js';
-export { type ExportRequest, exportKeys, rehearseExport } from './keys/export-keys.js';
+export { chooseFormat, type FormatRequest, horcruxSize } from './keys/export-formats.js';
+export { type ExportedKeys, type ExportRequest, exportKeys, rehearseExport } from './keys/export-keys.js';
+export { areExported, writeChains } from './keys/exported-chains.js';
 export { changePassphrase, type InitHomeKeyRequest, initHomeKey, readHomeRecipient } from './keys/home-key.js';
 export { type ListedKey, listKeys } from './keys/list-keys.js';
 export { assertNoOldKey } from './keys/new-chains.js';
@@ -97,6 +119,7 @@ export { chainsWithKey } from './keys/other-holders.js';
 export { type PublicKeyForms, publicKeyForms } from './keys/public-key.js';
 export { type RemovalRequest, removeOldKey } from './keys/remove-old-key.js';
 export { findRescuedKey, planRescue, type RescuePlan, rescueInPlace } from './keys/rescue-key.js';
+export { reshare } from './keys/reshare.js';
 export {
   HOME_KEY_FORM,
   NEW_HOME_KEY_FORM,
@@ -105,9 +128,11 @@ export {
   type ShareLocks,
 } from './keys/share-locks.js';
 export { dealToMembers, planSplit, type SplitTarget, writeSplit } from './keys/split-keys.js';
-export { loadHome } from './load-home.js';
 export { admitNewcomers, isNewName, planAdmission } from './members/admit.js';
 export { planProposalFile, writeProposalFile } from './members/proposal-file.js';
+export { migrateHome } from './migrate/home-key.js';
+export { finishReplacing } from './migrate/replacing-marker.js';
+export { tildeWarnings } from './migrate/tilde-directory.js';
 export { findMountedShares } from './mounted-files.js';
 export {
   beginMountedHome,
@@ -118,13 +143,31 @@ export {
   sharesOnlyMounted,
   type UndoIfLocked,
 } from './mounted-home.js';
-export { readNodeIdentity } from './node-identity.js';
+export { type Names, openNames } from './names.js';
+export { type NodeEndpoint, nodeEndpoint } from './node-endpoint.js';
+export { readNodeIdentity, writeNodeIdentity } from './node-identity.js';
 export { readNodeKey } from './node-key.js';
-export { openHome } from './open-home.js';
+export { ASK_AT_TERMINAL, findOfflinePassphrase, offlinePassphraseOf } from './offline-passphrase.js';
 export { findPassphrase, passphraseCommandOf } from './passphrase.js';
 export type { PassphraseCommand } from './passphrase-command.js';
 export { readYaml, type YamlProblem } from './read-yaml.js';
-export { type RecoveringHome, readKnowledge } from './recovery/read-knowledge.js';
+export { readReceivers, SECRET_BYTES_MAX } from './receivers/read-receivers.js';
+export { type Receiver, SERVICES, type Service, type Unusable } from './receivers/services.js';
+export { type AnswerFlags, answersOf, heightsOf, plannerDeps } from './recovery/answers.js';
+export { halfRemovedTexts } from './recovery/half-removed.js';
+export {
+  answerText,
+  draftText,
+  HEIGHT_ADVICE,
+  loweredFloors,
+  planJson,
+  termsOf,
+  uncheckedText,
+  warningTexts,
+  writtenLines,
+} from './recovery/plan-words.js';
+export { peekKnowledge, type RecoveringHome, readKnowledge } from './recovery/read-knowledge.js';
+export { OLD_BACKUPS, refusalText } from './recovery/refusal-words.js';
 export { writePlan } from './recovery/write-plan.js';
 export { assertNotRetired, readRetirement, writeRetirement } from './retired.js';
 export { readEndpoints } from './rpc-endpoints.js';
@@ -132,8 +175,24 @@ export { splitByKey } from './shares/awaits-key.js';
 export { type CurrentEpoch, readCurrentEpoch } from './shares/current-epoch.js';
 export { findFurtherChains, waitingText } from './shares/further-chains.js';
 export { checkBackupKeys, type HomeShares } from './shares/home-shares.js';
-export { findLeftBehind, keyName, leftBehindText, shellWord } from './shares/keys-aside.js';
-export { FIRST_EPOCH, identifierIn, loadAddedChain, membersOf } from './shares/load-shares.js';
+export {
+  assertNotLeftBehind,
+  findLeftBehind,
+  findUnrecovered,
+  keptText,
+  keyName,
+  leftBehindText,
+  shellWord,
+} from './shares/keys-aside.js';
+export {
+  FIRST_EPOCH,
+  identifierIn,
+  type LoadedShares,
+  loadAddedChain,
+  loadShares,
+  membersOf,
+  needsPassphrase,
+} from './shares/load-shares.js';
 export {
   readNextKey,
   readSwitchRecords,
@@ -142,15 +201,18 @@ export {
   switchRecordsSchema,
   writeSwitchRecords,
 } from './shares/next-keys.js';
-export { staleFileWarnings } from './shares/stale-files.js';
+export type { ShareFiles } from './shares/share-files.js';
+export { restoredText, staleFileWarnings } from './shares/stale-files.js';
+export { assertStopped } from './state/assert-stopped.js';
+export { checkStore } from './state/check-store.js';
 export { chooseFloor, type FloorRequest, type GivenFloor, STANDBY } from './state/first-floor.js';
 export { handOverStates } from './state/hand-over.js';
-export { type PausedHome, pauseHome } from './state/pause-home.js';
+export { initStore } from './state/init-store.js';
+export { createHomeStore, editHomeStore } from './state/offline-store.js';
+export { parseHeight } from './state/parse-height.js';
+export { pauseHome } from './state/pause-home.js';
 export { readState } from './state/read-state.js';
 export { findResetTarget, type ResetRequest, resetState } from './state/reset-state.js';
 export { type Floor, readStateFloor } from './state/state-file.js';
-export { assertStopped } from './store/assert-stopped.js';
-export { checkStore } from './store/check-store.js';
-export { initStore } from './store/init-store.js';
-export { editHomeStore, replaceHomeStore } from './store/offline-store.js';
 export { fileProblem, readFileAsIs, readTextFile } from './text-file.js';
+export { createVerifier } from './verifier.js';

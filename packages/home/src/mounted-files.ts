@@ -5,10 +5,12 @@
 
 import { readdir, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { addressOf, chainFileName, KeystoreError, readKeyFile } from '@quorumsign/keystore';
-import { parsePublicPart } from '@quorumsign/keystore/internal';
 import { HomeError } from './errors.js';
 import { homePaths } from './home-paths.js';
+import { KeystoreError } from './keystore/errors.js';
+import { readKeyFile } from './keystore/private-file.js';
+import { chainFileName, parsePublicPart } from './keystore/share-files.js';
+import { addressOf } from './keystore/validator-key.js';
 
 /** Beside the mounted shares: until when they may begin a store. */
 export const FIRST_START_FILE = 'first-start.json';

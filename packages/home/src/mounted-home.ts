@@ -8,32 +8,21 @@
 
 import { mkdir, rm } from 'node:fs/promises';
 import { basename, dirname, extname, join, relative } from 'node:path';
-import { newcomerRecords } from '@quorumsign/cosigner';
-import {
-  addressIn,
-  chainFileName,
-  chainIdOf,
-  type EpochName,
-  findSealedSeed,
-  isKeyRemoved,
-  KeystoreError,
-  keepSealedSeed,
-  listDiskShares,
-  listShares,
-  readKeyFile,
-  removePrivate,
-  replacePrivateFile,
-  seedFileName,
-  shareSetFolder,
-} from '@quorumsign/keystore';
-import { assertKnownVersion, versionKey } from '@quorumsign/runtime';
+import { assertKnownVersion, versionKey } from '@quorumsign/base';
+import { newcomerRecords } from '@quorumsign/core';
 import { chainOfKeyId, nextKeyId } from '@quorumsign/sign-state';
-import { hasStore } from '@quorumsign/store';
 import { z } from 'zod';
 import { type BadChains, forChain } from './bad-chains.js';
 import type { Config } from './config/schema.js';
 import { HomeError } from './errors.js';
 import { homePaths } from './home-paths.js';
+import { addressIn, listDiskShares } from './keystore/disk-shares.js';
+import { KeystoreError } from './keystore/errors.js';
+import { isKeyRemoved } from './keystore/key-records.js';
+import { readKeyFile, removePrivate, replacePrivateFile } from './keystore/private-file.js';
+import { findSealedSeed, keepSealedSeed, seedFileName } from './keystore/seed-files.js';
+import { chainFileName, chainIdOf, listShares } from './keystore/share-files.js';
+import { type EpochName, shareSetFolder } from './keystore/share-sets.js';
 import {
   FIRST_START_FILE,
   filesIn,
@@ -44,8 +33,9 @@ import {
   readMounted,
   readMountedKey,
 } from './mounted-files.js';
-import { assertFirstEpoch, firstRecords } from './store/first-store.js';
-import { createHomeStore } from './store/offline-store.js';
+import { assertFirstEpoch, firstRecords } from './state/first-store.js';
+import { createHomeStore } from './state/offline-store.js';
+import { hasStore } from './store/node-store.js';
 
 const firstStart = z.object({ until: z.iso.datetime() });
 /** How the names of the files of one share end. */

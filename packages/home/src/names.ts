@@ -1,7 +1,7 @@
 /** How the commands resolve the names of nodes and peers: with the system's resolver, in a child. */
 
-import { type AddressBook, createAddressBook, LookupProcesses } from '@quorumsign/dial';
-import { systemClock as clock, type Logger, silentLogger } from '@quorumsign/runtime';
+import { systemClock as clock, type Logger, silentLogger } from '@quorumsign/base';
+import { type AddressBook, createAddressBook, LookupProcesses } from '@quorumsign/net/dial';
 import type { HomeContext } from './context.js';
 
 export interface Names {

@@ -4,8 +4,19 @@
  */
 
 import { resolve } from 'node:path';
-import type { NodeEndpoint } from '@quorumsign/cosigner';
+import type { NodeServerTls } from '@quorumsign/privval';
 import type { NodeConfig } from './config/node-entry.js';
+
+/** How a node and this cosigner connect: one of them dials the other. */
+export type NodeEndpoint =
+  | { readonly kind: 'dial' /** In a form that `parseNodeAddress` accepts. */; readonly address: string }
+  | {
+      readonly kind: 'listen';
+      /** `grpc://host:port` */
+      readonly listen: string;
+      /** Paths are absolute. */
+      readonly tls: NodeServerTls;
+    };
 
 export function nodeEndpoint(home: string, node: NodeConfig): NodeEndpoint {
   if (node.kind === 'dial') return { kind: 'dial', address: node.address };

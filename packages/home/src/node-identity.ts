@@ -4,9 +4,9 @@
  * configured to accept only one identity.
  */
 
-import { readSavedFile, writePrivateFile } from '@quorumsign/keystore';
-import { assertKnownVersion, versionLine } from '@quorumsign/runtime';
+import { assertKnownVersion, versionLine } from '@quorumsign/base';
 import { HomeError } from './errors.js';
+import { readSavedFile, writePrivateFile } from './keystore/private-file.js';
 
 const SEED_BYTES = 32;
 

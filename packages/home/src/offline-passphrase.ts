@@ -1,8 +1,8 @@
 /** Finds the passphrase of the backup keys and the CA's key: in the file from the flag, or at a prompt. */
 
-import type { OfflinePassphrase } from '@quorumsign/keystore/internal';
 import type { HomeContext } from './context.js';
 import { HomeError, usageError } from './errors.js';
+import type { OfflinePassphrase } from './keystore/offline-key.js';
 import { accept, PASSPHRASE_BYTES_MAX } from './passphrase.js';
 import { readTextFile } from './text-file.js';
 

@@ -8,7 +8,7 @@
 import { isUtf8 } from 'node:buffer';
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { savedAs } from '@quorumsign/runtime';
+import { savedAs } from '@quorumsign/base';
 import type { Config } from './config/schema.js';
 import type { HomeContext } from './context.js';
 import { HomeError, usageError } from './errors.js';

@@ -4,11 +4,11 @@
  */
 
 import { stat } from 'node:fs/promises';
-import { removePrivate, replacePrivateFile } from '@quorumsign/keystore';
-import { assertKnownVersion, FORMATS, NewerFormatError, versionKey } from '@quorumsign/runtime';
+import { assertKnownVersion, FORMATS, NewerFormatError, versionKey } from '@quorumsign/base';
 import { z } from 'zod';
 import { HomeError } from './errors.js';
 import { homePaths } from './home-paths.js';
+import { removePrivate, replacePrivateFile } from './keystore/private-file.js';
 import { readTextFile } from './text-file.js';
 
 const FILE_BYTES_MAX = 1024 * 1024;

@@ -2,10 +2,10 @@
 
 import { X509Certificate } from 'node:crypto';
 import { resolve } from 'node:path';
-import { basicAuthorization, type Endpoint, endpointNames } from '@quorumsign/chain-watch';
-import { readSavedFile } from '@quorumsign/keystore';
+import { basicAuthorization, type Endpoint, endpointNames } from '@quorumsign/net/http';
 import type { RpcConfig } from './config/rpc-entry.js';
 import { HomeError } from './errors.js';
+import { readSavedFile } from './keystore/private-file.js';
 
 const HEADERS_MAX = 32;
 /** RFC 9110, section 5: a token, a colon, and a value of visible ASCII. */

@@ -2,7 +2,7 @@
  * Reads small text files with a size limit. If a file cannot be read, the error says why in words.
  */
 
-import { asUtf8, readInput } from '@quorumsign/runtime';
+import { asUtf8, readInput } from '@quorumsign/base';
 import { HomeError } from './errors.js';
 
 /**

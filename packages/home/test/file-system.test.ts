@@ -12,8 +12,8 @@ vi.resetModules();
 // The next file in this worker must not get modules that hold the mock.
 afterAll(() => void vi.resetModules());
 const { assertPlaceForHomes, fileSystemFault } = await import('../src/checks/check-file-system.js');
-const { createHomeStore, replaceHomeStore } = await import('../src/store/offline-store.js');
-const { storeDelivery } = await import('../src/apply/delivery.js');
+const { createHomeStore, replaceHomeStore } = await import('../src/state/offline-store.js');
+const { storeDelivery } = await import('../../daemon/src/apply/delivery.js');
 afterEach(() => vi.mocked(statfs).mockReset());
 
 const [EXT4, NFS, SMB2, CEPH, TMPFS, RAMFS] = [0xef53, 0x6969, 0xfe534d42, 0xc36400, 0x1021994, 0x858458f6];

@@ -2,7 +2,8 @@
 
 import { randomBytes } from 'node:crypto';
 import { floorMark } from '@quorumsign/sign-state';
-import { createCluster, dealFirstKey, type HomeContext } from '../src/index.js';
+import type { HomeContext } from '../src/context.js';
+import { createCluster, dealFirstKey } from '../src/create/create-cluster.js';
 
 /** It has no terminal and no environment. */
 export function homeContext(more: Partial<HomeContext> = {}): HomeContext {

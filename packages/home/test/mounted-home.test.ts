@@ -3,11 +3,11 @@
 import { cp, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { foldRecords } from '@quorumsign/cosigner';
-import { KeystoreError, readGroup } from '@quorumsign/keystore';
-import { readStore } from '@quorumsign/store';
+import { foldRecords } from '@quorumsign/core';
 import { afterAll, beforeEach, describe, expect, it } from 'vitest';
 import { loadConfig } from '../src/config/load-config.js';
+import { KeystoreError } from '../src/keystore/errors.js';
+import { readGroup } from '../src/keystore/share-files.js';
 import {
   beginMountedHome,
   copyAddedShares,
@@ -17,6 +17,7 @@ import {
   type MountedHome,
   sharesOnlyMounted,
 } from '../src/mounted-home.js';
+import { readStore } from '../src/store/node-store.js';
 import { makeCluster } from './homes.js';
 
 const folder = await mkdtemp(join(tmpdir(), 'quorumsign-mounted-'));

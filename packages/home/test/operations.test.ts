@@ -4,15 +4,10 @@ import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import {
-  dealToMembers,
-  findResetTarget,
-  loadConfig,
-  planSplit,
-  readState,
-  resetState,
-  writeSplit,
-} from '../src/index.js';
+import { loadConfig } from '../src/config/load-config.js';
+import { dealToMembers, planSplit, writeSplit } from '../src/keys/split-keys.js';
+import { readState } from '../src/state/read-state.js';
+import { findResetTarget, resetState } from '../src/state/reset-state.js';
 import { homeContext, makeCluster } from './homes.js';
 
 const context = homeContext({ stderr: { write: (text) => expect.unreachable(text) } });

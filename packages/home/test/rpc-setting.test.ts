@@ -4,7 +4,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { parseConfig, readEndpoints } from '../src/index.js';
+import { parseConfig } from '../src/config/parse-config.js';
+import { readEndpoints } from '../src/rpc-endpoints.js';
 
 let home: string;
 beforeAll(async () => {

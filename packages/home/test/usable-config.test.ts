@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseConfig, parseUsableConfig } from '../src/index.js';
+import { parseConfig, parseUsableConfig } from '../src/config/parse-config.js';
 
 const GOOD = '{ chainId: good-1, nodes: [{ address: "tcp://127.0.0.1:1" }] }';
 

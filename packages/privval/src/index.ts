@@ -1,12 +1,22 @@
-export * from './signer.js';
-export type { ConnectionFault, RequestFault } from './test-node/fault.js';
-export type { TestNodeFamily } from './test-node/node-checks.js';
-export type { TestBlockId, TestProposal, TestTimestamp, TestVote } from './test-node/node-messages.js';
-export {
-  TestNode,
-  type TestNodeDeps,
-  type TestNodeOptions,
-  type TestRawSignResult,
-  type TestSignResult,
-} from './test-node/test-node.js';
-export { TestNodeError, type TestNodeErrorCode } from './test-node/test-node-error.js';
+export { parseNodeAddress, SOCKET_PATH_BYTES_MAX } from './channel/node-address.js';
+export { openSocketChannel } from './channel/socket-channel.js';
+export { createNodeDialer, type NodeDialerOptions } from './dialer/create-node-dialer.js';
+export { DEFAULT_REQUEST_BYTES_MAX } from './dialer/dialer-options.js';
+export { type DialerState, type DialerStatus, NodeDialer } from './dialer/node-dialer.js';
+export { PrivvalError } from './errors.js';
+export { createNodeServer } from './grpc/create-node-server.js';
+export { isLoopback } from './grpc/listen-address.js';
+export type { NodeServer, NodeServerTls } from './grpc/node-server.js';
+export { decodeReply, encodeKeyRequest, encodeRelayPing } from './messages/asking.js';
+export { DelimitedReader, encodeDelimited } from './messages/framing.js';
+export type { NodeReply, NodeRequest, RelayNote } from './messages/node-message.js';
+export { encodeReply, REPLY_BYTES_MAX } from './messages/reply-encoder.js';
+export { decodeRequest } from './messages/request-decoder.js';
+export { peerIdOf, secretConnectionIdOf, secretConnectionIdOfKey, secretConnectionKeyOf } from './noise/peer-id.js';
+export type { MessageHandler } from './requests/node-session.js';
+export { type HandledMessage, handleRequest } from './requests/request-handler.js';
+export { checkProposal, checkVote, type SignExtensions } from './requests/sign-checks.js';
+export { deriveChallenge, deriveKeys } from './secret-connection/key-schedule.js';
+export { importPublicKey, importSecretKey, KEY_BYTES } from './secret-connection/raw-keys.js';
+export { SecretConnection } from './secret-connection/secret-connection.js';
+export type { RawSignRequest, SignerBackend, SignOutcome, SignRequest } from './signer-backend.js';

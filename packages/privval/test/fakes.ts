@@ -4,18 +4,17 @@
  */
 
 import { createPublicKey, sign } from 'node:crypto';
-import type { Clock, Logger, LogLevel } from '@quorumsign/runtime';
+import type { Clock, Logger, LogLevel } from '@quorumsign/base';
+import type { ChannelEvents, NodeChannel } from '../src/channel/node-channel.js';
+import { importSecretKey } from '../src/secret-connection/raw-keys.js';
 import type {
-  ChannelEvents,
-  NodeChannel,
   RawSignOutcome,
   RawSignRequest,
   SignedTimestamp,
   SignerBackend,
   SignOutcome,
   SignRequest,
-} from '../src/index.js';
-import { importSecretKey } from '../src/secret-connection/raw-keys.js';
+} from '../src/signer-backend.js';
 import { WireMessage } from '../src/test-node/wire.js';
 
 export const CHAIN_ID = 'test-chain';

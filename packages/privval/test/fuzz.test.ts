@@ -2,22 +2,19 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { rememberKeys } from '../../../test/support/remember-keys.js';
 import { describeVectors } from '../../../test/support/vectors.js';
+import type { SecurityLayer } from '../src/channel/security-layer.js';
+import { REQUEST_BYTES_MIN } from '../src/dialer/dialer-options.js';
+import { PrivvalError } from '../src/errors.js';
 import { CallRefusal } from '../src/grpc/call-refusal.js';
 import { answerCall } from '../src/grpc/node-service.js';
 import { METHODS, type Method } from '../src/grpc/unary-message.js';
-import {
-  encodeDelimited,
-  handleMessage,
-  NodeSession,
-  NoiseConnection,
-  PrivvalError,
-  parsePeerId,
-  peerIdOf,
-  REQUEST_BYTES_MIN,
-  SecretConnection,
-  type SecurityLayer,
-} from '../src/index.js';
+import { encodeDelimited } from '../src/messages/framing.js';
+import { NoiseConnection } from '../src/noise/noise-connection.js';
+import { parsePeerId, peerIdOf } from '../src/noise/peer-id.js';
+import { NodeSession } from '../src/requests/node-session.js';
+import { handleMessage } from '../src/requests/request-handler.js';
 import { importSecretKey } from '../src/secret-connection/raw-keys.js';
+import { SecretConnection } from '../src/secret-connection/secret-connection.js';
 import { proposalSignBytes, voteSignBytes } from '../src/test-node/node-messages.js';
 import { FakeChannel, KeyBackend, ManualClock } from './fakes.js';
 import { referenceDecode } from './reference-decoder.js';

@@ -2,7 +2,8 @@ import { status } from '@grpc/grpc-js';
 import { encodeVoteSignBytes } from '@quorumsign/sign-state';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { PubKeyResponse, SignedVoteResponse, SignVoteRequest, type Vote } from '../src/gen/privval/privval.js';
-import type { NodeServer, SignOutcome } from '../src/index.js';
+import type { NodeServer } from '../src/grpc/node-server.js';
+import type { SignOutcome } from '../src/signer-backend.js';
 import { CHAIN_ID } from './fakes.js';
 import { call, Lab, type Reply, until } from './grpc-lab.js';
 

@@ -6,10 +6,10 @@ import {
   createNodeAuthority,
   readNodeCertificates,
   readNodeKey,
-} from '@quorumsign/pki';
+} from '@quorumsign/net/pki';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { CLIENT, type Made, make, PAST, type Shape } from '../../pki/test/node-certificates.js';
-import type { NodeServer } from '../src/index.js';
+import { CLIENT, type Made, make, PAST, type Shape } from '../../net/test/pki/node-certificates.js';
+import type { NodeServer } from '../src/grpc/node-server.js';
 import { CHAIN_ID } from './fakes.js';
 import { call, Lab, type Pair, targetOf, until } from './grpc-lab.js';
 

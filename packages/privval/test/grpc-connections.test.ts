@@ -3,7 +3,7 @@ import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { ChannelCredentials, Client } from '@grpc/grpc-js';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { NodeServer } from '../src/index.js';
+import type { NodeServer } from '../src/grpc/node-server.js';
 import { CHAIN_ID } from './fakes.js';
 import { call, Lab, targetOf, until } from './grpc-lab.js';
 

@@ -8,9 +8,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type ConnectionOptions, connect as connectTls, type TLSSocket } from 'node:tls';
 import { ChannelCredentials, Client, type Metadata, type ServiceError } from '@grpc/grpc-js';
-import { createNodeAuthority, issueNodeCertificate } from '@quorumsign/pki';
-import { TestClock } from '../../dial/test/fake-dns.js';
-import { createNodeServer, type NodeServer, type NodeServerOptions, type NodeServerTls } from '../src/index.js';
+import { createNodeAuthority, issueNodeCertificate } from '@quorumsign/net/pki';
+import { TestClock } from '../../net/test/dial/fake-dns.js';
+import { createNodeServer } from '../src/grpc/create-node-server.js';
+import type { NodeServer, NodeServerOptions, NodeServerTls } from '../src/grpc/node-server.js';
 import { CHAIN_ID, KeyBackend, recordingLogger } from './fakes.js';
 
 export interface Pair {

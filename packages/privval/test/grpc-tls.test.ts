@@ -3,7 +3,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { status } from '@grpc/grpc-js';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { NodeServer } from '../src/index.js';
+import type { NodeServer } from '../src/grpc/node-server.js';
 import { CHAIN_ID } from './fakes.js';
 import { call, hours, Lab, type Pair, targetOf, until } from './grpc-lab.js';
 

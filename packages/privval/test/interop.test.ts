@@ -9,21 +9,15 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { type AddressInfo, createServer, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { systemClock } from '@quorumsign/runtime';
+import { systemClock } from '@quorumsign/base';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { freePort } from '../../../test/support/ports.js';
-import {
-  type ConnectionFault,
-  createNodeDialer,
-  type DialerState,
-  EXTENSION_BYTES_MAX,
-  type NodeDialer,
-  type NodeDialerOptions,
-  type RequestFault,
-  TestNode,
-  type TestNodeOptions,
-  type TestVote,
-} from '../src/index.js';
+import { createNodeDialer, type NodeDialerOptions } from '../src/dialer/create-node-dialer.js';
+import type { DialerState, NodeDialer } from '../src/dialer/node-dialer.js';
+import { EXTENSION_BYTES_MAX } from '../src/requests/sign-checks.js';
+import type { ConnectionFault, RequestFault } from '../src/test-node/fault.js';
+import type { TestVote } from '../src/test-node/node-messages.js';
+import { TestNode, type TestNodeOptions } from '../src/test-node/test-node.js';
 import { CHAIN_ID, KeyBackend, recordingLogger } from './fakes.js';
 import { toHex } from './vectors.js';
 

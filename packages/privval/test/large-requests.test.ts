@@ -4,21 +4,17 @@ import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } f
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { status } from '@grpc/grpc-js';
-import { systemClock } from '@quorumsign/runtime';
+import { systemClock } from '@quorumsign/base';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { createNodeDialer } from '../src/dialer/create-node-dialer.js';
+import { DEFAULT_REQUEST_BYTES_MAX } from '../src/dialer/dialer-options.js';
 import { SignedProposalResponse } from '../src/gen/privval/privval.js';
+import type { NodeServer } from '../src/grpc/node-server.js';
 import { LARGEST_REQUESTS_MAX } from '../src/grpc/request-budget.js';
-import {
-  createNodeDialer,
-  DEFAULT_REQUEST_BYTES_MAX,
-  DelimitedReader,
-  encodeDelimited,
-  type NodeServer,
-  peerIdOf,
-  TestNode,
-  type TestProposal,
-} from '../src/index.js';
-import { proposalSignBytes, signProposalRequest } from '../src/test-node/node-messages.js';
+import { DelimitedReader, encodeDelimited } from '../src/messages/framing.js';
+import { peerIdOf } from '../src/noise/peer-id.js';
+import { proposalSignBytes, signProposalRequest, type TestProposal } from '../src/test-node/node-messages.js';
+import { TestNode } from '../src/test-node/test-node.js';
 import { writeFields } from '../src/test-node/wire.js';
 import { CHAIN_ID, recordingLogger } from './fakes.js';
 import { call, Lab, targetOf, until } from './grpc-lab.js';

@@ -1,16 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { describeVectors } from '../../../test/support/vectors.js';
-import {
-  DelimitedReader,
-  decodeRequest,
-  encodeDelimited,
-  encodeReply,
-  type NodeReply,
-  type NodeRequest,
-  PrivvalError,
-  REPLY_BYTES_MAX,
-} from '../src/index.js';
+import { PrivvalError } from '../src/errors.js';
+import { DelimitedReader, encodeDelimited } from '../src/messages/framing.js';
+import type { NodeReply, NodeRequest } from '../src/messages/node-message.js';
+import { encodeReply, REPLY_BYTES_MAX } from '../src/messages/reply-encoder.js';
+import { decodeRequest } from '../src/messages/request-decoder.js';
 import { WireMessage, writeFields } from '../src/test-node/wire.js';
 import { referenceDecode } from './reference-decoder.js';
 import { familyMessage, framedMessage, hex, messageVectors, ownMessages, present, toHex } from './vectors.js';

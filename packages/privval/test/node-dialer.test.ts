@@ -1,14 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import {
-  createNodeDialer,
-  type DialerState,
-  NodeDialer,
-  type NodeDialerOptions,
-  PrivvalError,
-  parseNodeAddress,
-  REQUEST_BYTES_MIN,
-  resolveTuning,
-} from '../src/index.js';
+import { parseNodeAddress } from '../src/channel/node-address.js';
+import { createNodeDialer, type NodeDialerOptions } from '../src/dialer/create-node-dialer.js';
+import { REQUEST_BYTES_MIN, resolveTuning } from '../src/dialer/dialer-options.js';
+import { type DialerState, NodeDialer } from '../src/dialer/node-dialer.js';
+import { PrivvalError } from '../src/errors.js';
 import { signVoteRequest } from '../src/test-node/node-messages.js';
 import { delimit } from '../src/test-node/wire.js';
 import { CHAIN_ID, FakeChannel, KeyBackend, ManualClock, recordingLogger } from './fakes.js';

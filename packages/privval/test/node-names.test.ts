@@ -1,12 +1,13 @@
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
-import { createAddressBook } from '@quorumsign/dial';
-import { systemClock } from '@quorumsign/runtime';
+import { systemClock } from '@quorumsign/base';
+import { createAddressBook } from '@quorumsign/net/dial';
 import { afterEach, describe, expect, it } from 'vitest';
 import { freePort } from '../../../test/support/ports.js';
-import { FakeDns, TestClock } from '../../dial/test/fake-dns.js';
-import { createNodeDialer, TestNode } from '../src/index.js';
+import { FakeDns, TestClock } from '../../net/test/dial/fake-dns.js';
+import { createNodeDialer } from '../src/dialer/create-node-dialer.js';
+import { TestNode } from '../src/test-node/test-node.js';
 import { CHAIN_ID, KeyBackend, recordingLogger } from './fakes.js';
 import { until } from './grpc-lab.js';
 

@@ -1,12 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import {
-  encodeDelimited,
-  type HandledMessage,
-  type MessageHandler,
-  NodeSession,
-  type PrivvalError,
-  REQUEST_BYTES_MIN,
-} from '../src/index.js';
+import { REQUEST_BYTES_MIN } from '../src/dialer/dialer-options.js';
+import type { PrivvalError } from '../src/errors.js';
+import { encodeDelimited } from '../src/messages/framing.js';
+import { type MessageHandler, NodeSession } from '../src/requests/node-session.js';
+import type { HandledMessage } from '../src/requests/request-handler.js';
 import { FakeChannel, ManualClock } from './fakes.js';
 import { hex, toHex } from './vectors.js';
 

@@ -1,13 +1,15 @@
 import { createHash, generateKeyPairSync, randomBytes, sign } from 'node:crypto';
-import { systemClock } from '@quorumsign/runtime';
+import { systemClock } from '@quorumsign/base';
 import { afterEach, describe, expect, it } from 'vitest';
 import { rememberKeys } from '../../../test/support/remember-keys.js';
 import { describeVectors } from '../../../test/support/vectors.js';
-import { createNodeDialer, NoiseConnection, parsePeerId, peerIdOf, TestNode } from '../src/index.js';
+import { createNodeDialer } from '../src/dialer/create-node-dialer.js';
 import { NoiseHandshake } from '../src/noise/handshake.js';
 import { checkIdentityPayload, encodeIdentityPayload } from '../src/noise/identity-payload.js';
-import { encodeIdentityKey, formatPeerId, multihashOf } from '../src/noise/peer-id.js';
+import { NoiseConnection } from '../src/noise/noise-connection.js';
+import { encodeIdentityKey, formatPeerId, multihashOf, parsePeerId, peerIdOf } from '../src/noise/peer-id.js';
 import { importSecretKey } from '../src/secret-connection/raw-keys.js';
+import { TestNode } from '../src/test-node/test-node.js';
 import { CHAIN_ID, KeyBackend, recordingLogger } from './fakes.js';
 import { hex, noiseVectors, present, toHex } from './vectors.js';
 

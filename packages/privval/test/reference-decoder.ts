@@ -3,7 +3,7 @@
  * compare the real decoder with it.
  */
 
-import type { NodeRequest } from '../src/index.js';
+import type { NodeRequest } from '../src/messages/node-message.js';
 import { WireMessage } from '../src/test-node/wire.js';
 
 const NONE = new WireMessage(new Uint8Array(0));

@@ -1,19 +1,11 @@
 import { encodeCelestiaRawBytes } from '@quorumsign/sign-state';
 import { describe, expect, it } from 'vitest';
 import { answerCall } from '../src/grpc/node-service.js';
-import {
-  EXTENSION_BYTES_MAX,
-  encodeReply,
-  handleMessage,
-  handleRequest,
-  type NodeProposal,
-  type NodeReply,
-  type NodeRequest,
-  type NodeVote,
-  REPLY_BYTES_MAX,
-  type RequestContext,
-  type SignOutcome,
-} from '../src/index.js';
+import type { NodeProposal, NodeReply, NodeRequest, NodeVote } from '../src/messages/node-message.js';
+import { encodeReply, REPLY_BYTES_MAX } from '../src/messages/reply-encoder.js';
+import { handleMessage, handleRequest, type RequestContext } from '../src/requests/request-handler.js';
+import { EXTENSION_BYTES_MAX } from '../src/requests/sign-checks.js';
+import type { SignOutcome } from '../src/signer-backend.js';
 import {
   extensionSignBytes,
   proposalSignBytes,

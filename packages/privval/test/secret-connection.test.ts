@@ -2,16 +2,11 @@ import { createCipheriv } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { rememberKeys } from '../../../test/support/remember-keys.js';
 import { describeVectors } from '../../../test/support/vectors.js';
-import {
-  deriveChallenge,
-  deriveKeys,
-  FrameOpener,
-  FrameSealer,
-  PrivvalError,
-  type PrivvalErrorCode,
-  SecretConnection,
-} from '../src/index.js';
+import { PrivvalError, type PrivvalErrorCode } from '../src/errors.js';
+import { FrameOpener, FrameSealer } from '../src/secret-connection/frames.js';
+import { deriveChallenge, deriveKeys } from '../src/secret-connection/key-schedule.js';
 import { importSecretKey } from '../src/secret-connection/raw-keys.js';
+import { SecretConnection } from '../src/secret-connection/secret-connection.js';
 import { hex, type Party, secretConnectionVectors, toHex } from './vectors.js';
 
 rememberKeys();

@@ -52,7 +52,7 @@ export interface RaftOptions {
   readonly committedBytesMax?: number;
   /**
    * Called with every change of state, in order, for logs and for the checker in
-   * `raft-ts/trace-check`. It must not call the core. Without it nothing is collected.
+   * `@quorumsign/testkit/trace-check`. It must not call the core. Without it nothing is collected.
    */
   readonly trace?: (event: TraceEvent) => void;
 }

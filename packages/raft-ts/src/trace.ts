@@ -1,6 +1,6 @@
 /**
  * The trace of what a member does: one event, as plain data, for every change of its state.
- * `raft-ts/trace-check` can check the events of all members without trusting this core. The events
+ * `@quorumsign/testkit/trace-check` can check the events of all members without trusting this core. The events
  * must be in an order in which causes come before effects.
  *
  * Entries are traced without their data, which may be secret or large. A digest shows whether two

@@ -21,12 +21,9 @@ function load(url) {
 
 const main = new SourceTextModule(
   `
-  import { createRaft, formatTraceEvent } from './index.js';
-  import { checkTrace } from './trace-check/index.js';
-  const lines = [];
-  const trace = (event) => lines.push(formatTraceEvent(event));
+  import { createRaft } from './index.js';
   const raft = createRaft(
-    { name: 'a', members: ['a'], electionTicks: 3, heartbeatTicks: 1, random: () => 0, trace },
+    { name: 'a', members: ['a'], electionTicks: 3, heartbeatTicks: 1, random: () => 0 },
     { hardState: { term: 0n, vote: undefined, commit: 0n }, entries: [], snapshot: undefined },
   );
   let committed = 0;
@@ -41,8 +38,7 @@ const main = new SourceTextModule(
   work();
   raft.propose(Uint8Array.of(1, 2, 3));
   work();
-  const { leaders } = checkTrace(lines);
-  export const result = 'committed ' + committed + ', trace of ' + (leaders === 1 ? 'one leader' : leaders + ' leaders');
+  export const result = 'committed ' + committed + ' in term ' + raft.term;
   `,
   { context, identifier: new URL('main.js', DIST).href },
 );

@@ -17,12 +17,9 @@ const files = readdirSync(SOURCES, { recursive: true, encoding: 'utf8' })
   .map((name) => ({ name, text: readFileSync(new URL(name, SOURCES), 'utf8') }));
 
 describe('the sources', () => {
-  const core = files.filter(({ name }) => !name.startsWith('trace-check/'));
-
-  it.each(core)('$name imports only files of the core', ({ text }) => {
+  it.each(files)('$name imports only files of the core', ({ text }) => {
     const imported = [...text.matchAll(/\bfrom '([^']+)'/g)].map(([, from]) => from);
     expect(imported.filter((from) => from?.startsWith('./') !== true)).toEqual([]);
-    expect(imported.filter((from) => from?.includes('trace-check') === true)).toEqual([]);
   });
 
   it.each(files)('$name uses no clock, randomness, environment or asynchronous code', ({ text }) => {
@@ -33,15 +30,6 @@ describe('the sources', () => {
   it.each(files)('$name has fewer than 300 lines, and a header', ({ name, text }) => {
     expect(text.split('\n').length).toBeLessThan(300);
     expect(name.endsWith('index.ts') || text.startsWith('/**')).toBe(true);
-  });
-});
-
-describe('the trace checker', () => {
-  const checker = files.filter(({ name }) => name.startsWith('trace-check/'));
-
-  it.each(checker)('$name imports only the type of an event from the core', ({ text }) => {
-    const outside = text.split('\n').filter((line) => /from '\.\.\//.test(line));
-    expect(outside.filter((line) => line !== "import type { TraceEvent } from '../trace.js';")).toEqual([]);
   });
 });
 
@@ -60,7 +48,7 @@ describe('the built package', () => {
     }
   });
 
-  it('elects, commits and checks its trace in a realm that has only the language itself', () => {
+  it('elects and commits in a realm that has only the language itself', () => {
     const file = fileURLToPath(new URL('empty-realm.mjs', import.meta.url));
     const { stdout, stderr, status } = spawnSync(
       process.execPath,
@@ -71,6 +59,6 @@ describe('the built package', () => {
     );
     expect(stderr).toBe('');
     expect(status).toBe(0);
-    expect(stdout).toBe('committed 2, trace of one leader\n');
+    expect(stdout).toBe('committed 2 in term 1\n');
   });
 });

@@ -24,7 +24,7 @@ it('the example prints what the README says', async () => {
 });
 
 it('the trace checker can be imported under the name that the README gives', async () => {
-  const { checkTrace, RULES } = await import('raft-ts/trace-check');
+  const { checkTrace, RULES } = await import('@quorumsign/testkit/trace-check');
   expect(checkTrace([])).toEqual({ lines: 0, leaders: 0, committed: 0n });
   expect(Object.keys(RULES).length).toBeGreaterThan(20);
 });

@@ -4,8 +4,9 @@
  * written. Callers report and request things at random. Then all faults stop, and the cluster must
  * become quiet and serve.
  */
+
+import { TraceChecker } from '@quorumsign/testkit/trace-check';
 import type { Message, ProposeResult, TraceEvent } from '../src/index.js';
-import { TraceChecker } from '../src/trace-check/index.js';
 import { SafetyChecker, Violation } from './checker.js';
 import { emptyDisk, Member } from './member.js';
 import { Prng } from './prng.js';

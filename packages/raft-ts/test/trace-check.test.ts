@@ -3,9 +3,9 @@
  * as an edit breaks a rule.
  */
 import { readFileSync } from 'node:fs';
+import { checkTrace, parseTraceEvent, RULES, type Rule, TraceViolation } from '@quorumsign/testkit/trace-check';
 import { describe, expect, it } from 'vitest';
 import { createRaft, formatTraceEvent, type Message, type Raft, type TraceEvent } from '../src/index.js';
-import { checkTrace, parseTraceEvent, RULES, type Rule, TraceViolation } from '../src/trace-check/index.js';
 import { Transcript } from './transcript.js';
 
 type Of<T extends TraceEvent['type']> = Extract<TraceEvent, { readonly type: T }>;

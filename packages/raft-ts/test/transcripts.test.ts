@@ -5,9 +5,9 @@
 
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { checkTrace } from '@quorumsign/testkit/trace-check';
 import { describe, expect, it } from 'vitest';
 import { formatTraceEvent } from '../src/index.js';
-import { checkTrace } from '../src/trace-check/index.js';
 import { Transcript } from './transcript.js';
 
 const SCRIPTS = [

@@ -1,7 +1,7 @@
 /** `@quorumsign/relay/config`: the schema of relay.yaml. `docs/nodes/relay.md` describes it. */
 
-import { isLoopback } from '@quorumsign/privval/socket/internal';
-import { type HostPort, parseHostPort } from '@quorumsign/runtime/internal';
+import { type HostPort, parseHostPort } from '@quorumsign/base';
+import { isLoopback } from '@quorumsign/privval';
 import { CHAIN_ID_BYTES_MAX } from '@quorumsign/sign-state';
 import { z } from 'zod';
 

@@ -82,16 +82,7 @@ it.concurrent('a running relay loads no code for key shares, Raft or the store',
     .join();
   // Every command has the log, and the words of errors and flags.
   const ours = new Set(loaded.match(/(?<=packages\/)[\w-]+(?=\/dist\/(?!log\/|errors|config\/ranges))/g));
-  expect([...ours].sort()).toEqual([
-    'cli',
-    'console',
-    'dial',
-    'port-guard',
-    'privval',
-    'relay',
-    'runtime',
-    'sign-state',
-  ]);
+  expect([...ours].sort()).toEqual(['base', 'cli', 'net', 'privval', 'relay', 'sign-state']);
   expect(loaded.match(/node_modules\/(@grpc|\w*sodium|age-)|\/test-node\//g)).toBeNull();
 });
 

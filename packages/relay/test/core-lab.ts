@@ -1,6 +1,6 @@
 /** The core with three scripted cosigners, under a clock that the test moves. */
 
-import { decodeRequest, type NodeReply, type NodeRequest } from '@quorumsign/privval/socket/internal';
+import { decodeRequest, type NodeReply, type NodeRequest } from '@quorumsign/privval';
 import { ManualClock } from '../../privval/test/fakes.js';
 import { ChainRelay } from '../src/core/chain-relay.js';
 import type { Link } from '../src/core/link.js';

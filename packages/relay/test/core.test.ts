@@ -1,6 +1,6 @@
-import { decodeRequest, type NodeReply, type NodeRequest } from '@quorumsign/privval/socket/internal';
+import { decodeRequest, type NodeReply, type NodeRequest } from '@quorumsign/privval';
 import { describe, expect, it } from 'vitest';
-import { nextHeight } from '../../cosigner/src/core/keys/node-height.js';
+import { nextHeight } from '../../core/src/signing/keys/node-height.js';
 import { pubKeyRequest, signProposalRequest } from '../../privval/src/test-node/node-messages.js';
 import { signBytesRequest, signRawBytesRequest } from '../../privval/src/test-node/raw-messages.js';
 import { isBetweenBlocks, PING_MS, SILENT_MS } from '../src/core/chain-relay.js';

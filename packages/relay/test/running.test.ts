@@ -6,8 +6,9 @@ import { mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'no
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createNodeDialer, type NodeDialerOptions, secretConnectionIdOf, TestNode } from '@quorumsign/privval';
-import { silentLogger, systemClock } from '@quorumsign/runtime';
+import { silentLogger, systemClock } from '@quorumsign/base';
+import { createNodeDialer, type NodeDialerOptions, secretConnectionIdOf } from '@quorumsign/privval';
+import { TestNode } from '@quorumsign/privval/test-node';
 import { describe, expect, it, type TestContext, vi } from 'vitest';
 import { freePort } from '../../../test/support/ports.js';
 import { KeyBackend, recordingLogger } from '../../privval/test/fakes.js';

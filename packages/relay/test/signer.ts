@@ -1,7 +1,7 @@
 /** Requests as a node writes them, and replies as an honest cluster gives them. */
 
 import { sign } from 'node:crypto';
-import { checkProposal, checkVote, type NodeReply, type NodeRequest } from '@quorumsign/privval/socket/internal';
+import { checkProposal, checkVote, type NodeReply, type NodeRequest } from '@quorumsign/privval';
 import { encodeCelestiaRawBytes } from '@quorumsign/sign-state';
 import { exportPublicKey, importSecretKey } from '../../privval/src/secret-connection/raw-keys.js';
 import { pubKeyRequest, signVoteRequest, type TestVote } from '../../privval/src/test-node/node-messages.js';

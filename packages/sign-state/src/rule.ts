@@ -5,7 +5,7 @@
  * a share on a chain, with the sign bytes. A cosigner may release a share only if the rule says
  * `new` or `same`. For `new`, the mark must first move to the request, durably. For `same`, the
  * mark is exactly this request, and must be durable. Everything else is denied. Only one file
- * releases shares: `packages/cosigner/src/core/signer/share-release.ts`.
+ * releases shares: `packages/core/src/signing/signer/share-release.ts`.
  *
  * The rule follows CometBFT's FilePV (v0.38.25 privval/file.go, CheckHRS), but is stricter. Bytes
  * that differ only in the timestamp are not `same` here. The answer to them is the finished

@@ -3,8 +3,8 @@
 
 import { createHash, randomBytes } from 'node:crypto';
 import { createInterface } from 'node:readline';
-import { TestNode } from '@quorumsign/privval';
-import { systemClock } from '@quorumsign/runtime';
+import { systemClock } from '@quorumsign/base';
+import { TestNode } from '@quorumsign/privval/test-node';
 import { sleep } from '../../support/patience.mjs';
 
 /** See `main.go`. */

@@ -5,8 +5,8 @@
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { TestNode } from '@quorumsign/privval';
-import { systemClock } from '@quorumsign/runtime';
+import { systemClock } from '@quorumsign/base';
+import { TestNode } from '@quorumsign/privval/test-node';
 import { percentile } from '../../support/checker.mjs';
 import { Cluster, sleep } from '../../support/cluster.mjs';
 import { RelayProcess } from '../../support/relay.mjs';

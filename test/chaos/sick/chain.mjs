@@ -6,7 +6,7 @@
 
 import { copyFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Chain } from 'quorumsign-chaos';
+import { Chain } from '@quorumsign/testkit/chaos';
 import { Net, run, SENTRIES } from '../../support/chain/net.mjs';
 
 const LARGE = [1, 2];

@@ -3,7 +3,7 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ChainWitness, runScenario, verdictOf } from 'quorumsign-chaos';
+import { ChainWitness, runScenario, verdictOf } from '@quorumsign/testkit/chaos';
 import { conflicts } from '../../support/chain/outcome.mjs';
 import { sleep } from '../../support/patience.mjs';
 import { RelayProcess } from '../../support/relay.mjs';

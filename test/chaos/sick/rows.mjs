@@ -1,6 +1,6 @@
 // The rows of `npm run chaos:sick`.
 
-import { LASTING_SCENARIOS } from 'quorumsign-chaos';
+import { LASTING_SCENARIOS } from '@quorumsign/testkit/chaos';
 import { STRIKES } from './strikes.mjs';
 
 /** More are split into rows, which can run side by side. */

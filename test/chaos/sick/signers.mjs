@@ -1,7 +1,7 @@
 // Quorumsign and Horcrux on the hosts of a row. Each is set up by its own commands, with its default timers.
 
 import { join } from 'node:path';
-import { adminRequest } from '@quorumsign/console';
+import { adminRequest } from '@quorumsign/net/http';
 import { Cluster } from '../../support/cluster.mjs';
 import { makeEciesKeys } from '../../support/horcrux.mjs';
 import { execute, STATUS_PORT } from './hosts.mjs';

@@ -7,7 +7,7 @@ const tests = (folder, names) => names.map((name) => `packages/${folder}/${name}
 
 export const TARGETS = {
   gate: {
-    mutate: sources('cosigner/src/core/permission', [
+    mutate: sources('core/src/signing/holds', [
       'gate',
       'floors',
       'entries',
@@ -15,11 +15,11 @@ export const TARGETS = {
       'first-records',
       'quiet-blocks',
     ]),
-    tests: tests('cosigner/test/permission', ['gate', 'floors', 'entries', 'first-records', 'quiet-blocks']),
+    tests: tests('core/test/holds', ['gate', 'floors', 'entries', 'first-records', 'quiet-blocks']),
   },
   'share-release': {
-    mutate: sources('cosigner/src/core/signer', ['share-release']),
-    tests: tests('cosigner/test', ['share-release']),
+    mutate: sources('core/src/signing/signer', ['share-release']),
+    tests: tests('core/test', ['share-release']),
   },
   backup: {
     mutate: [
@@ -31,7 +31,7 @@ export const TARGETS = {
     tests: tests('daemon/test', ['refresh-waits', 'backup-counting']),
   },
   recovery: {
-    mutate: sources('cosigner/src/recovery', [
+    mutate: sources('core/src/recovery', [
       'copies',
       'outside',
       'plan-recovery',
@@ -41,11 +41,11 @@ export const TARGETS = {
       'recovered-marks',
       'recovered-records',
     ]),
-    tests: tests('cosigner/test/recovery', ['rules', 'alone', 'next-key', 'marks', 'pooled', 'standings']),
+    tests: tests('core/test/recovery', ['rules', 'alone', 'next-key', 'marks', 'pooled', 'standings']),
   },
   reset: {
-    mutate: sources('cosigner/src/recovery', ['reset', 'reset-evidence', 'reset-record']),
-    tests: tests('cosigner/test', ['recovery/reset-rules', 'plan-reset']),
+    mutate: sources('core/src/recovery', ['reset', 'reset-evidence', 'reset-record']),
+    tests: tests('core/test', ['recovery/reset-rules', 'plan-reset']),
   },
 };
 

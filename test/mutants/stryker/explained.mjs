@@ -12,22 +12,20 @@ const strings = (count) =>
 const BY_OPERATOR = because('The gate only asks whether a claim is from a file.', ["'operator'", '""']);
 
 export const EXPLAINED = {
-  'packages/cosigner/src/core/permission/gate.ts': [
+  'packages/core/src/signing/holds/gate.ts': [
     strings(2),
     because('No height is greater than undefined.', ['farAbove !== undefined', 'true']),
   ],
-  'packages/cosigner/src/core/permission/entries.ts': [
+  'packages/core/src/signing/holds/entries.ts': [
     because('It is only compared with other values, and then replaced.', ["'unknown'", '""']),
   ],
-  'packages/cosigner/src/core/permission/highest-of.ts': [
-    because('The order is not 0 there.', ['order > 0', 'order >= 0']),
-  ],
-  'packages/cosigner/src/core/permission/first-records.ts': [strings(1), BY_OPERATOR],
-  'packages/cosigner/src/core/permission/quiet-blocks.ts': [
+  'packages/core/src/signing/holds/highest-of.ts': [because('The order is not 0 there.', ['order > 0', 'order >= 0'])],
+  'packages/core/src/signing/holds/first-records.ts': [strings(1), BY_OPERATOR],
+  'packages/core/src/signing/holds/quiet-blocks.ts': [
     strings(4),
     because('Either of two equal heights is the highest.', ['height > max', 'height >= max']),
   ],
-  'packages/cosigner/src/core/signer/share-release.ts': [
+  'packages/core/src/signing/signer/share-release.ts': [
     because('Only a bug in the parser throws another error, and no share leaves either way.', [
       '!(error instanceof SignBytesError)',
       'false',
@@ -37,8 +35,8 @@ export const EXPLAINED = {
   'packages/daemon/src/backup/backup-watch.ts': [
     because('It only matters whether the value changes.', ['rotation !== undefined', 'rotation === undefined']),
   ],
-  'packages/cosigner/src/recovery/copies.ts': [because('No cosigner has this name.', FILLED)],
-  'packages/cosigner/src/recovery/plan-recovery.ts': [
+  'packages/core/src/recovery/copies.ts': [because('No cosigner has this name.', FILLED)],
+  'packages/core/src/recovery/plan-recovery.ts': [
     strings(1),
     because('No chain has this id.', FILLED),
     because('A home that has a share of a chain is a witness of it.', FILLED, FILLED),
@@ -52,17 +50,17 @@ export const EXPLAINED = {
     ),
     because('Either of the two homes gives the same name.', ['at + 1', 'at - 1']),
   ],
-  'packages/cosigner/src/recovery/recovered-chains.ts': [strings(1), BY_OPERATOR],
-  'packages/cosigner/src/recovery/recovered-holds.ts': [
+  'packages/core/src/recovery/recovered-chains.ts': [strings(1), BY_OPERATOR],
+  'packages/core/src/recovery/recovered-holds.ts': [
     strings(2),
     because('Without it there is no message of this chain either.', ['foreign === undefined', 'false']),
     because('`NO_RECORD` has the same values.', ['{ foreign: undefined, isEveryKey: false }', '{}']),
   ],
-  'packages/cosigner/src/recovery/recovered-lives.ts': [
+  'packages/core/src/recovery/recovered-lives.ts': [
     strings(1),
     because('`othersOf` leaves the current life out.', ['of < life', 'of <= life']),
   ],
-  'packages/cosigner/src/recovery/recovered-marks.ts': [
+  'packages/core/src/recovery/recovered-marks.ts': [
     strings(2),
     because('No chain has this id.', FILLED),
     because(
@@ -72,7 +70,7 @@ export const EXPLAINED = {
       FILLED,
     ),
   ],
-  'packages/cosigner/src/recovery/reset.ts': [
+  'packages/core/src/recovery/reset.ts': [
     strings(2),
     BY_OPERATOR,
     because(
@@ -91,7 +89,7 @@ export const EXPLAINED = {
       ],
     ),
   ],
-  'packages/cosigner/src/recovery/reset-record.ts': [
+  'packages/core/src/recovery/reset-record.ts': [
     because('`hasClaim` changes only who claims the chain, and that is not read.', ['false', 'true']),
   ],
 };

@@ -34,14 +34,14 @@ export const ANSWERS_BUGS = [
   ]),
   bug('an aggregate is not verified', [
     {
-      file: 'packages/cosigner/src/core/coordinator/aggregate.ts',
+      file: 'packages/core/src/signing/coordinator/aggregate.ts',
       from: 'return verify(key, message, signature) ? signature : undefined;',
       to: 'return signature;',
     },
   ]),
   bug('the copy of a share leaves before the mark is on disk', [
     {
-      file: 'packages/cosigner/src/core/signer/share-answers.ts',
+      file: 'packages/core/src/signing/signer/share-answers.ts',
       from: 'this.#waiting++;',
       to: 'this.#waiting++; release.compute(pending); if (request.copyTo !== undefined && pending.shares !== undefined) this.#deps.copy(pending, pending.shares);',
     },

@@ -1,30 +1,30 @@
 // Shared by the bugs of this folder: the files that they change, and changes that several of them
 // need.
 
-export const RELEASE = 'packages/cosigner/src/core/signer/share-release.ts';
-export const REPORTS = 'packages/cosigner/src/core/coordinator/mark-reports.ts';
-export const REQUESTS = 'packages/cosigner/src/core/requests/requests.ts';
-export const COORDINATOR = 'packages/cosigner/src/core/coordinator/coordinator.ts';
-export const VOTES = 'packages/cosigner/src/core/coordinator/vote-signing.ts';
-export const SHARE_REQUESTS = 'packages/cosigner/src/core/coordinator/share-requests.ts';
-export const SESSIONS = 'packages/cosigner/src/core/coordinator/sessions.ts';
-export const FORWARDING = 'packages/cosigner/src/core/requests/forwarding.ts';
-export const SHARE_ANSWERS = 'packages/cosigner/src/core/signer/share-answers.ts';
-export const SIGNER = 'packages/cosigner/src/core/signer/signer.ts';
-export const FRAMES = 'packages/cosigner/src/core/peer-frames.ts';
-export const BATCHES = 'packages/cosigner/src/core/storage/batches.ts';
-export const RECORDS = 'packages/cosigner/src/core/storage/records.ts';
-export const REPLAY = 'packages/cosigner/src/core/storage/replay.ts';
-export const REPLICATED_LOG = 'packages/cosigner/src/core/replication/replicated-log.ts';
-export const STATE = 'packages/cosigner/src/core/replication/replicated-state.ts';
-export const MARKS = 'packages/cosigner/src/core/signer/marks.ts';
-export const FENCE_RULE = 'packages/cosigner/src/core/fence/fence-rule.ts';
-export const OWN_STORE = 'packages/cosigner/src/core/fence/own-store.ts';
-export const EPOCHS = 'packages/cosigner/src/epochs';
+export const RELEASE = 'packages/core/src/signing/signer/share-release.ts';
+export const REPORTS = 'packages/core/src/signing/coordinator/mark-reports.ts';
+export const REQUESTS = 'packages/core/src/signing/requests/requests.ts';
+export const COORDINATOR = 'packages/core/src/signing/coordinator/coordinator.ts';
+export const VOTES = 'packages/core/src/signing/coordinator/vote-signing.ts';
+export const SHARE_REQUESTS = 'packages/core/src/signing/coordinator/share-requests.ts';
+export const SESSIONS = 'packages/core/src/signing/coordinator/sessions.ts';
+export const FORWARDING = 'packages/core/src/signing/requests/forwarding.ts';
+export const SHARE_ANSWERS = 'packages/core/src/signing/signer/share-answers.ts';
+export const SIGNER = 'packages/core/src/signing/signer/signer.ts';
+export const FRAMES = 'packages/core/src/signing/peer-frames.ts';
+export const BATCHES = 'packages/core/src/signing/storage/batches.ts';
+export const RECORDS = 'packages/core/src/signing/storage/records.ts';
+export const REPLAY = 'packages/core/src/signing/storage/replay.ts';
+export const REPLICATED_LOG = 'packages/core/src/signing/replication/replicated-log.ts';
+export const STATE = 'packages/core/src/signing/replication/replicated-state.ts';
+export const MARKS = 'packages/core/src/signing/signer/marks.ts';
+export const FENCE_RULE = 'packages/core/src/signing/fence/fence-rule.ts';
+export const OWN_STORE = 'packages/core/src/signing/fence/own-store.ts';
+export const EPOCHS = 'packages/core/src/epochs';
 export const RULE = 'packages/sign-state/src/rule.ts';
 export const HRS = 'packages/sign-state/src/hrs.ts';
 export const RAFT = 'packages/raft-ts/src';
-export const STORE = 'packages/store/src';
+export const STORE = 'packages/home/src/store';
 export const NONCE_POOL = 'packages/frost/src/nonce-pool.ts';
 export const NONCE_PAIR = 'packages/frost/src/nonce-pair.ts';
 

@@ -2,7 +2,7 @@
 
 import { bug } from './bug.mjs';
 
-const PERMISSION = 'packages/cosigner/src/core/permission';
+const PERMISSION = 'packages/core/src/signing/holds';
 
 const patch = (name, from, to) => ({ file: `${PERMISSION}/${name}.ts`, from, to });
 const careless = (text, ...patches) => bug(`careless: ${text}`, patches, { careless: 1 });
@@ -76,7 +76,7 @@ export const CARELESS_BUGS = [
   ),
   careless(
     'a floor settles the votes that follow the command',
-    patch('../sight/second-signer', 'isUnexplained || this.isAfterClaim(message)', 'isUnexplained'),
+    patch('../readings/second-signer', 'isUnexplained || this.isAfterClaim(message)', 'isUnexplained'),
   ),
   careless(
     'only the newest commits count',

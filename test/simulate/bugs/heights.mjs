@@ -2,8 +2,8 @@
 
 import { bug } from './bug.mjs';
 
-const BUDGET = 'packages/cosigner/src/core/signer/height-budget.ts';
-const SIGNS = 'packages/cosigner/src/core/requests/height-signs.ts';
+const BUDGET = 'packages/core/src/signing/signer/height-budget.ts';
+const SIGNS = 'packages/core/src/signing/requests/height-signs.ts';
 const TURNING = { turns: 1, faults: [], faulty: [], changes: 0, size: [3, 2], durationMs: 5000 };
 
 export const HEIGHTS_BUGS = [

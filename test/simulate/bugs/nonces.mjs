@@ -12,7 +12,7 @@ export const NONCES_BUGS = [
     { file: NONCE_PAIR, from: "if (this.#spent) throw new FrostError({ code: 'NONCE_USED' });", to: '' },
     { file: NONCE_PAIR, from: 'this.#hiding.fill(0);\n    this.#binding.fill(0);', to: '' },
     {
-      file: 'packages/cosigner/src/core/signer/nonce-use.ts',
+      file: 'packages/core/src/signing/signer/nonce-use.ts',
       from: 'if (keys.some((key) => used.has(key))) return false;',
       to: '',
     },
@@ -22,7 +22,7 @@ export const NONCES_BUGS = [
       to: 'const taken = pool.peek(signerSet);',
     },
     {
-      file: 'packages/cosigner/src/core/coordinator/commitment-pool.ts',
+      file: 'packages/core/src/signing/coordinator/commitment-pool.ts',
       from: '  /** Sessions that could be had now. */',
       to: '  peek(signerSet: readonly number[]) { const pool = this.#pools.get(signerSet.join()); return this.available(signerSet) === 0 ? undefined : new Map(signerSet.map((member) => [member, pool!.queues.get(member)![0]!])); }\n  /** Sessions that could be had now. */',
     },

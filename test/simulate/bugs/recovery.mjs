@@ -2,7 +2,7 @@
 
 import { bug } from './bug.mjs';
 
-const RECOVERY = 'packages/cosigner/src/recovery';
+const RECOVERY = 'packages/core/src/recovery';
 
 const planted = (text, file, from, to) =>
   bug(`recovery: ${text}`, [{ file: `${RECOVERY}/${file}`, from, to }], { recoveries: 1 });

@@ -7,7 +7,7 @@ export const REMOVED_CHAIN_BUGS = [
     'a cosigner that has once removed a chain is never asked for it again',
     [
       {
-        file: 'packages/cosigner/src/core/cluster/cluster-view.ts',
+        file: 'packages/core/src/signing/cluster/cluster-view.ts',
         from: 'new Set(served.chainIds)',
         to: 'new Set(served.chainIds.filter((each) => this.mayServe(peer, each)))',
       },

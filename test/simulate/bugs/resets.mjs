@@ -2,7 +2,7 @@
 
 import { bug, EPOCHS, REPORTS, STATE } from './bug.mjs';
 
-const RESET = 'packages/cosigner/src/recovery/reset.ts';
+const RESET = 'packages/core/src/recovery/reset.ts';
 const RESETS = { resets: 1 };
 
 export const RESET_BUGS = [

@@ -2,7 +2,7 @@
 
 import { bug, RELEASE, SIGNER } from './bug.mjs';
 
-const SIGHT = 'packages/cosigner/src/core/sight';
+const SIGHT = 'packages/core/src/signing/readings';
 const ENDPOINTS = { endpoints: 1 };
 
 export const SIGHT_BUGS = [

@@ -3,9 +3,10 @@
  * socket.
  */
 
-import { type AdminRequest, adminRequest, ConsoleError, viewChain, viewCluster } from '@quorumsign/console';
 import { type Cluster, clusterSchema, type Reported, reportedSchema } from '@quorumsign/daemon';
+import { viewChain, viewCluster } from '@quorumsign/daemon/status';
 import { assertHome, homePaths } from '@quorumsign/home';
+import { type AdminRequest, adminRequest, ConsoleError } from '@quorumsign/net/http';
 import { z } from 'zod';
 import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../context.js';
 import { CliError, usageError } from '../errors.js';

@@ -4,9 +4,10 @@
  */
 
 import { join, resolve } from 'node:path';
-import { noKeyYet } from '@quorumsign/console';
+import { noKeyYet } from '@quorumsign/daemon/status';
 import {
   assertNothingThere,
+  assertPlaceForHomes,
   type ClusterPlan,
   checkObjectName,
   createCluster,
@@ -14,7 +15,6 @@ import {
   readNodeTlsFiles,
   safetyMarginWarning,
 } from '@quorumsign/home';
-import { assertPlaceForHomes } from '@quorumsign/home/internal';
 import type { MarkRecord, Step } from '@quorumsign/sign-state';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
 import type { CreateFlags } from '../create/create-options.js';

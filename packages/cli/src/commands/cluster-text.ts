@@ -4,11 +4,12 @@ import {
   type ChainRow,
   type ChainTable,
   type ClusterView,
+  causeWords,
   type Line,
   notesByHeading,
+  type Problem,
   tabulate,
-} from '@quorumsign/console';
-import { causeWords, type Problem } from '@quorumsign/console/internal';
+} from '@quorumsign/daemon/status';
 import { shellWord } from '@quorumsign/home';
 import { formatHrs } from '@quorumsign/sign-state';
 import { withoutControls } from '../context.js';

@@ -3,10 +3,10 @@
  * before the first start too.
  */
 
-import { ConsoleError, viewCluster } from '@quorumsign/console';
-import { type Finding, findingText, hiderAmong, sentences } from '@quorumsign/console/internal';
 import { CHECKS, type Cluster, checkHome, homeFacts } from '@quorumsign/daemon';
+import { type Finding, findingText, hiderAmong, sentences, viewCluster } from '@quorumsign/daemon/status';
 import { HomeError, loadUsableConfig } from '@quorumsign/home';
+import { ConsoleError } from '@quorumsign/net/http';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
 import { CliError } from '../errors.js';
 import { readCluster } from './admin.js';

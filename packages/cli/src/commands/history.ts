@@ -1,6 +1,5 @@
 /** `history`, `explain` and `audit verify`: what the cosigners have seen. */
 
-import { ConsoleError } from '@quorumsign/console';
 import {
   blockReportSchema,
   explanationOf,
@@ -11,8 +10,9 @@ import {
   reportsOfStopped,
   wordsOf,
 } from '@quorumsign/daemon';
-import { readHistory, verifyHistory } from '@quorumsign/history';
 import { homePaths, parseDurationMs } from '@quorumsign/home';
+import { readHistory, verifyHistory } from '@quorumsign/home/history';
+import { ConsoleError } from '@quorumsign/net/http';
 import { z } from 'zod';
 import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../context.js';
 import { CliError, usageError } from '../errors.js';

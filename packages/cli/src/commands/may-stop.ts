@@ -1,6 +1,6 @@
 /** `may-stop`: whether the others sign on without a cosigner. Only a yes exits with 0. */
 
-import { mayStop, type StopVerdict } from '@quorumsign/console/internal';
+import { mayStop, type StopVerdict } from '@quorumsign/daemon/status';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
 import { usageError } from '../errors.js';
 import { EXIT_OK, EXIT_SAFETY, EXIT_USAGE, type ExitCode } from '../exit-code.js';

@@ -14,7 +14,7 @@ const answerSchema = z.object({
 
 /** @throws CliError `REFUSED` if a receiver has not taken it; and as `ask` */
 export async function notifyTest(options: GlobalOptions, context: CommandContext): Promise<void> {
-  const request = { method: 'POST', path: '/notify/test', body: {}, timeoutMs: TEST_MS_MAX } as const;
+  const request = { method: 'POST', path: '/daemon/test/notify', body: {}, timeoutMs: TEST_MS_MAX } as const;
   const { receivers } = answerSchema.parse(await ask(options, request));
   const lines = receivers.map(({ receiver, delivered, problem }) => {
     if (!delivered) return `${receiver}: NOT DELIVERED: ${problem}`;

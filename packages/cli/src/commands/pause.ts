@@ -1,8 +1,8 @@
 /** `pause`: the whole cluster stops signing a chain, and says where another signer has to begin. */
 
-import { ConsoleError } from '@quorumsign/console';
 import { pausedSchema } from '@quorumsign/daemon';
 import { handOverStates } from '@quorumsign/home';
+import { ConsoleError } from '@quorumsign/net/http';
 import { decodeMarkRecord, type MarkRecord } from '@quorumsign/sign-state';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
 import { onDemand } from '../on-demand.js';

@@ -1,6 +1,6 @@
 /** `resume`: the operator says that no other signer has the key any more. The whole cluster signs again. */
 
-import type { Claim } from '@quorumsign/cosigner';
+import type { Claim } from '@quorumsign/core';
 import { QUIET_WAIT_MS_MAX, resumedSchema } from '@quorumsign/daemon';
 import { readStateFloor } from '@quorumsign/home';
 import { encodeMarkRecord, floorMark } from '@quorumsign/sign-state';

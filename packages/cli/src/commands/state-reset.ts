@@ -1,6 +1,6 @@
 /** `state reset`: a chain begins again under the same id. This file has the flags, the question and the words. */
 
-import { type ResetClaim, type ResetPlan, type ResetRefusal, refusalText } from '@quorumsign/cosigner';
+import { type ResetClaim, type ResetPlan, type ResetRefusal, refusalText } from '@quorumsign/core';
 import { resetChain } from '@quorumsign/daemon';
 import { type Config, findResetTarget } from '@quorumsign/home';
 import { type CommandAnswer, type CommandContext, type GlobalOptions, printAnswer } from '../context.js';

@@ -35,7 +35,7 @@ export async function version(
 /** The commit that a release was made from, or that of the checkout that runs this program. */
 function commit(): string | undefined {
   // `npm pack` leaves this package's manifest as it is, so the commit is in those that it bundles.
-  for (const folder of [PACKAGE, folderOf('@quorumsign/cosigner', PACKAGE)]) {
+  for (const folder of [PACKAGE, folderOf('@quorumsign/core', PACKAGE)]) {
     const { gitHead } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
     if (gitHead !== undefined) return gitHead.slice(0, SHOWN);
   }

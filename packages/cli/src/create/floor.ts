@@ -1,8 +1,7 @@
 /** The flags that give a floor, and a floor in words. */
 
 import { grantFloor } from '@quorumsign/daemon';
-import type { DealtKey, Floor, FloorRequest, GivenFloor } from '@quorumsign/home';
-import { parseHeight } from '@quorumsign/home/internal';
+import { type DealtKey, type Floor, type FloorRequest, type GivenFloor, parseHeight } from '@quorumsign/home';
 import { formatHrs, type MarkRecord } from '@quorumsign/sign-state';
 import type { CommandContext } from '../context.js';
 import { usageError } from '../errors.js';

@@ -1,7 +1,5 @@
 /** Turns the flags of `cluster create` into a plan, or refuses them with the reason. */
 
-import { formatListenAddress, parseListenAddress } from '@quorumsign/console';
-import { MEMBERS_MAX } from '@quorumsign/cosigner';
 import {
   type ClusterPlan,
   chainIdText,
@@ -17,6 +15,8 @@ import {
   thresholdProblem,
   typedNameProblem,
 } from '@quorumsign/home';
+import { formatListenAddress, parseListenAddress } from '@quorumsign/net/http';
+import { MEMBERS_MAX } from 'raft-ts';
 import { usageError } from '../errors.js';
 import type { CreateFlags } from './create-options.js';
 import { planListen, refuseClashes } from './plan-listen.js';

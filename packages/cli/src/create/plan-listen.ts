@@ -3,18 +3,19 @@
  * allowed, in plain text. At any other address, anybody who reaches the port would get signatures.
  */
 
-import { type ListenAddress, parseListenAddress } from '@quorumsign/console';
-import type { NodeTlsSources, PlannedCosigner } from '@quorumsign/home';
 import {
   grpcListenProblem,
   isSameSocket,
   NODE_TLS_FILES,
   type NodeConfig,
   type NodeTlsConfig,
+  type NodeTlsSources,
+  type PlannedCosigner,
   parseGrpcListen,
   TLS_MODES,
 } from '@quorumsign/home';
-import { isLoopback } from '@quorumsign/privval/signer';
+import { type ListenAddress, parseListenAddress } from '@quorumsign/net/http';
+import { isLoopback } from '@quorumsign/privval';
 import { usageError } from '../errors.js';
 import type { CreateFlags } from './create-options.js';
 import { splitTarget } from './split-target.js';

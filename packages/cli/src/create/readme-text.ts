@@ -3,9 +3,8 @@
  * to do.
  */
 
-import { formatListenAddress, parseListenAddress } from '@quorumsign/console';
-import type { ClusterPlan, PlannedCosigner } from '@quorumsign/home';
-import { isWildcardHost, shellWord } from '@quorumsign/home';
+import { type ClusterPlan, isWildcardHost, type PlannedCosigner, shellWord } from '@quorumsign/home';
+import { formatListenAddress, parseListenAddress } from '@quorumsign/net/http';
 import type { MarkRecord } from '@quorumsign/sign-state';
 import { floorText } from './floor.js';
 import { IF_CHAIN_HALTS } from './halted-text.js';

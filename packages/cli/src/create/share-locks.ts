@@ -12,7 +12,7 @@ import {
   readKeyOfNewHome,
   type ShareLocks,
 } from '@quorumsign/home';
-import type { PreparedHomeKey } from '@quorumsign/keystore';
+import type { PreparedHomeKey } from '@quorumsign/home/keystore';
 import type { CommandContext } from '../context.js';
 import { usageError } from '../errors.js';
 import type { CreateFlags } from './create-options.js';

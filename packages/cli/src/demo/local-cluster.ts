@@ -11,7 +11,7 @@ import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync, sta
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import type { StatusJson } from '@quorumsign/console';
+import type { StatusJson } from '@quorumsign/daemon/status';
 import { freePorts } from './free-ports.js';
 import { NothingMoves, patiently, sleep } from './patience.js';
 

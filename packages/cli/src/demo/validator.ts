@@ -4,6 +4,7 @@
  */
 
 import { createHash, randomBytes } from 'node:crypto';
+import { systemClock } from '@quorumsign/base';
 import {
   type TestBlockId,
   TestNode,
@@ -11,8 +12,7 @@ import {
   type TestNodeOptions,
   type TestSignResult,
   type TestTimestamp,
-} from '@quorumsign/privval';
-import { systemClock } from '@quorumsign/runtime';
+} from '@quorumsign/privval/test-node';
 import type { Checker } from './checker.js';
 import { isBusy } from './patience.js';
 

@@ -6,8 +6,8 @@
 
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { AskedStatus } from '@quorumsign/console/internal';
 import { clusterSchema } from '@quorumsign/daemon';
+import type { AskedStatus } from '@quorumsign/daemon/status';
 import { z } from 'zod';
 import { usageError } from '../errors.js';
 

@@ -4,7 +4,7 @@
  * Kubernetes ignores it when it updates a stateful set.
  */
 
-import { mayStop, restartRank } from '@quorumsign/console/internal';
+import { mayStop, restartRank } from '@quorumsign/daemon/status';
 import { CliError } from '../errors.js';
 import type { CosignerStatus, KubernetesApi, Pod } from './api.js';
 import { askPods } from './statuses.js';

@@ -1,5 +1,5 @@
 import { readFile, writeFile } from 'node:fs/promises';
-import { FORMATS } from '@quorumsign/runtime';
+import { FORMATS } from '@quorumsign/base';
 import { packTar } from 'modern-tar';
 import { expect, it } from 'vitest';
 import { expectNewer, makeHome } from './homes.js';

@@ -1,15 +1,14 @@
 import { cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { newcomerRecords } from '@quorumsign/cosigner';
+import { FORMATS, type Format, versionKey, versionLine } from '@quorumsign/base';
+import { newcomerRecords } from '@quorumsign/core';
 import { readRetirement, writeRetirement } from '@quorumsign/home';
-import { readHomeKey } from '@quorumsign/keystore';
-import { sealOfflineKey } from '@quorumsign/keystore/internal';
-import { FORMATS, type Format, versionKey, versionLine } from '@quorumsign/runtime';
-import { replaceStore } from '@quorumsign/store';
+import { readHomeKey, sealOfflineKey } from '@quorumsign/home/keystore';
+import { replaceStore } from '@quorumsign/home/store';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { FORMAT_ROWS } from '../../../../test/support/formats-page.js';
-import { relockHomeKey } from '../../../keystore/src/home-key.js';
+import { relockHomeKey } from '../../../home/src/keystore/home-key.js';
 import { contentOf, expectNewer, type Home, makeHome, rewrite } from './homes.js';
 
 const PASSPHRASE = 'correct horse battery';

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
-import { historyBegin } from '@quorumsign/history';
-import { FORMATS } from '@quorumsign/runtime';
+import { FORMATS } from '@quorumsign/base';
+import { historyBegin } from '@quorumsign/home/history';
 import { describe, expect, it } from 'vitest';
-import { readHighestSigned } from '../../../redis/src/signed.js';
+import { readHighestSigned } from '../../../daemon/src/redis/signed.js';
 import { expectNewer, type Home, makeHome, rewrite } from './homes.js';
 
 const { title } = FORMATS.event;

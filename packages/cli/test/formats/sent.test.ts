@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type OutgoingHttpHeaders, request } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { FORMATS } from '@quorumsign/runtime';
+import { FORMATS } from '@quorumsign/base';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { answerOther, askOthers } from '../../../daemon/src/cluster/others.js';
 import { askForHeight } from '../../../daemon/src/history/questions.js';

@@ -1,13 +1,13 @@
 import { appendFile, readdir, readFile, writeFile } from 'node:fs/promises';
-import { markRecord } from '@quorumsign/cosigner';
-import { FORMATS, type Format } from '@quorumsign/runtime';
+import { FORMATS, type Format } from '@quorumsign/base';
+import { markRecord } from '@quorumsign/core';
+import { type LogRecord, openStore, readStore, replaceStore } from '@quorumsign/home/store';
 import { floorMark } from '@quorumsign/sign-state';
-import { type LogRecord, openStore, readStore, replaceStore } from '@quorumsign/store';
 import { describe, expect, it } from 'vitest';
 import { FORMAT_ROWS } from '../../../../test/support/formats-page.js';
-import { RECORD_ENTRY, RECORD_EPOCH, RECORD_SNAPSHOT } from '../../../cosigner/src/core/storage/records.js';
-import { EpochRecord, LogEntry, LogSnapshot } from '../../../cosigner/src/gen/cosigner/cosigner.js';
-import { crc32c } from '../../../store/src/crc32c.js';
+import { EpochRecord, LogEntry, LogSnapshot } from '../../../core/src/gen/cosigner/cosigner.js';
+import { RECORD_ENTRY, RECORD_EPOCH, RECORD_SNAPSHOT } from '../../../core/src/signing/storage/records.js';
+import { crc32c } from '../../../home/src/store/crc32c.js';
 import { contentOf, expectNewer, type Home, makeHome } from './homes.js';
 
 const OWNER = { cluster: 'main-1', cosigner: 'alpha' };

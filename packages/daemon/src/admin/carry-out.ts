@@ -1,6 +1,7 @@
 /** Gives the cosigner an operator's order about a chain, and turns a refusal into the admin socket's error. */
 
-import type { Cosigner, Order, OrderDone } from '@quorumsign/cosigner';
+import type { Order, OrderDone } from '@quorumsign/core';
+import type { Cosigner } from '../cosigner/cosigner-interface.js';
 
 export interface OrderDeps {
   readonly cosigner: Pick<Cosigner, 'status' | 'order'>;

@@ -1,9 +1,10 @@
 /** The work that a running cosigner does for the commands `members …`, over its admin socket. */
 
-import type { Cosigner, EpochChange, EpochedStatus } from '@quorumsign/cosigner';
+import type { EpochChange, EpochedStatus } from '@quorumsign/core';
 import { decodeChange, encodeChange } from '@quorumsign/home';
-import { assertWritable } from '@quorumsign/keystore';
+import { assertWritable } from '@quorumsign/home/keystore';
 import { z } from 'zod';
+import type { Cosigner } from '../cosigner/cosigner-interface.js';
 
 /** A disk may hang, and clients give up after five seconds. */
 const REMOVAL_MS_MAX = 3000;

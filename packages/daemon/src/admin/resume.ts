@@ -1,14 +1,14 @@
 /** `POST /resume`: ends the hold of a chain, with a floor from the operator or the chain. The gate decides. */
 
-import type { ChainView } from '@quorumsign/chain-watch';
-import type { ConsoleStatus } from '@quorumsign/console';
-import { type ChainEvidence, type Claim, warningText } from '@quorumsign/cosigner';
-import { addressOf } from '@quorumsign/keystore';
+import { type ChainEvidence, type Claim, warningText } from '@quorumsign/core';
+import { addressOf } from '@quorumsign/home/keystore';
 import { decodeMarkRecord, floorMark, formatHrs, isFloor, parseSignBytes } from '@quorumsign/sign-state';
 import { z } from 'zod';
 import { awaitQuiet, type QuietDeps } from '../chain/await-quiet.js';
 import { whyNoVotesAreDue } from '../chain/standing.js';
+import type { ChainView } from '../chain-watch/chain-watch.js';
 import type { Other } from '../cluster/others.js';
+import type { ConsoleStatus } from '../status/status.js';
 import { carryOut, type OrderDeps } from './carry-out.js';
 import { isOvertaken } from './overtaken.js';
 

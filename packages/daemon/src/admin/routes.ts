@@ -1,12 +1,13 @@
 /** Everything that the admin socket of a running cosigner answers. */
 
-import { type AdminServerOptions, type ConsoleStatus, renderStatus } from '@quorumsign/console';
-import type { Cosigner } from '@quorumsign/cosigner';
 import { type HomeShares, homePaths } from '@quorumsign/home';
 import { z } from 'zod';
 import { askForBlock, type BlockDeps } from '../chain/block-question.js';
+import type { Cosigner } from '../cosigner/cosigner-interface.js';
 import { askForHeight, heightSchema } from '../history/questions.js';
 import type { Reloader } from '../reload/reloader.js';
+import { type ConsoleStatus, renderStatus } from '../status/status.js';
+import type { AdminServerOptions } from './admin-server.js';
 import { memberCommands } from './members.js';
 import { pause } from './pause.js';
 import { type ResumeDeps, resume } from './resume.js';

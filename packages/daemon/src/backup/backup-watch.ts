@@ -6,8 +6,7 @@
  * for files, and leaves the others to the store.
  */
 
-import type { ConsoleBackup, ConsoleWarning } from '@quorumsign/console';
-import type { CosignerStatus } from '@quorumsign/cosigner';
+import type { Logger } from '@quorumsign/base';
 import type { Frost } from '@quorumsign/frost';
 import {
   type Config,
@@ -21,9 +20,10 @@ import {
   takeSnapshot,
   writeBackup,
 } from '@quorumsign/home';
-import type { EpochName } from '@quorumsign/keystore';
-import type { Logger } from '@quorumsign/runtime';
+import type { EpochName } from '@quorumsign/home/keystore';
 import type { DaemonContext } from '../context.js';
+import type { CosignerStatus } from '../cosigner/cosigner-status.js';
+import type { ConsoleBackup, ConsoleWarning } from '../status/status.js';
 
 const TICK_MS = 1000;
 /** Between two looks while all is well. A new epoch, key, hold or configuration is looked at at once. */

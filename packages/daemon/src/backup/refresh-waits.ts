@@ -6,7 +6,7 @@
  * one member that requires backups makes the refresh wait for those of all.
  */
 
-import type { ConsoleBackup } from '@quorumsign/console';
+import type { ConsoleBackup } from '../status/status.js';
 
 interface Said {
   readonly epoch: number;

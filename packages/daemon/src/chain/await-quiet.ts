@@ -1,7 +1,7 @@
 /** Waits until a chain has passed all that a stopped signer can have signed (`judgeQuietBlocks`). */
 
-import type { ChainView } from '@quorumsign/chain-watch';
-import { type DatedHeight, judgeQuietBlocks, type QuietEvidence, type QuietWaitCode } from '@quorumsign/cosigner';
+import { type DatedHeight, judgeQuietBlocks, type QuietEvidence, type QuietWaitCode } from '@quorumsign/core';
+import type { ChainView } from '../chain-watch/chain-watch.js';
 import { CommitTrail, type TrailDeps } from './commit-trail.js';
 
 const LOOK_MS = 50;

@@ -3,19 +3,15 @@
  * Only a precommit in the commit is proven. The rest is the word of an endpoint.
  */
 
-import type { Block, ChainWatch } from '@quorumsign/chain-watch';
-import {
-  type Answered,
-  type ConsoleChain,
-  type ConsoleStatus,
-  INCLUSIONS,
-  validatorAddress,
-} from '@quorumsign/console';
-import type { Cosigner } from '@quorumsign/cosigner';
-import { type Clock, NewerFormatError } from '@quorumsign/runtime';
+import { type Clock, NewerFormatError } from '@quorumsign/base';
 import { z } from 'zod';
+import type { Block, ChainWatch } from '../chain-watch/chain-watch.js';
 import { decodeMessage, encodeMessage } from '../cluster/question-format.js';
+import type { Cosigner } from '../cosigner/cosigner-interface.js';
 import { type Height, heightSchema } from '../history/questions.js';
+import type { Answered } from '../status/cluster-view.js';
+import { INCLUSIONS } from '../status/on-chain.js';
+import { type ConsoleChain, type ConsoleStatus, validatorAddress } from '../status/status.js';
 import { whyNoVotesAreDue } from './standing.js';
 
 /** `explain` waits 15 s for everything. */

@@ -1,7 +1,15 @@
 /** Counts the verdicts of a chain watch, and puts what it shows into the status. */
 
-import type { Block, ChainView, ChainWatch, ChainWatchEvents, EndpointView, Inclusion } from '@quorumsign/chain-watch';
-import { type ConsoleChain, type EndpointJson, encodeStrip, type OnChain } from '@quorumsign/console';
+import type {
+  Block,
+  ChainView,
+  ChainWatch,
+  ChainWatchEvents,
+  EndpointView,
+  Inclusion,
+} from '../chain-watch/chain-watch.js';
+import { type EndpointJson, encodeStrip, type OnChain } from '../status/on-chain.js';
+import type { ConsoleChain } from '../status/status.js';
 
 /** Every cosigner gets these texts from every other one, for each endpoint. */
 const PROBLEM_CHARACTERS_MAX = 200;

@@ -3,9 +3,9 @@
  * reports of a cosigner that polls it lack the headers' times.
  */
 
-import type { ChainWatch, CommitAnswer } from '@quorumsign/chain-watch';
-import type { DatedHeight, QuietCommit, QuietEndpoint } from '@quorumsign/cosigner';
-import type { Clock } from '@quorumsign/runtime';
+import type { Clock } from '@quorumsign/base';
+import type { DatedHeight, QuietCommit, QuietEndpoint } from '@quorumsign/core';
+import type { ChainWatch, CommitAnswer } from '../chain-watch/chain-watch.js';
 
 /** The longest gap that lengthens the wait, and the most quiet blocks that are needed. */
 const READ_BACK = 20n;

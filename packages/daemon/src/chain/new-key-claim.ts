@@ -1,20 +1,12 @@
 /** Asks the gate about the floor of a key that is being split, before any share of it is written. */
 
-import { lookOnce } from '@quorumsign/chain-watch';
-import {
-  askGate,
-  type Claim,
-  chainEvidence,
-  createVerifier,
-  type Evidence,
-  refusalText,
-  warningText,
-} from '@quorumsign/cosigner';
-import { readEndpoints } from '@quorumsign/home';
-import { openNames, testimonyOf } from '@quorumsign/home/internal';
+import { askGate, type Claim, chainEvidence, type Evidence, refusalText, warningText } from '@quorumsign/core';
+import { createVerifier, openNames, readEndpoints } from '@quorumsign/home';
 import { compareHrs, parseSignBytes } from '@quorumsign/sign-state';
+import { lookOnce } from '../chain-watch/look-once.js';
 import type { DaemonContext } from '../context.js';
 import { DaemonError } from '../errors.js';
+import { testimonyOf } from './shown-blocks.js';
 
 /** The machine with the whole key may have no network. The cosigners look again when they start. */
 const LOOK_MS_MAX = 3000;

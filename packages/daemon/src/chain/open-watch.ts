@@ -4,19 +4,16 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import {
-  type ChainWatch,
-  type ChainWatchEvents,
-  type Endpoint,
-  RpcWatch,
-  type WatchedChain,
-} from '@quorumsign/chain-watch';
-import type { Cosigner, SharedChain } from '@quorumsign/cosigner';
-import type { AddressBook } from '@quorumsign/dial';
+import { type Logger, systemClock } from '@quorumsign/base';
+import type { SharedChain } from '@quorumsign/core';
 import { type Config, readEndpoints } from '@quorumsign/home';
-import { type Logger, systemClock } from '@quorumsign/runtime';
+import type { AddressBook } from '@quorumsign/net/dial';
+import type { Endpoint } from '@quorumsign/net/http';
 import { chainOfKeyId } from '@quorumsign/sign-state';
+import type { ChainWatch, ChainWatchEvents, WatchedChain } from '../chain-watch/chain-watch.js';
+import { RpcWatch } from '../chain-watch/rpc-watch.js';
 import type { DaemonContext } from '../context.js';
+import type { Cosigner } from '../cosigner/cosigner-interface.js';
 
 const KEYS_POLL_MS = 500;
 

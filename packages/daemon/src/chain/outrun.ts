@@ -1,7 +1,7 @@
 /** Tells endpoints that are stuck from those of a halted chain, by what the cluster has signed. */
 
-import type { ConsoleChain } from '@quorumsign/console';
-import { FLOOR_ROUND } from '@quorumsign/console/internal';
+import { FLOOR_ROUND } from '../status/chain-table.js';
+import type { ConsoleChain } from '../status/status.js';
 
 /** The mark is at the height that is being decided, and an endpoint at the one before. */
 export const BEHIND_MAX = 2n;

@@ -6,10 +6,10 @@
  * precommit in that commit shows the hash. Only without one is an endpoint asked.
  */
 
-import type { RpcAnswer } from '@quorumsign/chain-watch';
-import type { ConsoleChain } from '@quorumsign/console';
 import type { ParsedSignBytes } from '@quorumsign/sign-state';
 import { z } from 'zod';
+import type { RpcAnswer } from '../chain-watch/chain-watch.js';
+import type { ConsoleChain } from '../status/status.js';
 
 /** Of heights, and of the rounds of one. A sentry that lags further fetches blocks, and proposes none. */
 const KEPT_MAX = 128;

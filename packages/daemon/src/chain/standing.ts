@@ -1,7 +1,7 @@
 /** What the answer of a command says of a validator that its chain does not ask for votes. */
 
-import type { ConsoleChain } from '@quorumsign/console';
-import { timeInWords } from '@quorumsign/console/internal';
+import type { ConsoleChain } from '../status/status.js';
+import { timeInWords } from '../status/time-words.js';
 
 /** @returns a sentence; undefined if votes are due, or if that is not known */
 export function whyNoVotesAreDue(validator: ConsoleChain['validator']): string | undefined {

@@ -1,9 +1,11 @@
 /** Passes what the endpoints show on to the cosigner, which judges it. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ChainWatch, ChainWatchEvents, SeenPrecommit, WatchedChain } from '@quorumsign/chain-watch';
-import { type CommitShown, type CosignerSight, type CosignerStatus, LookBack } from '@quorumsign/cosigner';
-import { testimonyOf } from '@quorumsign/home/internal';
+import { type CommitShown, LookBack } from '@quorumsign/core';
+import type { ChainWatch, ChainWatchEvents, SeenPrecommit, WatchedChain } from '../chain-watch/chain-watch.js';
+import type { CosignerSight } from '../cosigner/cosigner-interface.js';
+import type { CosignerStatus } from '../cosigner/cosigner-status.js';
+import { testimonyOf } from './shown-blocks.js';
 
 /** An endpoint that hangs delays this cosigner's nodes for so long. One that refuses the connection does not. */
 const FIRST_LOOK_MS_MAX = 5000;

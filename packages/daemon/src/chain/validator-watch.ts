@@ -1,9 +1,9 @@
 /** Polls the SDK modules of every chain with endpoints. What they say goes into the status, and nowhere else. */
 
-import type { ChainWatch } from '@quorumsign/chain-watch';
-import type { ConsoleChain } from '@quorumsign/console';
-import { ValidatorReader } from '@quorumsign/cosmos-sdk';
-import type { Clock, Logger } from '@quorumsign/runtime';
+import type { Clock, Logger } from '@quorumsign/base';
+import type { ChainWatch } from '../chain-watch/chain-watch.js';
+import { ValidatorReader } from '../cosmos-sdk/validator-reader.js';
+import type { ConsoleChain } from '../status/status.js';
 import { hasOutrunEndpoints } from './outrun.js';
 
 export const VALIDATOR_LOOK_MS = 2000;

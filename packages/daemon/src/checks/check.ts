@@ -1,6 +1,6 @@
 /** What a row of the table of checks is, and how its result becomes a finding (ADR 38). */
 
-import type { Finding } from '@quorumsign/console/internal';
+import type { Finding } from '../status/findings.js';
 import type { Found, Severity } from './found.js';
 import type { HomeFacts } from './home/facts.js';
 import type { RunningFacts } from './running/facts.js';

@@ -1,6 +1,6 @@
 /** The result of one check. */
 
-import type { Finding } from '@quorumsign/console/internal';
+import type { Finding } from '../status/findings.js';
 
 /** `critical`: votes are lost, the key is at risk, or a start would fail. `note`: nothing is wrong. */
 export type Severity = 'critical' | 'warning' | 'note';

@@ -1,6 +1,6 @@
 /** Checks whether an alarm would reach the operator. */
 
-import { readReceivers } from '@quorumsign/home/internal';
+import { readReceivers } from '@quorumsign/home';
 import type { Check } from './check.js';
 
 export const NOTIFY_CHECKS: readonly Check[] = [

@@ -1,8 +1,8 @@
 /** Runs rows of the table, each by itself, and decides which findings hide which. */
 
-import type { ConsoleWarning } from '@quorumsign/console';
-import { type Finding, findingText, hiderAmong } from '@quorumsign/console/internal';
-import { systemClock } from '@quorumsign/runtime';
+import { systemClock } from '@quorumsign/base';
+import { type Finding, findingText, hiderAmong } from '../status/findings.js';
+import type { ConsoleWarning } from '../status/status.js';
 import { type Check, findingOf, type HomeCheck } from './check.js';
 import { type Found, messageOf } from './found.js';
 import { failure, type HomeFacts } from './home/facts.js';

@@ -3,13 +3,14 @@
  * lie, so each answer is checked.
  */
 
-import { type Answered, type ConsoleStatus, renderStatus, type StatusJson } from '@quorumsign/console';
-import type { Cosigner, OthersAnswer } from '@quorumsign/cosigner';
+import { NewerFormatError } from '@quorumsign/base';
 import { CHAINS_MAX } from '@quorumsign/home';
-import { NewerFormatError } from '@quorumsign/runtime';
 import { z } from 'zod';
 import { type BlockReport, blockQuestionSchema } from '../chain/block-question.js';
+import type { Cosigner, OthersAnswer } from '../cosigner/cosigner-interface.js';
 import { answerQuestion, type Height } from '../history/questions.js';
+import type { Answered } from '../status/cluster-view.js';
+import { type ConsoleStatus, renderStatus, type StatusJson } from '../status/status.js';
 import { inTurns } from './in-turns.js';
 import { decodeMessage, encodeMessage, packed, unpacked } from './question-format.js';
 import { type Reported, reportedSchema } from './reported.js';

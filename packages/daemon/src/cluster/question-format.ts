@@ -2,8 +2,8 @@
 
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
-import { ANSWER_BYTES_MAX } from '@quorumsign/peer';
-import { assertKnownVersion, FORMATS, versionKey } from '@quorumsign/runtime';
+import { assertKnownVersion, FORMATS, versionKey } from '@quorumsign/base';
+import { ANSWER_BYTES_MAX } from '@quorumsign/net/peer';
 
 /** No JSON begins with this byte, and all of gzip does. */
 const GZIP_BEGIN = 0x1f;

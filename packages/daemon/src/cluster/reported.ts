@@ -1,8 +1,8 @@
 /** The status of a cosigner as another process reads it, with the limits that follow from the number of chains. */
 
-import { statusSchema, statusText as text } from '@quorumsign/console/internal';
 import { CHAINS_MAX } from '@quorumsign/home';
 import { z } from 'zod';
+import { statusSchema, text } from '../status/status-schema.js';
 
 /** A warning may come for each node of each chain. */
 const WARNINGS_MAX = 4 * CHAINS_MAX;

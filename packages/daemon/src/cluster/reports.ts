@@ -1,12 +1,12 @@
 /** Puts the status of this process together from its parts, and fetches that of the other cosigners. */
 
-import type { ChainWatch } from '@quorumsign/chain-watch';
-import type { ConsoleStatus } from '@quorumsign/console';
-import type { Cosigner, CosignerStatus } from '@quorumsign/cosigner';
 import type { BackupWatch } from '../backup/backup-watch.js';
 import type { BlockTally } from '../chain/block-tally.js';
 import type { ValidatorWatch } from '../chain/validator-watch.js';
 import type { ChainProblems } from '../chain-problems.js';
+import type { ChainWatch } from '../chain-watch/chain-watch.js';
+import type { Cosigner } from '../cosigner/cosigner-interface.js';
+import type { CosignerStatus } from '../cosigner/cosigner-status.js';
 import type { HealthWatch } from '../health/health-watch.js';
 import type { RequestWatch } from '../health/request-watch.js';
 import type { SilenceWatch } from '../health/silence-watch.js';
@@ -14,6 +14,7 @@ import { ThreadLoad } from '../health/thread-load.js';
 import type { OpenHistory } from '../history/open-history.js';
 import type { NotifyWatch } from '../notify/notify-watch.js';
 import type { OpenRotation } from '../rotation/open-rotation.js';
+import type { ConsoleStatus } from '../status/status.js';
 import { askOthers, type Other, sharedFor } from './others.js';
 
 /** This cosigner asks the others for their status at most once in this time. */

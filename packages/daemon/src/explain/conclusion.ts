@@ -1,6 +1,6 @@
 /** The verdict of `explain`: what the chain's commit says of a height, and whose fault a miss was. Pure. */
 
-import type { HistoryEntry, RequestEvent } from '@quorumsign/history';
+import type { HistoryEntry, RequestEvent } from '@quorumsign/home/history';
 import { tryParseSignBytes } from '@quorumsign/sign-state';
 import type { BlockReport } from '../chain/block-question.js';
 import type { HeightReport } from '../history/questions.js';

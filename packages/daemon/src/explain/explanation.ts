@@ -1,7 +1,7 @@
 /** Explains one height from what the cosigners and the chain report of it. */
 
-import type { Span } from '@quorumsign/history';
 import { homePaths } from '@quorumsign/home';
+import type { Span } from '@quorumsign/home/history';
 import type { BlockReport } from '../chain/block-question.js';
 import { findOwn, type Height, type HeightReport, spanOf } from '../history/questions.js';
 import { byKeyOfThen, type Conclusion, concludeHeight } from './conclusion.js';

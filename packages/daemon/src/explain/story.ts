@@ -1,7 +1,7 @@
 /** Explains the events at a height from the histories of the cosigners. The functions are pure. */
 
-import { type HistoryEntry, isRequest, type RequestEvent } from '@quorumsign/history';
-import { pinnedIdOf, shellWord } from '@quorumsign/runtime/internal';
+import { pinnedIdOf, shellWord } from '@quorumsign/base';
+import { type HistoryEntry, isRequest, type RequestEvent } from '@quorumsign/home/history';
 import { equalExceptTimestamp, tryParseSignBytes } from '@quorumsign/sign-state';
 import type { HeightReport } from '../history/questions.js';
 import { type Known, unaskedVerdict } from './unasked.js';

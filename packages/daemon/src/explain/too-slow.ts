@@ -1,7 +1,7 @@
 /** On a quick chain, signatures that each take well under a second can still lose every block. Pure. */
 
-import { isRequest } from '@quorumsign/history';
-import { pinnedIdOf } from '@quorumsign/runtime/internal';
+import { pinnedIdOf } from '@quorumsign/base';
+import { isRequest } from '@quorumsign/home/history';
 import type { BlockReport } from '../chain/block-question.js';
 import type { HeightReport } from '../history/questions.js';
 

@@ -1,8 +1,8 @@
 /** What the requests before a height say of why no node asked for it. Pure. */
 
-import { type HistoryEntry, isRequest, type RequestEvent } from '@quorumsign/history';
+import { pinnedIdOf } from '@quorumsign/base';
 import { shellWord } from '@quorumsign/home';
-import { pinnedIdOf } from '@quorumsign/runtime/internal';
+import { type HistoryEntry, isRequest, type RequestEvent } from '@quorumsign/home/history';
 import type { BlockReport } from '../chain/block-question.js';
 import type { HeightReport } from '../history/questions.js';
 

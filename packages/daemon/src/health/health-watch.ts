@@ -4,10 +4,8 @@
  */
 
 import { readFile } from 'node:fs/promises';
-import { type ConsoleStatus, renderStatus } from '@quorumsign/console';
-import { type Finding, findingText } from '@quorumsign/console/internal';
+import type { Logger } from '@quorumsign/base';
 import { type BadChain, type Config, homePaths, loadUsableConfig } from '@quorumsign/home';
-import type { Logger } from '@quorumsign/runtime';
 import type { Check, HomeCheck } from '../checks/check.js';
 import { type HomeFacts, homeFacts } from '../checks/home/facts.js';
 import { checkRunning, identityOf, runHomeCheck, unanswered, warningsOf } from '../checks/run-checks.js';
@@ -16,6 +14,8 @@ import { Memory } from '../checks/running/memory.js';
 import { CHECKS } from '../checks/table.js';
 import type { Other } from '../cluster/others.js';
 import type { DaemonContext } from '../context.js';
+import { type Finding, findingText } from '../status/findings.js';
+import { type ConsoleStatus, renderStatus } from '../status/status.js';
 
 const CHECK_INTERVAL_MS = 60_000;
 /** The parts that find these kinds of warnings log them at once. */

@@ -7,9 +7,11 @@
  * (3 s), a scrape (15 s) and a rule (5 s) within one minute.
  */
 
-import type { NodeJson, OnChain, Progress, SilenceCause, Unsigned } from '@quorumsign/console';
-import { RELAY_WORDS, relayState } from '@quorumsign/console/internal';
 import { compareHrs, formatHrs, type Hrs, STEP_NUMBER, type Step } from '@quorumsign/sign-state';
+import { RELAY_WORDS, relayState } from '../status/node-view.js';
+import type { OnChain } from '../status/on-chain.js';
+import type { Progress, SilenceCause, Unsigned } from '../status/silence.js';
+import type { NodeJson } from '../status/status.js';
 import { GAPS_MAX } from './request-record.js';
 
 /** Far longer than an election, or a node's move to another cosigner. */

@@ -1,6 +1,6 @@
 /** The kinds of requests that this cosigner has refused on one chain, and that nobody has signed since. It reads no clock. */
 
-import type { ConsoleChain } from '@quorumsign/console';
+import type { ConsoleChain } from '../status/status.js';
 
 type Refusals = NonNullable<ConsoleChain['refusals']>;
 export type Refusal = Pick<Refusals['open'][number], 'kind' | 'node' | 'reason'>;

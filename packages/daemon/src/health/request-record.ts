@@ -3,10 +3,10 @@
  * the usual time between heights, and the requests that got no signature since. It reads no clock.
  */
 
-import type { Progress, Unsigned } from '@quorumsign/console';
+import { blockTimeMs } from '@quorumsign/base';
 import { NODES_MAX } from '@quorumsign/home';
-import { blockTimeMs } from '@quorumsign/runtime/internal';
 import { compareHrs, type Hrs } from '@quorumsign/sign-state';
+import type { Progress, Unsigned } from '../status/silence.js';
 
 /** The usual gap is taken from so many heights. */
 export const GAPS_MAX = 30;

@@ -4,15 +4,15 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { ChainWatch, SeenPrecommit } from '@quorumsign/chain-watch';
-import type { ConsoleChain } from '@quorumsign/console';
-import { groupBy } from '@quorumsign/console/internal';
-import type { ObservedRequest } from '@quorumsign/cosigner';
+import type { Clock } from '@quorumsign/base';
 import type { Config } from '@quorumsign/home';
-import type { Clock } from '@quorumsign/runtime';
 import { parseSignBytes, type Step } from '@quorumsign/sign-state';
 import { ProposalTally } from '../chain/proposal-tally.js';
+import type { ChainWatch, SeenPrecommit } from '../chain-watch/chain-watch.js';
 import type { Other } from '../cluster/others.js';
+import type { ObservedRequest } from '../cosigner/config.js';
+import { groupBy } from '../status/names.js';
+import type { ConsoleChain } from '../status/status.js';
 import { type Refusal, RefusalRecord } from './refusal-record.js';
 import type { Failure } from './request-record.js';
 

@@ -4,9 +4,10 @@
  * cosigner said before it went away. It reads no clock.
  */
 
-import { bestSight, type OnChain, type Progress, type StatusJson } from '@quorumsign/console';
-import { keepsUp } from '@quorumsign/console/internal';
 import { floorMark, type Hrs } from '@quorumsign/sign-state';
+import { bestSight, keepsUp, type OnChain } from '../status/on-chain.js';
+import type { Progress } from '../status/silence.js';
+import type { StatusJson } from '../status/status.js';
 import { type ChainReport, FAULT_MS, judgeSilence, parseHrs, signedAgeMs, type Verdict } from './judge-silence.js';
 import { MarkRises } from './mark-rises.js';
 import { RequestRecord } from './request-record.js';

@@ -3,22 +3,16 @@
  * when a silence begins and ends. Nothing that is signed depends on it.
  */
 
-import {
-  ageInWords,
-  type ConsoleChain,
-  type ConsoleStatus,
-  renderStatus,
-  type Silence,
-  type StatusJson,
-} from '@quorumsign/console';
-import type { CosignerStatus } from '@quorumsign/cosigner';
-import { historyBegin, lastSignedOfEach } from '@quorumsign/history';
-import type { Config } from '@quorumsign/home';
-import { formatDuration } from '@quorumsign/home';
-import type { Clock, Logger } from '@quorumsign/runtime';
+import type { Clock, Logger } from '@quorumsign/base';
+import { type Config, formatDuration } from '@quorumsign/home';
+import { historyBegin, lastSignedOfEach } from '@quorumsign/home/history';
 import { type Hrs, isFloor } from '@quorumsign/sign-state';
 import { inTurns } from '../cluster/in-turns.js';
 import type { Other } from '../cluster/others.js';
+import type { CosignerStatus } from '../cosigner/cosigner-status.js';
+import type { Silence } from '../status/silence.js';
+import { type ConsoleChain, type ConsoleStatus, renderStatus, type StatusJson } from '../status/status.js';
+import { ageInWords } from '../status/time-words.js';
 import type { Verdict } from './judge-silence.js';
 import { type Failure, GAPS_MAX, RequestRecord } from './request-record.js';
 import { SilenceFacts } from './silence-facts.js';

@@ -1,7 +1,7 @@
 /** How much history a cosigner keeps, and a warning if that is less than a day. */
 
-import { historyBegin } from '@quorumsign/history';
 import type { Config } from '@quorumsign/home';
+import { historyBegin } from '@quorumsign/home/history';
 import { chainOfKeyId } from '@quorumsign/sign-state';
 
 /** Up to so many chains the files stay plain, so that any tool can read them. */

@@ -1,12 +1,12 @@
 /** Passes the events of a cosigner to the metrics, the history and the health checks. */
 
-import type { Metrics } from '@quorumsign/console';
-import type { CosignerObserver, ObservedRequest } from '@quorumsign/cosigner';
-import type { HistoryEvent, RequestEvent } from '@quorumsign/history';
+import type { HistoryEvent, RequestEvent } from '@quorumsign/home/history';
 import { type Hrs, parseSignBytes, SignBytesError } from '@quorumsign/sign-state';
+import type { CosignerObserver, ObservedRequest } from '../cosigner/config.js';
 import type { Failure } from '../health/request-record.js';
 import type { RequestWatch } from '../health/request-watch.js';
 import type { SilenceWatch } from '../health/silence-watch.js';
+import type { Metrics } from '../status/metrics.js';
 
 /** A node that hangs up after so long has run out of patience, and its vote is lost. */
 const TIMED_OUT_MS = 2000;

@@ -3,15 +3,14 @@
  * if one is configured.
  */
 
-import type { ConsoleRecent } from '@quorumsign/console';
-import { foldRecords, type KeyShareSet } from '@quorumsign/cosigner';
-import { type HistoryEvent, HistoryWriter } from '@quorumsign/history';
-import type { Config } from '@quorumsign/home';
-import { homePaths } from '@quorumsign/home';
-import { type Logger, systemClock } from '@quorumsign/runtime';
+import { type Logger, systemClock } from '@quorumsign/base';
+import { foldRecords, type KeyShareSet } from '@quorumsign/core';
+import { type Config, homePaths } from '@quorumsign/home';
+import { type HistoryEvent, HistoryWriter } from '@quorumsign/home/history';
+import type { DurableLog } from '@quorumsign/home/store';
 import type { MarkRecord } from '@quorumsign/sign-state';
-import type { DurableLog } from '@quorumsign/store';
 import type { DaemonContext } from '../context.js';
+import type { ConsoleRecent } from '../status/status.js';
 import { growingLimits } from './history-limits.js';
 import { Recent } from './recent.js';
 

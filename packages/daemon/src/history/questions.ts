@@ -3,7 +3,8 @@
  * and answers are JSON. The other side may lie, so both are checked.
  */
 
-import type { Cosigner, EpochedStatus, OthersAnswer } from '@quorumsign/cosigner';
+import { NewerFormatError } from '@quorumsign/base';
+import type { EpochedStatus } from '@quorumsign/core';
 import {
   findBefore,
   findHeight,
@@ -12,10 +13,10 @@ import {
   historyEntrySchema,
   isRequest,
   type Span,
-} from '@quorumsign/history';
-import { NewerFormatError } from '@quorumsign/runtime';
+} from '@quorumsign/home/history';
 import { z } from 'zod';
 import { decodeMessage, encodeMessage } from '../cluster/question-format.js';
+import type { Cosigner, OthersAnswer } from '../cosigner/cosigner-interface.js';
 
 /**
  * The story includes the events shortly before the first request and shortly after the last one.

@@ -1,7 +1,7 @@
 /** What Redis remembers above the marks in the store. A question stays open until Redis has answered it. */
 
-import type { KeyShareSet } from '@quorumsign/cosigner';
-import type { Logger } from '@quorumsign/runtime';
+import type { Logger } from '@quorumsign/base';
+import type { KeyShareSet } from '@quorumsign/core';
 import type { MarkRecord } from '@quorumsign/sign-state';
 
 type Chains = KeyShareSet['chains'];

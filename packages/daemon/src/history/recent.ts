@@ -1,7 +1,7 @@
 /** The last signatures and leaders that this cosigner has seen, for its status. */
 
-import type { ConsoleRecent } from '@quorumsign/console';
-import type { HistoryEvent } from '@quorumsign/history';
+import type { HistoryEvent } from '@quorumsign/home/history';
+import type { ConsoleRecent } from '../status/status.js';
 
 const SIGNATURES_MAX = 60;
 const LEADERS_MAX = 5;

@@ -3,9 +3,9 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { resolve } from 'node:path';
 import type { RedisConfig } from '@quorumsign/home';
-import { readSavedFile } from '@quorumsign/keystore';
-import type { RedisSettings } from '@quorumsign/redis';
+import { readSavedFile } from '@quorumsign/home/keystore';
 import { DaemonError } from '../errors.js';
+import type { RedisSettings } from '../redis/settings.js';
 
 const DAY_MS = 86_400_000;
 /** As for the other certificates of a home. */

@@ -3,13 +3,12 @@
  * message of each chain.
  */
 
-import { type KeyShareSet, type Lives, neverSignedBudget } from '@quorumsign/cosigner';
-import type { Config, RedisConfig } from '@quorumsign/home';
-import { homePaths } from '@quorumsign/home';
-import { RedisThread } from '@quorumsign/redis';
-import { type Logger, systemClock } from '@quorumsign/runtime';
+import { type Logger, systemClock } from '@quorumsign/base';
+import { type KeyShareSet, type Lives, neverSignedBudget } from '@quorumsign/core';
+import { type Config, homePaths, type RedisConfig } from '@quorumsign/home';
 import { chainOfKeyId, compareHrs, type MarkRecord } from '@quorumsign/sign-state';
 import { DaemonError } from '../errors.js';
+import { RedisThread } from '../redis/redis-thread.js';
 import { readRedisSettings } from './redis-files.js';
 import { claimedBy, signedMark } from './signed-mark.js';
 

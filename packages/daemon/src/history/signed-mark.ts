@@ -1,6 +1,6 @@
 /** Turns a signature from a place that others can write to into a mark. They can hide one, but not make one. */
 
-import { createVerifier } from '@quorumsign/cosigner';
+import { createVerifier } from '@quorumsign/home';
 import { type MarkRecord, tryParseSignBytes } from '@quorumsign/sign-state';
 
 export interface Claimed {

@@ -1,15 +1,16 @@
 /** Gives the notifier this cosigner's findings and tokens. No message waits for a file, because the disk may hang. */
 
-import type { ConsoleStatus } from '@quorumsign/console';
-import type { Finding } from '@quorumsign/console/internal';
-import type { AddressBook } from '@quorumsign/dial';
-import type { Config } from '@quorumsign/home';
-import { readReceivers, receiverEntries } from '@quorumsign/home/internal';
-import { createHttp, Notifier, type Report, reportSchema, type TestResult } from '@quorumsign/notify';
-import type { Clock, Logger } from '@quorumsign/runtime';
+import type { Clock, Logger } from '@quorumsign/base';
+import { type Config, readReceivers, receiverEntries } from '@quorumsign/home';
+import type { AddressBook } from '@quorumsign/net/dial';
 import type { Inside } from '../checks/running/facts.js';
 import type { Heard } from '../cluster/others.js';
 import { DaemonError } from '../errors.js';
+import type { Finding } from '../status/findings.js';
+import type { ConsoleStatus } from '../status/status.js';
+import { createHttp } from './http.js';
+import { Notifier, type TestResult } from './notifier.js';
+import { type Report, reportSchema } from './report.js';
 
 /** The files are read this often, so a new token needs no reload. */
 const READ_MS = 15_000;

@@ -1,6 +1,7 @@
 /** A reset with its steps outside the home: first a look at the chain, and last a deletion in Redis. */
 
-import type { ResetEvidence, ResetPlan, ResetVerdict } from '@quorumsign/cosigner';
+import { silentLogger } from '@quorumsign/base';
+import type { ResetEvidence, ResetPlan, ResetVerdict } from '@quorumsign/core';
 import {
   type Config,
   type HomeContext,
@@ -10,8 +11,7 @@ import {
   readNextKey,
   resetState,
 } from '@quorumsign/home';
-import { readGroup } from '@quorumsign/keystore';
-import { silentLogger } from '@quorumsign/runtime';
+import { readGroup } from '@quorumsign/home/keystore';
 import { DaemonError } from '../errors.js';
 import { watchReset } from '../recovery/watched-reset.js';
 

@@ -1,12 +1,13 @@
 /** Reads the heights for a recovery from the chains, while no cosigner runs. */
 
-import { RpcWatch, type SeenPrecommit, type WatchedChain } from '@quorumsign/chain-watch';
-import { witnessedHeights } from '@quorumsign/cosigner';
-import { type Config, readEndpoints } from '@quorumsign/home';
-import { openNames, testimonyOf } from '@quorumsign/home/internal';
-import { systemClock as clock, silentLogger } from '@quorumsign/runtime';
+import { systemClock as clock, silentLogger } from '@quorumsign/base';
+import { witnessedHeights } from '@quorumsign/core';
+import { type Config, openNames, readEndpoints } from '@quorumsign/home';
 import { parseSignBytes } from '@quorumsign/sign-state';
 import { awaitQuiet, type NoQuiet, type QuietDeps } from '../chain/await-quiet.js';
+import { testimonyOf } from '../chain/shown-blocks.js';
+import type { SeenPrecommit, WatchedChain } from '../chain-watch/chain-watch.js';
+import { RpcWatch } from '../chain-watch/rpc-watch.js';
 import type { DaemonContext } from '../context.js';
 
 /** A recovery must not wait long for a chain that has halted, because that one needs the validator. */

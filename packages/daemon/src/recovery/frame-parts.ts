@@ -3,7 +3,7 @@
  * message goes in parts. A short one is a single frame.
  */
 
-import { FRAME_BYTES_MAX, SEND_QUEUE_BYTES_MAX } from '@quorumsign/peer';
+import { FRAME_BYTES_MAX, SEND_QUEUE_BYTES_MAX } from '@quorumsign/net/peer';
 
 /** Neither a message nor a frame of a running cosigner begins so. */
 const MORE = Buffer.from('recovery, more follows\n');

@@ -5,10 +5,10 @@
  * Nothing here is needed for safety: each machine computes the plan itself before it approves.
  */
 
-import { decodeKnowledge, encodeKnowledge, type HomeKnowledge } from '@quorumsign/cosigner';
-import { openNames } from '@quorumsign/home/internal';
-import { createGrpcTransport, type PeerAddress, type PeerTlsIdentity, type PeerTransport } from '@quorumsign/peer';
-import { silentLogger, systemClock } from '@quorumsign/runtime';
+import { silentLogger, systemClock } from '@quorumsign/base';
+import { decodeKnowledge, encodeKnowledge, type HomeKnowledge } from '@quorumsign/core';
+import { openNames } from '@quorumsign/home';
+import { createGrpcTransport, type PeerAddress, type PeerTlsIdentity, type PeerTransport } from '@quorumsign/net/peer';
 import type { DaemonContext } from '../context.js';
 import { PartJoiner, partsOf } from './frame-parts.js';
 import {

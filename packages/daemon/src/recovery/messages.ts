@@ -1,6 +1,6 @@
 /** What the machines of a recovery tell each other. The other side may lie, so each message is checked. */
 
-import { decodeKnowledge, encodeKnowledge, type RecoveryInput } from '@quorumsign/cosigner';
+import { decodeKnowledge, encodeKnowledge, type RecoveryInput } from '@quorumsign/core';
 import { z } from 'zod';
 import { decodeMessage, encodeMessage } from '../cluster/question-format.js';
 

@@ -4,11 +4,14 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ChainWatch, RpcWatch, type SeenPrecommit, type WatchedChain } from '@quorumsign/chain-watch';
-import { chainEvidence, type DatedHeight, type ResetEvidence, type ResetVerdict } from '@quorumsign/cosigner';
-import { datedVote, LOOK_MS_MAX, openNames, testimonyOf } from '@quorumsign/home/internal';
-import { systemClock as clock, silentLogger } from '@quorumsign/runtime';
+import { systemClock as clock, silentLogger } from '@quorumsign/base';
+import { chainEvidence, type DatedHeight, type ResetEvidence, type ResetVerdict } from '@quorumsign/core';
+import { openNames } from '@quorumsign/home';
+import { testimonyOf } from '../chain/shown-blocks.js';
+import type { ChainWatch, SeenPrecommit, WatchedChain } from '../chain-watch/chain-watch.js';
+import { RpcWatch } from '../chain-watch/rpc-watch.js';
 import type { DaemonContext } from '../context.js';
+import { datedVote, LOOK_MS_MAX } from './shown-chains.js';
 
 /** A chain counts as halted after this many block times, within the bounds below. */
 const HALTED_BLOCKS = 3;

@@ -1,7 +1,7 @@
 /** Decides which running chains a reload leaves as they are. A mistake in the file must not end one. */
 
-import type { CosignerConfig, NodeEndpoint } from '@quorumsign/cosigner';
-import type { BadChains } from '@quorumsign/home';
+import type { BadChains, NodeEndpoint } from '@quorumsign/home';
+import type { CosignerConfig } from '../cosigner/config.js';
 import { DaemonError } from '../errors.js';
 
 type Chain = CosignerConfig['chains'][number];

@@ -1,6 +1,6 @@
 /** The key shares of a reload: it opens those that are new, and forgets those that are gone for good. */
 
-import type { Cosigner, SharedChain } from '@quorumsign/cosigner';
+import type { SharedChain } from '@quorumsign/core';
 import type { Frost } from '@quorumsign/frost';
 import {
   type BadChains,
@@ -19,9 +19,16 @@ import {
   splitByKey,
   waitingText,
 } from '@quorumsign/home';
-import { type FurtherChain, findShare, listShares, shareSetFolder, sharesWithPassphrase } from '@quorumsign/keystore';
+import {
+  type FurtherChain,
+  findShare,
+  listShares,
+  shareSetFolder,
+  sharesWithPassphrase,
+} from '@quorumsign/home/keystore';
 import { chainOfKeyId, nextKeyId } from '@quorumsign/sign-state';
 import type { DaemonContext } from '../context.js';
+import type { Cosigner } from '../cosigner/cosigner-interface.js';
 import { DaemonError } from '../errors.js';
 
 /** Time for another cosigner to become leader, before this one is busy with a passphrase. */

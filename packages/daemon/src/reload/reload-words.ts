@@ -1,9 +1,9 @@
 /** What a reload tells the operator. */
 
-import type { CosignerConfig } from '@quorumsign/cosigner';
 import type { BadChain, Config } from '@quorumsign/home';
-import type { TlsIdentity } from '@quorumsign/pki';
+import type { TlsIdentity } from '@quorumsign/net/pki';
 import { verdictOf } from '../chain-problems.js';
+import type { CosignerConfig } from '../cosigner/config.js';
 import { DaemonError } from '../errors.js';
 import type { KeptChains } from './kept-chains.js';
 

@@ -1,13 +1,15 @@
 /** The configuration with which the process runs, and the steps that replace it with another one. */
 
-import { noKeyYet } from '@quorumsign/console';
-import type { CosignerConfig, SharedChain } from '@quorumsign/cosigner';
-import { type BadChains, type Config, checkChainFiles, loadHome, openFilesWarnings } from '@quorumsign/home';
-import type { Logger } from '@quorumsign/runtime';
+import type { Logger } from '@quorumsign/base';
+import type { SharedChain } from '@quorumsign/core';
+import { type BadChains, type Config, checkChainFiles, openFilesWarnings } from '@quorumsign/home';
 import { chainOfKeyId, isNextKeyId } from '@quorumsign/sign-state';
 import type { LookAhead } from '../chain/testimony.js';
 import type { ChainProblems } from '../chain-problems.js';
 import type { DaemonContext } from '../context.js';
+import type { CosignerConfig } from '../cosigner/config.js';
+import { loadHome } from '../load-home.js';
+import { noKeyYet } from '../status/cluster-view.js';
 import type { KeptChains } from './kept-chains.js';
 import { ReloadShares, type ReloadSharesOptions } from './reload-shares.js';
 import { backupChanges, tlsChanges } from './reload-words.js';

@@ -1,7 +1,9 @@
 /** Gives the cosigner a new configuration, without the chains that it refuses. */
 
-import type { Cosigner, CosignerConfig, SharedChain } from '@quorumsign/cosigner';
+import type { SharedChain } from '@quorumsign/core';
 import type { LookAhead } from '../chain/testimony.js';
+import type { CosignerConfig } from '../cosigner/config.js';
+import type { Cosigner } from '../cosigner/cosigner-interface.js';
 import { DaemonError } from '../errors.js';
 import { type KeptChains, type KeptChainsOptions, keptChains } from './kept-chains.js';
 

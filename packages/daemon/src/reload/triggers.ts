@@ -1,6 +1,6 @@
 /** The reloads that no command waits for: after SIGHUP, and when mounted files change. Refusals go to the log. */
 
-import type { Logger } from '@quorumsign/runtime';
+import type { Logger } from '@quorumsign/base';
 import type { DaemonContext } from '../context.js';
 import { PartlyReloadedError } from './reload-words.js';
 import type { Reloader } from './reloader.js';

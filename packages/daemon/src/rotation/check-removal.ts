@@ -3,7 +3,7 @@
  * cosigner. Pure. A removal cannot be undone and is never urgent, so doubt keeps the key.
  */
 
-import type { Rotation } from '@quorumsign/cosigner';
+import type { Rotation } from '../cosigner/rotations.js';
 
 /** An endpoint with an older newest block says nothing of the present. Blocks take up to about 20 s. */
 export const BLOCK_AGE_MS_MAX: number = 45_000;

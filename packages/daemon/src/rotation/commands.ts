@@ -1,12 +1,13 @@
 /** What the admin socket answers to `keys next`, `keys switch` and `keys remove`. */
 
-import type { ChainWatch } from '@quorumsign/chain-watch';
-import type { Cosigner, Rotation, Rotations } from '@quorumsign/cosigner';
+import { type Logger, systemClock } from '@quorumsign/base';
 import { type HomeShares, loadUsableConfig, shellWord } from '@quorumsign/home';
-import { addressOf } from '@quorumsign/keystore';
-import { type Logger, systemClock } from '@quorumsign/runtime';
+import { addressOf } from '@quorumsign/home/keystore';
 import { z } from 'zod';
+import type { ChainWatch } from '../chain-watch/chain-watch.js';
 import type { DaemonContext } from '../context.js';
+import type { Cosigner } from '../cosigner/cosigner-interface.js';
+import type { Rotation, Rotations } from '../cosigner/rotations.js';
 import { DaemonError } from '../errors.js';
 import { askForSets } from './ask-for-sets.js';
 import { checkRemoval } from './check-removal.js';

@@ -3,10 +3,11 @@
  * stopped cosigner has none.
  */
 
-import { type ChainWatch, HttpRpcClient, PacedClient } from '@quorumsign/chain-watch';
-import { type ConfiguredHome, readEndpoints } from '@quorumsign/home';
-import { openNames } from '@quorumsign/home/internal';
-import { systemClock as clock } from '@quorumsign/runtime';
+import { systemClock as clock } from '@quorumsign/base';
+import { type ConfiguredHome, openNames, readEndpoints } from '@quorumsign/home';
+import type { ChainWatch } from '../chain-watch/chain-watch.js';
+import { PacedClient } from '../chain-watch/rpc/paced-client.js';
+import { HttpRpcClient } from '../chain-watch/rpc/rpc-client.js';
 import type { DaemonContext } from '../context.js';
 
 const ASK_MS_MAX = 20_000;

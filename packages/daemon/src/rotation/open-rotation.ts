@@ -1,10 +1,10 @@
 /** Everything in a running cosigner that concerns next keys, wired together. */
 
-import type { ChainWatch } from '@quorumsign/chain-watch';
-import type { Cosigner } from '@quorumsign/cosigner';
+import { systemClock } from '@quorumsign/base';
 import { type HomeShares, type SwitchRecord, writeSwitchRecords } from '@quorumsign/home';
-import { systemClock } from '@quorumsign/runtime';
+import type { ChainWatch } from '../chain-watch/chain-watch.js';
 import type { DaemonContext } from '../context.js';
+import type { Cosigner } from '../cosigner/cosigner-interface.js';
 import { rotationCommands } from './commands.js';
 import { SwitchFinder } from './switch-finder.js';
 import { SWITCH_TICK_MS, SwitchHeights, type SwitchHeightsDeps } from './switch-heights.js';

@@ -1,7 +1,7 @@
 /** Reads what an RPC endpoint says of the validator set. Nothing of it can be checked. */
 
-import type { ChainWatch } from '@quorumsign/chain-watch';
 import { z } from 'zod';
+import type { ChainWatch } from '../chain-watch/chain-watch.js';
 
 const PER_PAGE = 100;
 /** An endpoint must not make this cosigner ask for ever. No chain has that many validators. */

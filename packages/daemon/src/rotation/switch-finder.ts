@@ -9,11 +9,11 @@
  * Only the requests of nodes start a look. So a cosigner without a node asks no endpoint.
  */
 
-import type { ChainWatch } from '@quorumsign/chain-watch';
-import type { SwitchLookout } from '@quorumsign/cosigner';
+import type { Clock } from '@quorumsign/base';
 import { type SwitchRecord, switchHeightOf } from '@quorumsign/home';
-import { addressOf } from '@quorumsign/keystore';
-import type { Clock } from '@quorumsign/runtime';
+import { addressOf } from '@quorumsign/home/keystore';
+import type { ChainWatch } from '../chain-watch/chain-watch.js';
+import type { SwitchLookout } from '../cosigner/node-keys.js';
 import { readUpdates, readValidators } from './read-validators.js';
 import type { SwitchHeights } from './switch-heights.js';
 import { UPDATE_DELAY } from './switch-words.js';

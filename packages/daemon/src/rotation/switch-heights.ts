@@ -4,14 +4,15 @@
  * without a next key sends nothing.
  */
 
-import type { ConsoleWarning } from '@quorumsign/console';
-import type { Cosigner, Rotation } from '@quorumsign/cosigner';
-import type { HistoryEvent } from '@quorumsign/history';
+import { type Logger, NewerFormatError } from '@quorumsign/base';
 import { type SwitchRecord, switchHeightOf, switchRecordsSchema } from '@quorumsign/home';
-import { addressOf } from '@quorumsign/keystore';
-import { type Logger, NewerFormatError } from '@quorumsign/runtime';
+import type { HistoryEvent } from '@quorumsign/home/history';
+import { addressOf } from '@quorumsign/home/keystore';
 import { z } from 'zod';
 import { decodeMessage, encodeMessage } from '../cluster/question-format.js';
+import type { Cosigner } from '../cosigner/cosigner-interface.js';
+import type { Rotation } from '../cosigner/rotations.js';
+import type { ConsoleWarning } from '../status/status.js';
 import { foundAt, givenAt, merged, newRecord } from './switch-words.js';
 
 export const SWITCH_TICK_MS = 1000;

@@ -1,7 +1,7 @@
 /** Asks the endpoints what a rotation will ask them, while the operator can still change something. */
 
-import type { ChainView } from '@quorumsign/chain-watch';
-import type { Clock } from '@quorumsign/runtime';
+import type { Clock } from '@quorumsign/base';
+import type { ChainView } from '../chain-watch/chain-watch.js';
 import type { OneEndpoint, Unanswered } from './each-endpoint.js';
 import { readUpdates, readValidators } from './read-validators.js';
 import { waitMsMax } from './switch-finder.js';

@@ -3,14 +3,14 @@
  * cosigner, so they are connected after it is created. It asks nothing before it starts.
  */
 
-import type { Cosigner, CosignerDeps } from '@quorumsign/cosigner';
-import { systemClock } from '@quorumsign/runtime';
+import { systemClock } from '@quorumsign/base';
 import { refreshWaitsFor } from '../backup/refresh-waits.js';
 import { readBlock } from '../chain/block-question.js';
 import type { OpenWatch } from '../chain/open-watch.js';
 import type { Evidence } from '../chain/testimony.js';
 import { answerOther } from '../cluster/others.js';
 import type { Reports } from '../cluster/reports.js';
+import type { Cosigner, CosignerDeps } from '../cosigner/cosigner-interface.js';
 import type { NotifyWatch } from '../notify/notify-watch.js';
 import type { OpenRotation } from '../rotation/open-rotation.js';
 

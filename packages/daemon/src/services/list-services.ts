@@ -1,13 +1,16 @@
 /** The services of a cosigner's process. `order.ts` says when each starts and stops. */
 
 import { rm } from 'node:fs/promises';
-import { createAdminServer, createHttpServer, noKeyYet, type RunningServer } from '@quorumsign/console';
+import { systemClock } from '@quorumsign/base';
 import { homePaths } from '@quorumsign/home';
-import { systemClock } from '@quorumsign/runtime';
+import type { RunningServer } from '@quorumsign/net/http';
+import { createAdminServer } from '../admin/admin-server.js';
 import { adminRoutes } from '../admin/routes.js';
 import { VALIDATOR_LOOK_MS } from '../chain/validator-watch.js';
 import { SILENCE_LOOK_MS } from '../health/silence-watch.js';
 import { type Hangups, reloadOnHangup, reloadOnMountedChange } from '../reload/triggers.js';
+import { noKeyYet } from '../status/cluster-view.js';
+import { createHttpServer } from '../status/http-server.js';
 import { type Service, serviceOf } from './lifecycle.js';
 import type { Parts } from './open-parts.js';
 
@@ -64,7 +67,7 @@ async function serveAdmin(parts: Parts): Promise<Service['stop']> {
     reloader,
     status,
     others,
-    more: { ...parts.rotation.commands, '/notify/test': async () => ({ receivers: await parts.notify.test() }) },
+    more: { ...parts.rotation.commands, '/daemon/test/notify': async () => ({ receivers: await parts.notify.test() }) },
     watch,
     clock: systemClock,
     now,

@@ -3,28 +3,27 @@
  * and none is started here. The lifecycle adopts at once whatever must be closed again.
  */
 
-import type { ChainWatchEvents } from '@quorumsign/chain-watch';
-import { createMetrics, type Metrics } from '@quorumsign/console';
-import type { Cosigner } from '@quorumsign/cosigner';
-import type { AddressBook } from '@quorumsign/dial';
+import { type Logger, systemClock } from '@quorumsign/base';
 import {
   type BadChains,
   type Config,
+  fileSystemFault,
   homePaths,
-  type openHome,
+  openNames,
   type SwitchRecord,
   safetyMarginWarning,
 } from '@quorumsign/home';
-import { fileSystemFault, openNames } from '@quorumsign/home/internal';
-import { type Logger, systemClock } from '@quorumsign/runtime';
+import type { AddressBook } from '@quorumsign/net/dial';
 import { BackupWatch } from '../backup/backup-watch.js';
 import { BlockTally } from '../chain/block-tally.js';
 import { type OpenWatch, openChainWatch, readAddedChains } from '../chain/open-watch.js';
 import { Evidence } from '../chain/testimony.js';
 import { ValidatorWatch } from '../chain/validator-watch.js';
 import { ChainProblems } from '../chain-problems.js';
+import type { ChainWatchEvents } from '../chain-watch/chain-watch.js';
 import { createReports, type Reporting, type Reports } from '../cluster/reports.js';
 import type { DaemonContext } from '../context.js';
+import type { Cosigner } from '../cosigner/cosigner-interface.js';
 import { HealthWatch } from '../health/health-watch.js';
 import { RequestWatch } from '../health/request-watch.js';
 import { SilenceWatch } from '../health/silence-watch.js';
@@ -32,10 +31,12 @@ import { createObserver } from '../history/observer.js';
 import { openHistory } from '../history/open-history.js';
 import { Recall } from '../history/recall.js';
 import { NotifyWatch } from '../notify/notify-watch.js';
+import type { openHome } from '../open-home.js';
 import type { DaemonOptions } from '../options.js';
 import { openRaftTrace } from '../raft-trace.js';
 import { createReloader, type Reloader } from '../reload/reloader.js';
 import { openRotation } from '../rotation/open-rotation.js';
+import { createMetrics, type Metrics } from '../status/metrics.js';
 import { CosignerHooks } from './cosigner-hooks.js';
 import type { Lifecycle } from './lifecycle.js';
 import type { ServiceName } from './order.js';

@@ -1,9 +1,9 @@
 /** What an operator should know of the backups of a home, for `doctor`, `config check` and a restore. */
 
 import { stat } from 'node:fs/promises';
+import { checkCertificates } from '../checks/check-certificates.js';
 import { loadUsableConfig } from '../config/load-config.js';
 import type { Config } from '../config/schema.js';
-import { checkCertificates } from '../load-home.js';
 import { listBackups } from './directory.js';
 
 /** A newcomer has the directory of the cosigner that proposed it, and no key. It must start all the same. */

@@ -7,14 +7,14 @@
  */
 
 import { dirname } from 'node:path';
-import type { EpochName } from '@quorumsign/keystore';
-import { assertKnownVersion, asUtf8, FORMATS, versionKey } from '@quorumsign/runtime';
+import { assertKnownVersion, asUtf8, FORMATS, versionKey } from '@quorumsign/base';
 import { packTar, unpackTar } from 'modern-tar';
 import { z } from 'zod';
 import type { BadChain } from '../bad-chains.js';
 import { hasShareAmong } from '../config/load-config.js';
 import { parseUsableConfig } from '../config/parse-config.js';
 import type { Config } from '../config/schema.js';
+import type { EpochName } from '../keystore/share-sets.js';
 import { FIRST_MANIFEST_VERSION } from '../migrate/backup-manifest.js';
 import { type HomeFiles, IN_HOME, isBackupPath, MANIFEST_FILE, namedFiles } from './contents.js';
 import { BackupError } from './errors.js';

@@ -2,10 +2,10 @@
 
 import { mkdir } from 'node:fs/promises';
 import { loadFrost } from '@quorumsign/frost';
-import type { Seal } from '@quorumsign/keystore';
 import { assertNotRootIn } from '../checks/assert-not-root.js';
 import type { ConfiguredHome, HomeContext, Warn } from '../context.js';
 import { usageError } from '../errors.js';
+import type { Seal } from '../keystore/sealed-file.js';
 import { findPassphrase, passphraseCommandOf } from '../passphrase.js';
 import { assertNotRetired } from '../retired.js';
 import { readCurrentEpoch } from '../shares/current-epoch.js';

@@ -4,9 +4,10 @@
  */
 
 import { isAbsolute, normalize, relative, resolve } from 'node:path';
-import { type CopiedShare, type EpochName, isShareCopyPath, type ShareCopy } from '@quorumsign/keystore';
 import type { Config } from '../config/schema.js';
 import { homePaths } from '../home-paths.js';
+import { type CopiedShare, isShareCopyPath, type ShareCopy } from '../keystore/share-copy.js';
+import type { EpochName } from '../keystore/share-sets.js';
 
 /** Contents by their paths in the home. */
 export type HomeFiles = ReadonlyMap<string, Uint8Array>;

@@ -7,18 +7,12 @@ import { createHash } from 'node:crypto';
 import { realpath } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Frost } from '@quorumsign/frost';
-import {
-  armorSealed,
-  type CheckedShare,
-  type CopiedShare,
-  chainFileName,
-  type Seal,
-  sealFile,
-  shareSetFolder,
-  unsealFile,
-} from '@quorumsign/keystore';
 import type { Config } from '../config/schema.js';
 import { HomeError, usageError } from '../errors.js';
+import { armorSealed, type Seal, sealFile, unsealFile } from '../keystore/sealed-file.js';
+import type { CheckedShare, CopiedShare } from '../keystore/share-copy.js';
+import { chainFileName } from '../keystore/share-files.js';
+import { shareSetFolder } from '../keystore/share-sets.js';
 import { packArchive } from './archive.js';
 import { IN_HOME, isInside, isOfEpoch } from './contents.js';
 import { type BackupName, backupName, listBackups, readIfWhole, storeBackup } from './directory.js';

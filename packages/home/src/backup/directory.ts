@@ -10,8 +10,10 @@
 import { createHash } from 'node:crypto';
 import { readdir, rm, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { KeystoreError, readInput, replacePrivateFile } from '@quorumsign/keystore';
+import { readInput } from '@quorumsign/base';
 import { HomeError } from '../errors.js';
+import { KeystoreError } from '../keystore/errors.js';
+import { replacePrivateFile } from '../keystore/private-file.js';
 import { BACKUP_BYTES_MAX } from './snapshot.js';
 
 const NAME =

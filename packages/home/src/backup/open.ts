@@ -1,8 +1,10 @@
 /** Opens a backup in memory, and checks its shares. It needs no home, and writes nothing. */
 
+import { readInput } from '@quorumsign/base';
 import type { Frost } from '@quorumsign/frost';
-import { type CheckedShare, type CopyKeys, checkCopiedShares, readInput, unsealFile } from '@quorumsign/keystore';
 import { HomeError } from '../errors.js';
+import { unsealFile } from '../keystore/sealed-file.js';
+import { type CheckedShare, type CopyKeys, checkCopiedShares } from '../keystore/share-copy.js';
 import { fileProblem } from '../text-file.js';
 import { type Archive, isArchive, unpackArchive } from './archive.js';
 import { IN_HOME, isOfEpoch, shareCopyOf } from './contents.js';

@@ -5,11 +5,14 @@
 
 import { stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { type CopiedShare, type EpochName, listDiskShares, replacePrivateFile } from '@quorumsign/keystore';
-import { assertKnownVersion, FORMATS, versionKey } from '@quorumsign/runtime';
+import { assertKnownVersion, FORMATS, versionKey } from '@quorumsign/base';
 import { z } from 'zod';
 import type { Config } from '../config/schema.js';
 import { homePaths } from '../home-paths.js';
+import { listDiskShares } from '../keystore/disk-shares.js';
+import { replacePrivateFile } from '../keystore/private-file.js';
+import type { CopiedShare } from '../keystore/share-copy.js';
+import type { EpochName } from '../keystore/share-sets.js';
 import { readTextFile } from '../text-file.js';
 import { isOfEpoch } from './contents.js';
 import { parseBackupName, readIfWhole } from './directory.js';

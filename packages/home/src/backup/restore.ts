@@ -10,21 +10,21 @@
 
 import { lstat, readdir, readFile, rename } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import {
-  type HomeKey,
-  removePrivate,
-  replaceHomeKey,
-  replacePrivateFile,
-  syncFolder,
-  writePrivateFile,
-} from '@quorumsign/keystore';
-import { makePrivateFolder } from '@quorumsign/keystore/internal';
-import { asUtf8 } from '@quorumsign/runtime';
+import { asUtf8 } from '@quorumsign/base';
 import { assertNotRootIn } from '../checks/assert-not-root.js';
 import { loadUsableConfig } from '../config/load-config.js';
 import { withoutPassphraseCommand } from '../config/without-command.js';
 import { HomeError, refused } from '../errors.js';
 import { homePaths } from '../home-paths.js';
+import type { HomeKey } from '../keystore/home-key.js';
+import {
+  makePrivateFolder,
+  removePrivate,
+  replacePrivateFile,
+  syncFolder,
+  writePrivateFile,
+} from '../keystore/private-file.js';
+import { replaceHomeKey } from '../keystore/rotate-passphrase.js';
 import { assertNotRetired } from '../retired.js';
 import { fileProblem } from '../text-file.js';
 import type { Archive } from './archive.js';

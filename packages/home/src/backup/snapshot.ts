@@ -10,21 +10,17 @@ import { createHash } from 'node:crypto';
 import { readdir, stat } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ChainStanding, KEYS_MAX } from '@quorumsign/cosigner';
-import {
-  type CopiedShare,
-  type EpochName,
-  KEY_FILE_BYTES_MAX,
-  KeystoreError,
-  listCopiedShares,
-  readInput,
-  staleFileSources,
-} from '@quorumsign/keystore';
-import { asUtf8 } from '@quorumsign/runtime';
+import { asUtf8, readInput } from '@quorumsign/base';
+import { type ChainStanding, KEYS_MAX } from '@quorumsign/core';
 import { hasShareAmong } from '../config/load-config.js';
 import { parseUsableConfig } from '../config/parse-config.js';
 import type { Config } from '../config/schema.js';
 import { HomeError } from '../errors.js';
+import { KeystoreError } from '../keystore/errors.js';
+import { KEY_FILE_BYTES_MAX } from '../keystore/private-file.js';
+import { type CopiedShare, listCopiedShares } from '../keystore/share-copy.js';
+import type { EpochName } from '../keystore/share-sets.js';
+import { staleFileSources } from '../keystore/stale-keys.js';
 import { fileProblem } from '../text-file.js';
 import { type HomeFiles, IN_HOME, isBackupPath, isOfEpoch, namedFiles, shareCopyOf } from './contents.js';
 import { manifestPart, readStandings } from './standings.js';

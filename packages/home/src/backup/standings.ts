@@ -5,8 +5,8 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { type ChainStanding, decodeStandings, encodeStandings, standingsOf } from '@quorumsign/cosigner';
-import { assertKnownVersion, FORMATS, versionKey } from '@quorumsign/runtime';
+import { assertKnownVersion, FORMATS, versionKey } from '@quorumsign/base';
+import { type ChainStanding, decodeStandings, encodeStandings, standingsOf } from '@quorumsign/core';
 import type { Config } from '../config/schema.js';
 import { HomeError } from '../errors.js';
 import { homePaths } from '../home-paths.js';

@@ -1,9 +1,9 @@
 /** Opens and checks a backup with a backup key or a passphrase. The passphrase is looked for only if it is needed, and once. */
 
 import { loadFrost } from '@quorumsign/frost';
-import { type HomeKey, readBackupKey } from '@quorumsign/keystore';
-import type { OfflinePassphrase } from '@quorumsign/keystore/internal';
 import type { HomeContext } from '../context.js';
+import type { HomeKey } from '../keystore/home-key.js';
+import { type OfflinePassphrase, readBackupKey } from '../keystore/offline-key.js';
 import { findPassphrase } from '../passphrase.js';
 import type { PassphraseCommand } from '../passphrase-command.js';
 import { type OpenedBackup, openBackup } from './open.js';

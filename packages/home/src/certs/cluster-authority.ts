@@ -5,9 +5,9 @@
 
 import { lstat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { type OfflinePassphrase, readOfflineKey } from '@quorumsign/keystore/internal';
-import type { CertificateWithKey } from '@quorumsign/pki';
+import type { CertificateWithKey } from '@quorumsign/net/pki';
 import { HomeError } from '../errors.js';
+import { type OfflinePassphrase, readOfflineKey } from '../keystore/offline-key.js';
 import { AUTHORITY_FILES, readPemText } from './pem-files.js';
 
 /**

@@ -2,16 +2,16 @@
 
 import { X509Certificate } from 'node:crypto';
 import { join, resolve } from 'node:path';
-import { readSavedFile } from '@quorumsign/keystore';
 import {
   type CertificateWithKey,
   createNodeAuthority,
   issueNodeCertificate,
   NODE_PEM_BYTES_MAX,
   type NodeCertificateRole,
-} from '@quorumsign/pki';
+} from '@quorumsign/net/pki';
 import type { HomeContext } from '../context.js';
 import { usageError } from '../errors.js';
+import { readSavedFile } from '../keystore/private-file.js';
 import { readTextFile } from '../text-file.js';
 import { assertFree } from './assert-free.js';
 import {

@@ -1,8 +1,8 @@
 /** Reads and writes the files of certificates and their keys. */
 
 import { X509Certificate } from 'node:crypto';
-import { writePrivateFile } from '@quorumsign/keystore';
-import { type CertificateWithKey, NODE_PEM_BYTES_MAX, readNodeCertificates } from '@quorumsign/pki';
+import { type CertificateWithKey, NODE_PEM_BYTES_MAX, readNodeCertificates } from '@quorumsign/net/pki';
+import { writePrivateFile } from '../keystore/private-file.js';
 import { readFileAsIs } from '../text-file.js';
 
 /** File names in an authority's folder. The `ca/` of a cluster has the same ones. */

@@ -14,8 +14,6 @@
  */
 
 import { dirname, join, resolve } from 'node:path';
-import { readSavedFile } from '@quorumsign/keystore';
-import type { OfflinePassphrase } from '@quorumsign/keystore/internal';
 import {
   type CertificateWithKey,
   type CosignerIdentity,
@@ -25,11 +23,13 @@ import {
   issueCosignerCertificate,
   PkiError,
   readNodeCertificates,
-} from '@quorumsign/pki';
+} from '@quorumsign/net/pki';
 import { assertNotRootIn } from '../checks/assert-not-root.js';
 import type { ConfiguredHome, HomeContext } from '../context.js';
 import { usageError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
+import type { OfflinePassphrase } from '../keystore/offline-key.js';
+import { readSavedFile } from '../keystore/private-file.js';
 import { assertFree } from './assert-free.js';
 import { readClusterAuthority } from './cluster-authority.js';
 import {

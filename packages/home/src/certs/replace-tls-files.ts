@@ -13,11 +13,11 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { link, open, readFile, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { writePrivateFile } from '@quorumsign/keystore';
-import type { CertificateWithKey } from '@quorumsign/pki';
-import { StoreError } from '@quorumsign/store';
-import { whileLocked } from '@quorumsign/store/internal';
+import type { CertificateWithKey } from '@quorumsign/net/pki';
 import { HomeError } from '../errors.js';
+import { writePrivateFile } from '../keystore/private-file.js';
+import { StoreError } from '../store/errors.js';
+import { whileLocked } from '../store/node-lock.js';
 import { fileProblem } from '../text-file.js';
 
 export interface ReplacedTlsFiles {

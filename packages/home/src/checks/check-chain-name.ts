@@ -3,9 +3,10 @@
  * shares were not copied yet. No share was lost.
  */
 
-import { KeystoreError, listShares, lookForShare, readGroup } from '@quorumsign/keystore';
 import { nearestWord } from '../config/nearest-word.js';
 import { HomeError } from '../errors.js';
+import { KeystoreError } from '../keystore/errors.js';
+import { listShares, lookForShare, readGroup } from '../keystore/share-files.js';
 import { assertNotLeftBehind } from '../shares/keys-aside.js';
 
 /**

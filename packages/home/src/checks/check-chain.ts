@@ -1,10 +1,11 @@
 /** Checks the key shares of a home without its passphrase, for `config check` and `doctor`. */
 
 import { loadFrost } from '@quorumsign/frost';
-import { checkShare, readGroup } from '@quorumsign/keystore';
 import { nextKeyId } from '@quorumsign/sign-state';
 import type { Config } from '../config/schema.js';
 import { HomeError } from '../errors.js';
+import { checkShare } from '../keystore/check-share.js';
+import { readGroup } from '../keystore/share-files.js';
 import type { CurrentEpoch } from '../shares/current-epoch.js';
 import { identifierIn } from '../shares/load-shares.js';
 import { readNextKey } from '../shares/next-keys.js';

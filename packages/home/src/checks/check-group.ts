@@ -3,7 +3,7 @@
  * threshold.
  */
 
-import type { KeyShareSet } from '@quorumsign/cosigner';
+import type { KeyShareSet } from '@quorumsign/core';
 import type { GroupPublic } from '@quorumsign/frost';
 
 /** @returns undefined if they agree, otherwise what was expected and found */

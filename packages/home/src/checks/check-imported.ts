@@ -3,9 +3,9 @@
  */
 
 import { resolve } from 'node:path';
-import { isShareAwaited } from '@quorumsign/keystore';
 import { HomeError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
+import { isShareAwaited } from '../keystore/share-files.js';
 
 /** @throws HomeError `HOME` with the command to type; KeystoreError */
 export async function checkImported(home: string, chainId: string): Promise<void> {

@@ -3,10 +3,9 @@
  * those of the server.
  */
 
-import { checkKeyPermissions, checkNodeServerFiles } from '@quorumsign/pki';
-import { isLoopback } from '@quorumsign/privval/signer';
-import type { NodeConfig } from '../config/node-entry.js';
-import { parseGrpcListen } from '../config/node-entry.js';
+import { checkKeyPermissions, checkNodeServerFiles } from '@quorumsign/net/pki';
+import { isLoopback } from '@quorumsign/privval';
+import { type NodeConfig, parseGrpcListen } from '../config/node-entry.js';
 import { readServerFiles } from '../create/node-tls-files.js';
 import { nodeEndpoint } from '../node-endpoint.js';
 

@@ -6,9 +6,9 @@
  */
 
 import { createServer } from 'node:net';
-import { ConsoleError, parseListenAddress } from '@quorumsign/console';
-import { PeerError } from '@quorumsign/peer';
-import { PrivvalError } from '@quorumsign/privval/signer';
+import { ConsoleError, parseListenAddress } from '@quorumsign/net/http';
+import { PeerError } from '@quorumsign/net/peer';
+import { PrivvalError } from '@quorumsign/privval';
 import { type BadChains, forChain } from '../bad-chains.js';
 import type { Config } from '../config/schema.js';
 

@@ -1,10 +1,11 @@
 /** Limits the keys of a home. A chain without an entry counts while it has shares, because every refresh passes them on. */
 
-import { listShares } from '@quorumsign/keystore';
 import { chainOfKeyId } from '@quorumsign/sign-state';
 import type { BadChains } from '../bad-chains.js';
-import { CHAINS_MAX, type Config } from '../config/schema.js';
+import { CHAINS_MAX } from '../config/ranges.js';
+import type { Config } from '../config/schema.js';
 import { HomeError } from '../errors.js';
+import { listShares } from '../keystore/share-files.js';
 
 /**
  * Refuses each entry that would get a key too many, by `keyOf` or `key: generate`.

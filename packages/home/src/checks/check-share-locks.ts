@@ -1,9 +1,10 @@
 /** Checks, without a passphrase, what the key shares of a home are encrypted to. */
 
 import { join } from 'node:path';
-import { chainFileName, sharesWithoutBackup } from '@quorumsign/keystore';
 import type { ConfiguredHome } from '../context.js';
 import { homePaths } from '../home-paths.js';
+import { sharesWithoutBackup } from '../keystore/encrypt-shares.js';
+import { chainFileName } from '../keystore/share-files.js';
 import { checkHomeKey } from '../migrate/home-key.js';
 import type { CurrentEpoch } from '../shares/current-epoch.js';
 import { checkBackupKeys } from '../shares/home-shares.js';

@@ -4,7 +4,7 @@
  */
 
 import { resolve } from 'node:path';
-import { SOCKET_PATH_BYTES_MAX } from '@quorumsign/privval/signer';
+import { SOCKET_PATH_BYTES_MAX } from '@quorumsign/privval';
 import { HomeError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 

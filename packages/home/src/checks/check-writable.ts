@@ -5,7 +5,7 @@
  */
 
 import { stat } from 'node:fs/promises';
-import { isFileOpenToOthers } from '@quorumsign/pki';
+import { isFileOpenToOthers } from '@quorumsign/net/pki';
 import { homePaths } from '../home-paths.js';
 
 /** @returns warnings, in words; none on Windows, which has no such modes */

@@ -4,8 +4,8 @@
  */
 
 import { basename, dirname } from 'node:path';
-import { KeystoreError } from '@quorumsign/keystore';
-import { PkiError } from '@quorumsign/pki';
+import { PkiError } from '@quorumsign/net/pki';
+import { KeystoreError } from '../keystore/errors.js';
 
 interface OpenFile {
   readonly file: string;

@@ -4,8 +4,8 @@
  * file also calculates the safety margin. A low margin causes a warning, not an error.
  */
 
-import { parseListenAddress } from '@quorumsign/console';
-import { safetyMargin } from '@quorumsign/cosigner';
+import { safetyMargin } from '@quorumsign/core';
+import { parseListenAddress } from '@quorumsign/net/http';
 import { nodeLabel } from './node-entry.js';
 import { isSameSocket } from './same-socket.js';
 import type { Config } from './schema.js';

@@ -2,9 +2,9 @@
 
 import { readdir } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { chainFileName } from '@quorumsign/keystore';
 import { rethrow } from '../assert-home.js';
 import { homePaths } from '../home-paths.js';
+import { chainFileName } from '../keystore/share-files.js';
 import { readTextFile } from '../text-file.js';
 import type { HasShare } from './check-config.js';
 import {

@@ -3,9 +3,9 @@
  * `tls`, the node dials this cosigner over gRPC. File paths are relative to the home.
  */
 
-import { parseListenAddress } from '@quorumsign/console';
-import { parseFingerprint, parseSubjectAltName } from '@quorumsign/pki';
-import { parseNodeAddress } from '@quorumsign/privval/signer';
+import { parseListenAddress } from '@quorumsign/net/http';
+import { parseFingerprint, parseSubjectAltName } from '@quorumsign/net/pki';
+import { parseNodeAddress } from '@quorumsign/privval';
 import { z } from 'zod';
 import { dialProblem } from './wildcard-host.js';
 

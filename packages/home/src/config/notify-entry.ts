@@ -1,7 +1,7 @@
 /** `notify`: where incidents are sent. Each URL or token is in a file of its own, and no message repeats a value. */
 
-import { SERVICES, type Service } from '@quorumsign/notify/receivers';
 import { z } from 'zod';
+import { SERVICES, type Service } from '../receivers/services.js';
 
 /** A URL, the token of a Telegram bot, or a key of PagerDuty. */
 const PASTED = /:\/\/|^(hooks\.slack|discord|hc-ping)\.com\/|\d:[\w-]{20}|^[a-z0-9]{32}$/i;

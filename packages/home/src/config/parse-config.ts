@@ -6,7 +6,7 @@
  * or problems, never a crash.
  */
 
-import { assertKnownVersion, versionKey } from '@quorumsign/runtime';
+import { assertKnownVersion, versionKey } from '@quorumsign/base';
 import { type Document, isMap, isScalar, isSeq, LineCounter, visit } from 'yaml';
 import { z } from 'zod';
 import { BadChains } from '../bad-chains.js';
@@ -16,7 +16,8 @@ import { readYaml } from '../read-yaml.js';
 import { checkConfig, type HasShare } from './check-config.js';
 import { knownKeysAt } from './known-keys.js';
 import { nearestWord } from './nearest-word.js';
-import { CHAINS_MAX, type Config, chainIdText, configSchema } from './schema.js';
+import { CHAINS_MAX } from './ranges.js';
+import { type Config, chainIdText, configSchema } from './schema.js';
 
 /** Largest file: 4 KiB for each chain, and all that a ConfigMap of Kubernetes holds. */
 export const CONFIG_BYTES_MAX = 1024 * 1024;

@@ -1,7 +1,7 @@
 /** Where a new home listens for the other cosigners. */
 
-import { formatListenAddress, parseListenAddress } from '@quorumsign/console';
-import { isLoopback } from '@quorumsign/privval/signer';
+import { formatListenAddress, parseListenAddress } from '@quorumsign/net/http';
+import { isLoopback } from '@quorumsign/privval';
 
 /**
  * Listens on all interfaces, because the address that others see may belong to a NAT. A loopback

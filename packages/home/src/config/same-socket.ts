@@ -1,6 +1,6 @@
 /** Finds out whether two servers on one machine need the same socket. */
 
-import type { ListenAddress } from '@quorumsign/console';
+import type { ListenAddress } from '@quorumsign/net/http';
 import { isWildcardHost } from './wildcard-host.js';
 
 /**

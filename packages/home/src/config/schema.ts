@@ -4,13 +4,14 @@
  * values.
  */
 
-import { parseListenAddress } from '@quorumsign/console';
-import { DEFAULT_LIMITS, MEMBERS_MAX } from '@quorumsign/cosigner';
-import { backupKeyProblem } from '@quorumsign/keystore';
-import { NAME_BYTES_MAX } from '@quorumsign/pki';
-import { FORMATS } from '@quorumsign/runtime';
+import { FORMATS } from '@quorumsign/base';
+import { DEFAULT_LIMITS } from '@quorumsign/core';
+import { parseListenAddress } from '@quorumsign/net/http';
+import { NAME_BYTES_MAX } from '@quorumsign/net/pki';
 import { CHAIN_ID_BYTES_MAX, isNextKeyId } from '@quorumsign/sign-state';
+import { MEMBERS_MAX } from 'raft-ts';
 import { z } from 'zod';
+import { backupKeyProblem } from '../keystore/backup-keys.js';
 import { RETIRED_LIMITS } from '../migrate/settings.js';
 import { formatDuration, parseDurationMs } from './duration.js';
 import { HEIGHT_MAX } from './height.js';
@@ -23,7 +24,6 @@ import { redisEntry } from './redis-entry.js';
 import { rpcEntry } from './rpc-entry.js';
 import { dialProblem } from './wildcard-host.js';
 
-export { CHAINS_MAX };
 export const SIGN_EXTENSIONS = ['when-wanted', 'never'] as const;
 export const COSIGNERS_MAX = MEMBERS_MAX;
 export const NODES_MAX = 16;

@@ -6,9 +6,10 @@
  */
 
 import type { Frost } from '@quorumsign/frost';
-import { addressOf, importValidatorKey, sealSeed } from '@quorumsign/keystore';
 import type { HomeContext } from '../context.js';
 import { usageError } from '../errors.js';
+import { sealSeed } from '../keystore/sealed-seed.js';
+import { addressOf, importValidatorKey } from '../keystore/validator-key.js';
 
 const SEED_BYTES = 32;
 

@@ -6,10 +6,9 @@
 
 import { lstat, readdir, rename, rm, rmdir } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import { writePrivateFile } from '@quorumsign/keystore';
-import { makePrivateFolder } from '@quorumsign/keystore/internal';
 import type { HomeContext } from '../context.js';
 import { HomeError } from '../errors.js';
+import { makePrivateFolder, writePrivateFile } from '../keystore/private-file.js';
 
 /**
  * Checks that nothing would be overwritten. `writeFreshFolder` checks this again at the end.

@@ -5,10 +5,10 @@
 
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { writePrivateFile } from '@quorumsign/keystore';
-import { FORMATS } from '@quorumsign/runtime';
+import { FORMATS } from '@quorumsign/base';
 import { usageError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
+import { writePrivateFile } from '../keystore/private-file.js';
 import { FIRST_START_FILE, secretKeyOf } from '../mounted-files.js';
 import { helmDocument, helmYaml } from './helm-yaml.js';
 

@@ -3,7 +3,7 @@
  * anything is written. Then they are copied into each home.
  */
 
-import { checkNodeServerFiles, NODE_PEM_BYTES_MAX, type NodeServerFiles } from '@quorumsign/pki';
+import { checkNodeServerFiles, NODE_PEM_BYTES_MAX, type NodeServerFiles } from '@quorumsign/net/pki';
 import { readTextFile } from '../text-file.js';
 import type { NodeTlsSources } from './cluster-plan.js';
 

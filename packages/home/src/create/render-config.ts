@@ -3,7 +3,7 @@
  * comment on each.
  */
 
-import { DEFAULT_LIMITS } from '@quorumsign/cosigner';
+import { DEFAULT_LIMITS } from '@quorumsign/core';
 import type { NodeConfig } from '../config/node-entry.js';
 import type { ClusterPlan, PlannedCosigner } from './cluster-plan.js';
 

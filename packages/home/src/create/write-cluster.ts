@@ -2,27 +2,21 @@
 
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { firstStoreRecords, heightBudgetRecord, neverSignedBudget } from '@quorumsign/cosigner';
+import { firstStoreRecords, heightBudgetRecord, neverSignedBudget } from '@quorumsign/core';
 import type { SigningShare } from '@quorumsign/frost';
-import {
-  addressOf,
-  createHomeKey,
-  type HomeKey,
-  keepSealedSeed,
-  type PreparedHomeKey,
-  placeHomeKey,
-  writeGroup,
-  writePrivateFile,
-  writeShare,
-} from '@quorumsign/keystore';
-import { type CertificateWithKey, createClusterAuthority, issueCosignerCertificate } from '@quorumsign/pki';
+import { type CertificateWithKey, createClusterAuthority, issueCosignerCertificate } from '@quorumsign/net/pki';
 import type { MarkRecord } from '@quorumsign/sign-state';
 import type { HomeContext } from '../context.js';
 import { homePaths } from '../home-paths.js';
+import { createHomeKey, type HomeKey } from '../keystore/home-key.js';
+import { type PreparedHomeKey, placeHomeKey } from '../keystore/prepared-home-key.js';
+import { writePrivateFile } from '../keystore/private-file.js';
+import { keepSealedSeed } from '../keystore/seed-files.js';
+import { writeGroup, writeShare } from '../keystore/share-files.js';
+import { addressOf } from '../keystore/validator-key.js';
 import { writeNodeIdentity } from '../node-identity.js';
-import { createHomeStore } from '../store/offline-store.js';
-import type { ClusterPlan, PlannedCosigner } from './cluster-plan.js';
-import { type Dealt, NODE_TLS_FILES } from './cluster-plan.js';
+import { createHomeStore } from '../state/offline-store.js';
+import { type ClusterPlan, type Dealt, NODE_TLS_FILES, type PlannedCosigner } from './cluster-plan.js';
 import { writeFreshFolder } from './fresh-folder.js';
 import { turnIntoSecrets } from './helm-secrets.js';
 import { renderValues } from './helm-values.js';

@@ -8,8 +8,9 @@
  */
 
 import { join } from 'node:path';
-import { KeystoreError, readHorcruxHeight } from '@quorumsign/keystore';
 import { HomeError, usageError } from '../errors.js';
+import { KeystoreError } from '../keystore/errors.js';
+import { readHorcruxHeight } from '../keystore/horcrux-files.js';
 import { readTextFile } from '../text-file.js';
 import type { HorcruxHome } from './horcrux-home.js';
 

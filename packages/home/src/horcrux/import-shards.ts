@@ -7,18 +7,6 @@
  */
 
 import { FrostError, type GroupPublic, loadFrost, type SigningShare } from '@quorumsign/frost';
-import {
-  addressOf,
-  hasHomeKey,
-  isShareAwaited,
-  KeystoreError,
-  listEpochs,
-  readGroup,
-  readHomeKey,
-  readHorcruxShard,
-  readPublicPart,
-  writeShareAlone,
-} from '@quorumsign/keystore';
 import { floorMark } from '@quorumsign/sign-state';
 import { assertNotRootIn } from '../checks/assert-not-root.js';
 import type { Config } from '../config/schema.js';
@@ -26,7 +14,13 @@ import type { ConfiguredHome, HomeContext } from '../context.js';
 import { writeHomeKey } from '../create/write-cluster.js';
 import { HomeError, usageError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
-import { assertStopped } from '../store/assert-stopped.js';
+import { KeystoreError } from '../keystore/errors.js';
+import { hasHomeKey, readHomeKey } from '../keystore/home-key.js';
+import { readHorcruxShard } from '../keystore/horcrux-files.js';
+import { isShareAwaited, readGroup, readPublicPart, writeShareAlone } from '../keystore/share-files.js';
+import { listEpochs } from '../keystore/share-sets.js';
+import { addressOf } from '../keystore/validator-key.js';
+import { assertStopped } from '../state/assert-stopped.js';
 import { horcruxFloor, type StatedFloor } from './horcrux-floor.js';
 import { findShard, type HorcruxHome, openHorcruxHome } from './horcrux-home.js';
 import { raiseFloor } from './raise-floor.js';

@@ -2,10 +2,14 @@
 
 import { join, resolve } from 'node:path';
 import { loadFrost } from '@quorumsign/frost';
-import { addressOf, chainFileName, readHorcruxShard, renderPublicShard, writePrivateFile } from '@quorumsign/keystore';
 import type { HomeContext } from '../context.js';
 import { assertNothingThere, writeFreshFolder } from '../create/fresh-folder.js';
 import { HomeError, usageError } from '../errors.js';
+import { readHorcruxShard } from '../keystore/horcrux-files.js';
+import { writePrivateFile } from '../keystore/private-file.js';
+import { renderPublicShard } from '../keystore/public-shard.js';
+import { chainFileName } from '../keystore/share-files.js';
+import { addressOf } from '../keystore/validator-key.js';
 import { findShard, type HorcruxHome, listShardChains } from './horcrux-home.js';
 
 export interface PublicShardsRequest {

@@ -3,11 +3,11 @@
  * same one. So other cosigners that have heard of it already go on to accept it.
  */
 
-import { Admission, firstChainRecords } from '@quorumsign/cosigner';
+import { Admission, firstChainRecords } from '@quorumsign/core';
 import { compareHrs, type MarkRecord } from '@quorumsign/sign-state';
 import type { Config } from '../config/schema.js';
 import { HomeError } from '../errors.js';
-import { editHomeStore } from '../store/offline-store.js';
+import { editHomeStore } from '../state/offline-store.js';
 
 /**
  * Does nothing if the store has a higher mark already.

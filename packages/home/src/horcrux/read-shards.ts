@@ -3,9 +3,10 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { FrostError, type GroupPublic, loadFrost } from '@quorumsign/frost';
-import { addressOf, type PublicShard, readPublicShard } from '@quorumsign/keystore';
 import type { ClusterPlan } from '../create/cluster-plan.js';
 import { usageError } from '../errors.js';
+import { type PublicShard, readPublicShard } from '../keystore/public-shard.js';
+import { addressOf } from '../keystore/validator-key.js';
 
 interface ReadShard extends PublicShard {
   readonly file: string;

@@ -1,24 +1,21 @@
 /** Gives a home the sealed seed of a key that was split without it. The cosigner may be running. */
 
 import { join } from 'node:path';
-import {
-  addressOf,
-  findSealedSeed,
-  importValidatorKey,
-  keepSealedSeed,
-  keyOfSealedSeed,
-  listDiskShares,
-  parseSealedSeed,
-  readSavedFile,
-  renderSealedSeed,
-  replacePrivateFile,
-  seedFileName,
-  writePrivateFile,
-} from '@quorumsign/keystore';
 import { chainOfKeyId, equalBytes } from '@quorumsign/sign-state';
 import { assertNotRootIn } from '../checks/assert-not-root.js';
 import { refused, usageError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
+import { listDiskShares } from '../keystore/disk-shares.js';
+import { readSavedFile, replacePrivateFile, writePrivateFile } from '../keystore/private-file.js';
+import { keyOfSealedSeed } from '../keystore/sealed-seed.js';
+import {
+  findSealedSeed,
+  keepSealedSeed,
+  parseSealedSeed,
+  renderSealedSeed,
+  seedFileName,
+} from '../keystore/seed-files.js';
+import { addressOf, importValidatorKey } from '../keystore/validator-key.js';
 import { assertNotRetired } from '../retired.js';
 import { noSeedText } from './ways-out.js';
 

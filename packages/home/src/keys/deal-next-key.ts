@@ -1,10 +1,11 @@
 /** Splits a key from a file as the next key of a chain (ADR 28). `writeSplit` writes the shares. */
 
-import { addressIn, addressOf } from '@quorumsign/keystore';
 import { nextKeyId } from '@quorumsign/sign-state';
 import type { Config } from '../config/schema.js';
 import type { ConfiguredHome, HomeContext } from '../context.js';
 import { usageError } from '../errors.js';
+import { addressIn } from '../keystore/disk-shares.js';
+import { addressOf } from '../keystore/validator-key.js';
 import { readNextKey } from '../shares/next-keys.js';
 import { type DealtShares, dealToMembers, epochForKey, freshOut, type SplitTarget } from './split-keys.js';
 

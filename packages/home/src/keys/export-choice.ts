@@ -1,12 +1,13 @@
 /** Gives the rule of an export what the home knows of its chains, and puts the verdict into words. */
 
-import { type ChainOfHome, checkExport, type ExportRefusal, type LiveSign } from '@quorumsign/cosigner';
-import { listShares, readGroup, type StateForm } from '@quorumsign/keystore';
+import { type ChainOfHome, checkExport, type ExportRefusal, type LiveSign } from '@quorumsign/core';
 import { chainOfKeyId, isNextKeyId } from '@quorumsign/sign-state';
 import { readStandings } from '../backup/standings.js';
 import { HomeError, usageError } from '../errors.js';
+import type { StateForm } from '../keystore/render-signer-state.js';
+import { listShares, readGroup } from '../keystore/share-files.js';
 import type { CurrentEpoch } from '../shares/current-epoch.js';
-import type { StoppedSigner } from '../store/last-signer.js';
+import type { StoppedSigner } from '../state/last-signer.js';
 
 const SIGNS: Readonly<Record<LiveSign, string>> = {
   'has-nodes': 'it has nodes in quorumsign.yaml',

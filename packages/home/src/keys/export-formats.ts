@@ -2,20 +2,16 @@
 
 import { join } from 'node:path';
 import { clampedFromSecret, type ForeignShares, type Frost, type RandomBytes } from '@quorumsign/frost';
-import {
-  addressOf,
-  chainFileName,
-  type FoundSeed,
-  openSeed,
-  readHorcruxShard,
-  renderCometbftKey,
-  renderHorcruxShard,
-  renderTmkmsKey,
-  type StateForm,
-} from '@quorumsign/keystore';
 import { COSIGNERS_MAX } from '../config/schema.js';
 import { dealKey } from '../create/deal-key.js';
 import { refused, usageError } from '../errors.js';
+import { readHorcruxShard } from '../keystore/horcrux-files.js';
+import { renderCometbftKey, renderHorcruxShard, renderTmkmsKey } from '../keystore/render-signer-files.js';
+import type { StateForm } from '../keystore/render-signer-state.js';
+import { openSeed } from '../keystore/sealed-seed.js';
+import type { FoundSeed } from '../keystore/seed-files.js';
+import { chainFileName } from '../keystore/share-files.js';
+import { addressOf } from '../keystore/validator-key.js';
 import { noSeedText } from './ways-out.js';
 
 const PREFIX_BYTES = 32;

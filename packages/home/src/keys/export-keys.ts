@@ -8,12 +8,15 @@
 import { realpath, rm } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { loadFrost } from '@quorumsign/frost';
-import { listDiskShares, listShares, restoreKeys, syncFolder } from '@quorumsign/keystore';
 import { isInside } from '../backup/contents.js';
 import type { HomeContext, Warn } from '../context.js';
 import { assertMakeable, assertNothingThere, unfinishedFolders, writeFreshFolder } from '../create/fresh-folder.js';
 import { HomeError, usageError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
+import { listDiskShares } from '../keystore/disk-shares.js';
+import { syncFolder } from '../keystore/private-file.js';
+import { restoreKeys } from '../keystore/restore-keys.js';
+import { listShares } from '../keystore/share-files.js';
 import { assertNotEmptied } from '../migrate/emptied-home.js';
 import { findPassphrase, passphraseCommandOf } from '../passphrase.js';
 import type { PassphraseCommand } from '../passphrase-command.js';
@@ -28,7 +31,7 @@ import {
   assertMayBeLast,
   type StoppedSigner,
   withStoppedSigner,
-} from '../store/last-signer.js';
+} from '../state/last-signer.js';
 import { chooseChains } from './export-choice.js';
 import { chooseFormat, type ExportFormat, type FormatRequest, type FormatTools } from './export-formats.js';
 import { areExported, type ExportedChain, openChains, writeChains } from './exported-chains.js';

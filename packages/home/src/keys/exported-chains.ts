@@ -2,21 +2,17 @@
 
 import { join } from 'node:path';
 import { FrostError } from '@quorumsign/frost';
-import {
-  addressOf,
-  findSealedSeed,
-  KeystoreError,
-  readGroup,
-  readHomeKey,
-  readShare,
-  renderSignerState,
-  syncFolder,
-  writePrivateFile,
-} from '@quorumsign/keystore';
 import { homePaths } from '../home-paths.js';
+import { KeystoreError } from '../keystore/errors.js';
+import { readHomeKey } from '../keystore/home-key.js';
+import { syncFolder, writePrivateFile } from '../keystore/private-file.js';
+import { renderSignerState } from '../keystore/render-signer-state.js';
+import { findSealedSeed } from '../keystore/seed-files.js';
+import { readGroup, readShare } from '../keystore/share-files.js';
+import { addressOf } from '../keystore/validator-key.js';
 import type { CurrentEpoch } from '../shares/current-epoch.js';
 import { identifierIn } from '../shares/load-shares.js';
-import type { StoppedSigner } from '../store/last-signer.js';
+import type { StoppedSigner } from '../state/last-signer.js';
 import type { ExportFormat, FormatTools } from './export-formats.js';
 
 export interface ExportedChain {

@@ -1,22 +1,17 @@
 /** The key to which the shares of one home are encrypted, and its passphrase. */
 
 import { resolve } from 'node:path';
-import {
-  hasHomeKey,
-  prepareHomeKey,
-  readBackupKey,
-  readHomeKey,
-  replaceHomeKey,
-  rotatePassphrase,
-} from '@quorumsign/keystore';
-import type { OfflinePassphrase } from '@quorumsign/keystore/internal';
 import { assertNotRootIn } from '../checks/assert-not-root.js';
 import type { ConfiguredHome, HomeContext } from '../context.js';
 import { assertNothingThere } from '../create/fresh-folder.js';
 import { usageError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
+import { hasHomeKey, readHomeKey } from '../keystore/home-key.js';
+import { type OfflinePassphrase, readBackupKey } from '../keystore/offline-key.js';
+import { prepareHomeKey } from '../keystore/prepared-home-key.js';
+import { replaceHomeKey, rotatePassphrase } from '../keystore/rotate-passphrase.js';
 import { findPassphrase, passphraseCommandOf } from '../passphrase.js';
-import { assertStopped } from '../store/assert-stopped.js';
+import { assertStopped } from '../state/assert-stopped.js';
 
 const NO_TERMINAL = 'There is no terminal to ask for the passphrase. Give --passphrase-file FILE';
 

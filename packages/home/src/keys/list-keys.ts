@@ -1,12 +1,16 @@
 /** The public facts of the keys in a home. No share is opened. */
 
 import { createHash } from 'node:crypto';
-import { addressOf, findSealedSeed, listDiskShares, readGroup, surveyKeys } from '@quorumsign/keystore';
 import { chainOfKeyId } from '@quorumsign/sign-state';
 import { checkChainName } from '../checks/check-chain-name.js';
 import type { UsableConfig } from '../config/parse-config.js';
 import { HomeError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
+import { listDiskShares } from '../keystore/disk-shares.js';
+import { findSealedSeed } from '../keystore/seed-files.js';
+import { readGroup } from '../keystore/share-files.js';
+import { surveyKeys } from '../keystore/stale-keys.js';
+import { addressOf } from '../keystore/validator-key.js';
 import { splitByKey } from '../shares/awaits-key.js';
 import { readCurrentEpoch } from '../shares/current-epoch.js';
 import { findFurtherChains } from '../shares/further-chains.js';

@@ -1,11 +1,12 @@
 /** Checks that a cluster can take more chains, before any share of theirs is made. */
 
-import { addressIn } from '@quorumsign/keystore';
 import { chainOfKeyId } from '@quorumsign/sign-state';
 import { nodeAddressProblem } from '../config/node-entry.js';
-import { CHAINS_MAX, type Config, chainIdText, NODES_MAX, typedNameProblem } from '../config/schema.js';
+import { CHAINS_MAX } from '../config/ranges.js';
+import { type Config, chainIdText, NODES_MAX, typedNameProblem } from '../config/schema.js';
 import type { ConfiguredHome } from '../context.js';
 import { usageError } from '../errors.js';
+import { addressIn } from '../keystore/disk-shares.js';
 import { readCurrentEpoch } from '../shares/current-epoch.js';
 import { assertNotLeftBehind } from '../shares/keys-aside.js';
 

@@ -2,20 +2,16 @@
 
 import { resolve } from 'node:path';
 import { type Frost, type GroupPublic, loadFrost, type SigningShare } from '@quorumsign/frost';
-import {
-  addressOf,
-  type DiskShare,
-  findSealedSeed,
-  listDiskShares,
-  readGroup,
-  readHomeKey,
-  readShare,
-} from '@quorumsign/keystore';
 import { loadUsableConfig } from '../config/load-config.js';
 import type { HomeContext } from '../context.js';
 import type { DealtKey } from '../create/deal-key.js';
 import { refused, usageError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
+import { type DiskShare, listDiskShares } from '../keystore/disk-shares.js';
+import { readHomeKey } from '../keystore/home-key.js';
+import { findSealedSeed } from '../keystore/seed-files.js';
+import { readGroup, readShare } from '../keystore/share-files.js';
+import { addressOf } from '../keystore/validator-key.js';
 import { findPassphrase, passphraseCommandOf } from '../passphrase.js';
 import type { PassphraseCommand } from '../passphrase-command.js';
 import { reshare } from './reshare.js';

@@ -1,6 +1,6 @@
 /** A validator's public key, as operators and chains write it. */
 
-import { addressOf } from '@quorumsign/keystore';
+import { addressOf } from '../keystore/validator-key.js';
 
 export interface PublicKeyForms {
   readonly address: string;

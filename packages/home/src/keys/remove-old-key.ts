@@ -1,14 +1,17 @@
 /** Destroys the share of a chain's old key in a home whose cosigner is stopped. The next key takes its place. */
 
-import { addressOf, readGroup, removeKeyOfChain, restoreKeys } from '@quorumsign/keystore';
 import { assertNotRootIn } from '../checks/assert-not-root.js';
 import type { ConfiguredHome, Warn } from '../context.js';
 import { HomeError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
+import { removeKeyOfChain } from '../keystore/remove-key.js';
+import { restoreKeys } from '../keystore/restore-keys.js';
+import { readGroup } from '../keystore/share-files.js';
+import { addressOf } from '../keystore/validator-key.js';
 import { readCurrentEpoch } from '../shares/current-epoch.js';
 import { readNextKey } from '../shares/next-keys.js';
 import { restoredText } from '../shares/stale-files.js';
-import { assertStopped } from '../store/assert-stopped.js';
+import { assertStopped } from '../state/assert-stopped.js';
 
 export interface RemovalRequest extends ConfiguredHome {
   readonly chainId: string;

@@ -8,12 +8,13 @@
  * asks for no height of such a chain. Neither way removes a share.
  */
 
-import { copyDiskShare, type DiskShare, listDiskShares, readGroup } from '@quorumsign/keystore';
 import { assertNotRootIn } from '../checks/assert-not-root.js';
 import { groupProblem } from '../checks/check-group.js';
 import type { ConfiguredHome } from '../context.js';
 import { refused } from '../errors.js';
 import { homePaths } from '../home-paths.js';
+import { copyDiskShare, type DiskShare, listDiskShares } from '../keystore/disk-shares.js';
+import { readGroup } from '../keystore/share-files.js';
 import { assertNotRetired } from '../retired.js';
 import { type CurrentEpoch, readCurrentEpoch } from '../shares/current-epoch.js';
 import { findLeftBehind, keyName, shellWord } from '../shares/keys-aside.js';

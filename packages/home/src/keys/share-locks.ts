@@ -1,7 +1,8 @@
 /** What new key shares are encrypted to, and the checks of a home key that an operator gives. */
 
-import { backupKeyProblem, type PreparedHomeKey, readPreparedHomeKey } from '@quorumsign/keystore';
 import { usageError } from '../errors.js';
+import { backupKeyProblem } from '../keystore/backup-keys.js';
+import { type PreparedHomeKey, readPreparedHomeKey } from '../keystore/prepared-home-key.js';
 
 /** With neither, the shares are in the clear. */
 export interface ShareLocks<Key> {

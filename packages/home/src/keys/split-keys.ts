@@ -6,15 +6,6 @@
 
 import { join, resolve } from 'node:path';
 import { loadFrost } from '@quorumsign/frost';
-import {
-  addressOf,
-  keepSealedSeed,
-  listShares,
-  shareSetFolder,
-  writePrivateFile,
-  writeShare,
-} from '@quorumsign/keystore';
-import { makePrivateFolder } from '@quorumsign/keystore/internal';
 import type { Config } from '../config/schema.js';
 import type { ConfiguredHome, HomeContext } from '../context.js';
 import { type DealtKey, dealKey, type KeyPlan } from '../create/deal-key.js';
@@ -22,6 +13,11 @@ import { assertNothingThere, writeFreshFolder } from '../create/fresh-folder.js'
 import { turnSharesIntoSecret } from '../create/helm-secrets.js';
 import { HomeError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
+import { makePrivateFolder, writePrivateFile } from '../keystore/private-file.js';
+import { keepSealedSeed } from '../keystore/seed-files.js';
+import { listShares, writeShare } from '../keystore/share-files.js';
+import { shareSetFolder } from '../keystore/share-sets.js';
+import { addressOf } from '../keystore/validator-key.js';
 import { type CurrentEpoch, readCurrentEpoch } from '../shares/current-epoch.js';
 import { assertNewChain, assertRoom, type WantedChain } from './new-chains.js';
 import type { ShareLocks } from './share-locks.js';

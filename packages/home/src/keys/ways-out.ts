@@ -1,6 +1,7 @@
 /** To which signers a key can be exported, as far as one home can tell without opening a share. */
 
-import { type FoundSeed, type StateForm, seedFileName } from '@quorumsign/keystore';
+import type { StateForm } from '../keystore/render-signer-state.js';
+import { type FoundSeed, seedFileName } from '../keystore/seed-files.js';
 
 /** `unknown`: only the whole key can tell. */
 export type WaysOut = Readonly<Record<StateForm, 'yes' | 'no' | 'unknown'>>;

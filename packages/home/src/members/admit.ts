@@ -6,10 +6,8 @@
 
 import { mkdir, readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { type EpochChange, type EpochMember, newcomerRecords } from '@quorumsign/cosigner';
-import { type PreparedHomeKey, writePrivateFile } from '@quorumsign/keystore';
-import type { OfflinePassphrase } from '@quorumsign/keystore/internal';
-import { type CertificateWithKey, issueCosignerCertificate, readNodeCertificates } from '@quorumsign/pki';
+import { type EpochChange, type EpochMember, newcomerRecords } from '@quorumsign/core';
+import { type CertificateWithKey, issueCosignerCertificate, readNodeCertificates } from '@quorumsign/net/pki';
 import { readClusterAuthority } from '../certs/cluster-authority.js';
 import { type ChangeFile, readChangeFile, renderChangeFile } from '../change-file.js';
 import { assertPlaceForHomes } from '../checks/check-file-system.js';
@@ -21,8 +19,11 @@ import { lockHome } from '../create/write-cluster.js';
 import { HomeError, usageError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import type { ShareLocks } from '../keys/share-locks.js';
+import type { OfflinePassphrase } from '../keystore/offline-key.js';
+import type { PreparedHomeKey } from '../keystore/prepared-home-key.js';
+import { writePrivateFile } from '../keystore/private-file.js';
 import { writeNodeIdentity } from '../node-identity.js';
-import { createHomeStore } from '../store/offline-store.js';
+import { createHomeStore } from '../state/offline-store.js';
 import { renderNewcomerConfig, settingsToCheck } from './newcomer-config.js';
 
 const NODE_IDENTITY_BYTES = 32;

@@ -5,9 +5,9 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { parseListenAddress } from '@quorumsign/console';
-import type { EpochMember } from '@quorumsign/cosigner';
-import { isLoopback } from '@quorumsign/privval/signer';
+import type { EpochMember } from '@quorumsign/core';
+import { parseListenAddress } from '@quorumsign/net/http';
+import { isLoopback } from '@quorumsign/privval';
 import { isMap, parseDocument } from 'yaml';
 import type { ChangeFile } from '../change-file.js';
 import type { NodeConfig } from '../config/node-entry.js';

@@ -3,14 +3,14 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { writePrivateFile } from '@quorumsign/keystore';
-import { asUtf8 } from '@quorumsign/runtime';
+import { asUtf8 } from '@quorumsign/base';
 import { readPemText } from '../certs/pem-files.js';
 import { type ChangeFile, checksumOf, renderChangeFile } from '../change-file.js';
 import { loadConfig } from '../config/load-config.js';
 import { withoutPassphraseCommand } from '../config/without-command.js';
 import { HomeError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
+import { writePrivateFile } from '../keystore/private-file.js';
 import { withPlainEndpoints } from './shared-endpoints.js';
 
 export interface ProposalFilePlan {

@@ -1,7 +1,7 @@
 /** Up to release 0.4.0, `keys export` has destroyed the shares of the home that it retired. */
 
-import { listDiskShares } from '@quorumsign/keystore';
 import { homePaths } from '../home-paths.js';
+import { listDiskShares } from '../keystore/disk-shares.js';
 import { assertNotRetired } from '../retired.js';
 
 /** @throws HomeError `RETIRED`, which says where the key went */

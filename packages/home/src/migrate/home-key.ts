@@ -7,9 +7,10 @@
 
 import { access, constants } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { KeyShareSet } from '@quorumsign/cosigner';
-import { KeystoreError, listDiskShares } from '@quorumsign/keystore';
+import type { KeyShareSet } from '@quorumsign/core';
 import { HomeError } from '../errors.js';
+import { listDiskShares } from '../keystore/disk-shares.js';
+import { KeystoreError } from '../keystore/errors.js';
 import type { HomeShares } from '../shares/home-shares.js';
 import { findMissingHomeKey } from './missing-home-key.js';
 

@@ -4,8 +4,9 @@
  * key it cannot store the shares of a new epoch.
  */
 
-import { hasHomeKey, listDiskShares } from '@quorumsign/keystore';
-import { hasPassphrase, readEncryptedShares } from '@quorumsign/keystore/internal';
+import { listDiskShares } from '../keystore/disk-shares.js';
+import { readEncryptedShares } from '../keystore/encrypt-shares.js';
+import { hasHomeKey, hasPassphrase } from '../keystore/home-key.js';
 
 export type MissingHomeKey =
   /** Every encrypted share has the passphrase itself. The home can get a new key. */

@@ -1,16 +1,11 @@
 /** Finishes the removal of an old key that release 0.2.0 has begun. */
 
 import { join } from 'node:path';
-import {
-  chainFileName,
-  chainIdOf,
-  copyDiskShare,
-  listShares,
-  removePrivate,
-  shareSetFolder,
-} from '@quorumsign/keystore';
-import { epochsOnDisk, readPrivateFolder, removeShareFiles } from '@quorumsign/keystore/internal';
 import { nextKeyId } from '@quorumsign/sign-state';
+import { copyDiskShare, epochsOnDisk } from '../keystore/disk-shares.js';
+import { readPrivateFolder, removePrivate } from '../keystore/private-file.js';
+import { chainFileName, chainIdOf, listShares } from '../keystore/share-files.js';
+import { removeShareFiles, shareSetFolder } from '../keystore/share-sets.js';
 
 /** Release 0.2.0 has this empty file while the next key takes the place of the old one. */
 const REPLACING = /^@(.+)@replacing$/;

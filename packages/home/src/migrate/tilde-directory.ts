@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { shellWord } from '@quorumsign/runtime/internal';
+import { shellWord } from '@quorumsign/base';
 
 /** @param file - the path of cluster.yaml */
 export function tildeWarnings(file: string): string[] {

@@ -1,9 +1,11 @@
 /** The flags of a recovery, as answers for the planner. */
 
-import { createVerifier, hashes, type RecoveryAnswers, type RecoveryDeps } from '@quorumsign/cosigner';
+import type { RecoveryAnswers, RecoveryDeps } from '@quorumsign/core';
 import type { HomeContext } from '../context.js';
 import { usageError } from '../errors.js';
+import { hashes } from '../hashes.js';
 import { parseHeight } from '../state/parse-height.js';
+import { createVerifier } from '../verifier.js';
 
 export interface AnswerFlags
   extends Omit<RecoveryAnswers, 'heights' | 'attempt' | 'copies' | 'accepted' | 'resetNumbers'> {

@@ -1,7 +1,7 @@
 /** `keys remove` gives the next key the chain's own id. So homes from before and after it do not fit together. */
 
-import type { HomeKnowledge } from '@quorumsign/cosigner';
-import { shellWord } from '@quorumsign/runtime/internal';
+import { shellWord } from '@quorumsign/base';
+import type { HomeKnowledge } from '@quorumsign/core';
 import { equalBytes, nextKeyId } from '@quorumsign/sign-state';
 import { publicKeyForms } from '../keys/public-key.js';
 

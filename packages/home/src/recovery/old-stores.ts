@@ -2,11 +2,14 @@
 
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { foldRecords, publicStoreName, type ReadStore, StoreContentError } from '@quorumsign/cosigner';
-import { NewerFormatError } from '@quorumsign/runtime';
+import { NewerFormatError } from '@quorumsign/base';
+import { foldRecords, type ReadStore, StoreContentError } from '@quorumsign/core';
 import { MarkRecordError, SignBytesError } from '@quorumsign/sign-state';
-import { readStore, retiredStores, StoreError } from '@quorumsign/store';
 import { HomeError } from '../errors.js';
+import { publicStoreName } from '../hashes.js';
+import { StoreError } from '../store/errors.js';
+import { readStore } from '../store/node-store.js';
+import { retiredStores } from '../store/replace-store.js';
 
 /** Errors of a store that this program cannot read. Any other error is a bug here. */
 const UNREADABLE = [StoreError, StoreContentError, MarkRecordError, SignBytesError, NewerFormatError];

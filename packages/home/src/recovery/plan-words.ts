@@ -1,6 +1,7 @@
 /** The plan of a recovery and its warnings, as the operator reads them before approving. */
 
 import { createHash } from 'node:crypto';
+import { shellWord } from '@quorumsign/base';
 import {
   type CopiedHome,
   epochLabel,
@@ -11,8 +12,7 @@ import {
   type RecoveryQuestion,
   type RecoveryWarning,
   secondSignerText,
-} from '@quorumsign/cosigner';
-import { shellWord } from '@quorumsign/runtime/internal';
+} from '@quorumsign/core';
 import type { Config } from '../config/schema.js';
 import { publicKeyForms } from '../keys/public-key.js';
 

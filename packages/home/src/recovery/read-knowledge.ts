@@ -1,35 +1,30 @@
 /** Reads what the home of a stopped cosigner knows, for the planner of a recovery. No share is opened. */
 
+import { NewerFormatError } from '@quorumsign/base';
 import {
   type ClaimedSignature,
-  createVerifier,
   type HomeKnowledge,
-  hashes,
   type KnownKey,
   type KnownShares,
   knowledgeOf,
-} from '@quorumsign/cosigner';
-import { lastSignedOfEach } from '@quorumsign/history';
-import {
-  type EpochDescription,
-  KeystoreError,
-  listEpochs,
-  listShares,
-  readGroup,
-  restoreKeys,
-  shareSetFolder,
-} from '@quorumsign/keystore';
-import type { PeerAddress } from '@quorumsign/peer';
-import { NewerFormatError } from '@quorumsign/runtime';
+} from '@quorumsign/core';
+import type { PeerAddress } from '@quorumsign/net/peer';
 import { chainOfKeyId } from '@quorumsign/sign-state';
-import { hasStore } from '@quorumsign/store';
 import { readBackedUp, standingBy } from '../backup/standings.js';
 import type { Config } from '../config/schema.js';
 import { HomeError } from '../errors.js';
+import { hashes } from '../hashes.js';
+import { lastSignedOfEach } from '../history/last-signed.js';
 import { homePaths } from '../home-paths.js';
+import { KeystoreError } from '../keystore/errors.js';
+import { restoreKeys } from '../keystore/restore-keys.js';
+import { listShares, readGroup } from '../keystore/share-files.js';
+import { type EpochDescription, listEpochs, shareSetFolder } from '../keystore/share-sets.js';
 import { FIRST_EPOCH, membersOf } from '../shares/load-shares.js';
 import { restoredText } from '../shares/stale-files.js';
+import { hasStore } from '../store/node-store.js';
 import { fileProblem } from '../text-file.js';
+import { createVerifier } from '../verifier.js';
 import { isGivenUp, type Reading, readOldStores } from './old-stores.js';
 
 /** The very last one may be an old vote, for which a slow node has asked again. */

@@ -1,7 +1,7 @@
 /** Why the planner of a recovery refuses, and what to do. */
 
-import { epochLabel, refusalText as gateText, type HeldEpoch, type RecoveryRefusal } from '@quorumsign/cosigner';
-import { shellWord } from '@quorumsign/runtime/internal';
+import { shellWord } from '@quorumsign/base';
+import { epochLabel, refusalText as gateText, type HeldEpoch, type RecoveryRefusal } from '@quorumsign/core';
 
 export const OLD_BACKUPS = '"The backups are older than the cluster" in docs/by-hand/recovering.md';
 

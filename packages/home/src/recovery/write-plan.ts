@@ -1,12 +1,12 @@
 /** Writes what a plan of a recovery says of one home. Old shares stay until the next change of the members is over. */
 
-import { encodeKnowledge, type HomeKnowledge, type RecoveryPlan, recoveredRecords } from '@quorumsign/cosigner';
-import { copyShareSet, listEpochs } from '@quorumsign/keystore';
+import { encodeKnowledge, type HomeKnowledge, type RecoveryPlan, recoveredRecords } from '@quorumsign/core';
 import { equalBytes } from '@quorumsign/sign-state';
 import { HomeError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
+import { copyShareSet, listEpochs } from '../keystore/share-sets.js';
 import { membersOf } from '../shares/load-shares.js';
-import { replaceHomeStore } from '../store/offline-store.js';
+import { replaceHomeStore } from '../state/offline-store.js';
 import { type RecoveringHome, readKnowledge } from './read-knowledge.js';
 
 /**

@@ -1,7 +1,8 @@
 /** Finds chains whose cosigners have not made a key yet (`key: generate`). */
 
-import { KeystoreError, lookForShare, readGroup } from '@quorumsign/keystore';
 import type { Config } from '../config/schema.js';
+import { KeystoreError } from '../keystore/errors.js';
+import { lookForShare, readGroup } from '../keystore/share-files.js';
 
 /**
  * Whether a chain has no key, and may wait for one. With any file of a share, it has one, and what

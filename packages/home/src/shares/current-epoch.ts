@@ -1,11 +1,13 @@
 /** The epoch that a home is in, for commands that read its files. The cosigner may be running. */
 
-import { foldRecords, type KeyShareSet, StoreContentError } from '@quorumsign/cosigner';
-import { listDiskShares, listEpochs, shareSetFolder } from '@quorumsign/keystore';
-import { readStore, StoreError } from '@quorumsign/store';
+import { foldRecords, type KeyShareSet, StoreContentError } from '@quorumsign/core';
 import type { Config } from '../config/schema.js';
 import { HomeError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
+import { listDiskShares } from '../keystore/disk-shares.js';
+import { listEpochs, shareSetFolder } from '../keystore/share-sets.js';
+import { StoreError } from '../store/errors.js';
+import { readStore } from '../store/node-store.js';
 import { keptText } from './keys-aside.js';
 import { FIRST_EPOCH, membersOf } from './load-shares.js';
 

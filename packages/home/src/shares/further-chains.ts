@@ -4,12 +4,13 @@
  * on it is a chain like any other.
  */
 
-import type { Epoch, RestoredStore } from '@quorumsign/cosigner';
-import { type FurtherChain, groupKeyOf, listShares } from '@quorumsign/keystore';
+import type { Epoch, RestoredStore } from '@quorumsign/core';
 import { nextKeyId } from '@quorumsign/sign-state';
 import { type BadChains, forChain } from '../bad-chains.js';
 import type { Config } from '../config/schema.js';
 import { HomeError } from '../errors.js';
+import { type FurtherChain, groupKeyOf } from '../keystore/further-chain.js';
+import { listShares } from '../keystore/share-files.js';
 import { assertNotLeftBehind } from './keys-aside.js';
 
 /**

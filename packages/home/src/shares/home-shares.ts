@@ -5,38 +5,28 @@
  */
 
 import { basename, extname } from 'node:path';
-import type { Epoch, ShareFiles } from '@quorumsign/cosigner';
+import type { Epoch } from '@quorumsign/core';
 import type { Frost } from '@quorumsign/frost';
-import {
-  addressOf,
-  chainIdOf,
-  createHomeKey,
-  encryptShares,
-  type FurtherChain,
-  type HomeKey,
-  hasHomeKey,
-  holdShare,
-  KeystoreError,
-  keepSealedSeed,
-  keepSpares,
-  listAllShares,
-  listDiskShares,
-  type OpenedKey,
-  readSealedSeeds,
-  removeKeyOfChain,
-  removeShareSet,
-  restoreKeys,
-  shareSetFolder,
-  sharesWithoutBackup,
-  useHeldShare,
-  writeFurtherShare,
-  writeShareSet,
-} from '@quorumsign/keystore';
 import { chainOfKeyId } from '@quorumsign/sign-state';
 import { type BadChains, forChain } from '../bad-chains.js';
 import type { Config } from '../config/schema.js';
 import { HomeError } from '../errors.js';
+import { listDiskShares } from '../keystore/disk-shares.js';
+import { encryptShares, listAllShares, sharesWithoutBackup } from '../keystore/encrypt-shares.js';
+import { KeystoreError } from '../keystore/errors.js';
+import { type FurtherChain, writeFurtherShare } from '../keystore/further-chain.js';
+import { holdShare, useHeldShare } from '../keystore/held-shares.js';
+import { createHomeKey, type HomeKey, hasHomeKey } from '../keystore/home-key.js';
+import { removeKeyOfChain } from '../keystore/remove-key.js';
+import { restoreKeys } from '../keystore/restore-keys.js';
+import { keepSealedSeed, readSealedSeeds } from '../keystore/seed-files.js';
+import { chainIdOf } from '../keystore/share-files.js';
+import { shareSetFolder, writeShareSet } from '../keystore/share-sets.js';
+import { keepSpares, type OpenedKey } from '../keystore/spare-shares.js';
+import { removeShareSet } from '../keystore/spent-shares.js';
+import { addressOf } from '../keystore/validator-key.js';
 import { describeKeysAside, keptText } from './keys-aside.js';
+import type { ShareFiles } from './share-files.js';
 import { restoredText } from './stale-files.js';
 
 export interface HomeShares extends ShareFiles {

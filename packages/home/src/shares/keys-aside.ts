@@ -5,19 +5,13 @@
  */
 
 import { basename, dirname } from 'node:path';
-import {
-  type DiskShare,
-  type EpochName,
-  epochOfFolder,
-  isKeyRemoved,
-  listDiskShares,
-  listEpochs,
-  listShares,
-  shareSetFolder,
-} from '@quorumsign/keystore';
-import { shellWord } from '@quorumsign/runtime/internal';
+import { shellWord } from '@quorumsign/base';
 import { chainOfKeyId } from '@quorumsign/sign-state';
 import { HomeError } from '../errors.js';
+import { type DiskShare, listDiskShares } from '../keystore/disk-shares.js';
+import { isKeyRemoved } from '../keystore/key-records.js';
+import { listShares } from '../keystore/share-files.js';
+import { type EpochName, epochOfFolder, listEpochs, shareSetFolder } from '../keystore/share-sets.js';
 
 const KEEP = 'Keep those files on every machine, and their backups: they may be all that is left of the key';
 

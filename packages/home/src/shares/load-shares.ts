@@ -15,23 +15,8 @@ import {
   keysPassedOn,
   type RestoredStore,
   type SharedChain,
-} from '@quorumsign/cosigner';
+} from '@quorumsign/core';
 import { type Frost, FrostError } from '@quorumsign/frost';
-import {
-  type EpochDescription,
-  type HomeKey,
-  hasHomeKey,
-  heldShareFolder,
-  isShareEncrypted,
-  KeystoreError,
-  listEpochs,
-  listHeldShares,
-  listShares,
-  readPublicPart,
-  readShare,
-  removeUnfinishedShareSets,
-  shareSetFolder,
-} from '@quorumsign/keystore';
 import { type BadChain, type BadChains, forChain } from '../bad-chains.js';
 import { checkChainName } from '../checks/check-chain-name.js';
 import { groupProblem } from '../checks/check-group.js';
@@ -40,6 +25,16 @@ import { checkRoom } from '../checks/check-room.js';
 import type { Config } from '../config/schema.js';
 import { HomeError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
+import { KeystoreError } from '../keystore/errors.js';
+import { heldShareFolder, listHeldShares } from '../keystore/held-shares.js';
+import { type HomeKey, hasHomeKey } from '../keystore/home-key.js';
+import { isShareEncrypted, listShares, readPublicPart, readShare } from '../keystore/share-files.js';
+import {
+  type EpochDescription,
+  listEpochs,
+  removeUnfinishedShareSets,
+  shareSetFolder,
+} from '../keystore/share-sets.js';
 import { splitByKey } from './awaits-key.js';
 import { chainsThatWait, findFurtherChains } from './further-chains.js';
 import { checkBackupKeys, createHomeShares, type HomeShares } from './home-shares.js';

@@ -3,12 +3,14 @@
  * The file has nothing secret, and the other cosigners know the same.
  */
 
-import { listShares, readGroup, removePrivate, replacePrivateFile } from '@quorumsign/keystore';
-import { assertKnownVersion, FORMATS, versionKey } from '@quorumsign/runtime';
+import { assertKnownVersion, FORMATS, versionKey } from '@quorumsign/base';
 import { nextKeyId } from '@quorumsign/sign-state';
 import { z } from 'zod';
-import { CHAINS_MAX, chainIdText } from '../config/schema.js';
+import { CHAINS_MAX } from '../config/ranges.js';
+import { chainIdText } from '../config/schema.js';
 import { homePaths } from '../home-paths.js';
+import { removePrivate, replacePrivateFile } from '../keystore/private-file.js';
+import { listShares, readGroup } from '../keystore/share-files.js';
 import { readTextFile } from '../text-file.js';
 
 const FILE_BYTES_MAX = 1024 * 1024;

@@ -1,6 +1,6 @@
 /** The words for files of an older key that were copied into a home (ADR 28). */
 
-import { type StaleKey, surveyKeys } from '@quorumsign/keystore';
+import { type StaleKey, surveyKeys } from '../keystore/stale-keys.js';
 
 const SEE = 'See "Old files in a home" in docs/operation/a-new-consensus-key.md';
 

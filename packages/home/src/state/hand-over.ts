@@ -1,5 +1,5 @@
-import { renderSignerState, type StateForm } from '@quorumsign/keystore';
 import type { MarkRecord } from '@quorumsign/sign-state';
+import { renderSignerState, type StateForm } from '../keystore/render-signer-state.js';
 
 /** The state of a paused chain for each kind of signer, as one line of JSON. */
 export function handOverStates(mark: MarkRecord | undefined): { readonly cometbft: string; readonly tmkms: string } {

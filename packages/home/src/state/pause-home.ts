@@ -1,13 +1,13 @@
 /** Pauses a chain in the store of a stopped cosigner. `pauseStopped` decides what is written. */
 
-import { pauseStopped, type StoppedPauseRefusal } from '@quorumsign/cosigner';
+import { pauseStopped, type StoppedPauseRefusal } from '@quorumsign/core';
 import type { MarkRecord } from '@quorumsign/sign-state';
 import { assertNotRootIn } from '../checks/assert-not-root.js';
 import { loadConfig } from '../config/load-config.js';
 import type { HomeContext } from '../context.js';
 import { HomeError, usageError } from '../errors.js';
 import { readCurrentEpoch } from '../shares/current-epoch.js';
-import { editHomeStore } from '../store/offline-store.js';
+import { editHomeStore } from './offline-store.js';
 
 const REFUSALS: Readonly<Record<StoppedPauseRefusal, string>> = {
   EPOCH_CLOSED:

@@ -1,10 +1,11 @@
 /** Reads the sign state of a home. It takes no lock, so the cosigner may be running. */
 
-import { foldRecords, publicStoreName } from '@quorumsign/cosigner';
+import { foldRecords } from '@quorumsign/core';
 import type { Step } from '@quorumsign/sign-state';
-import { readStore } from '@quorumsign/store';
 import { assertHome } from '../assert-home.js';
+import { publicStoreName } from '../hashes.js';
 import { homePaths } from '../home-paths.js';
+import { readStore } from '../store/node-store.js';
 
 /** Heights and counts are decimal strings. */
 export interface StoredState {

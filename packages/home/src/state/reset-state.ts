@@ -3,18 +3,12 @@
  * stays locked while the chain is looked at and the operator is asked.
  */
 
-import {
-  planReset,
-  type ResetClaim,
-  type ResetEvidence,
-  type ResetPlan,
-  type ResetVerdict,
-} from '@quorumsign/cosigner';
+import { planReset, type ResetClaim, type ResetEvidence, type ResetPlan, type ResetVerdict } from '@quorumsign/core';
 import { assertNotRootIn } from '../checks/assert-not-root.js';
 import type { Config } from '../config/schema.js';
 import type { ConfiguredHome, HomeContext } from '../context.js';
 import { usageError } from '../errors.js';
-import { editHomeStore } from '../store/offline-store.js';
+import { editHomeStore } from './offline-store.js';
 
 export interface ResetTarget extends ConfiguredHome {
   readonly chain: Config['chains'][number];

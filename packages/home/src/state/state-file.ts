@@ -1,9 +1,9 @@
 /** The floor that follows from the sign state which another signer has left. */
 
-import { importValidatorState, type ValidatorState } from '@quorumsign/keystore';
 import { floorMark, type MarkRecord } from '@quorumsign/sign-state';
 import type { HomeContext } from '../context.js';
 import { usageError } from '../errors.js';
+import { importValidatorState, type ValidatorState } from '../keystore/validator-state.js';
 
 export interface Floor {
   /** Undefined: nothing was ever signed. */

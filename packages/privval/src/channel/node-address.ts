@@ -6,7 +6,7 @@
  * dial.
  */
 
-import { parseHostPort } from '@quorumsign/runtime/internal';
+import { parseHostPort } from '@quorumsign/base';
 import { PrivvalError } from '../errors.js';
 import { parsePeerId } from '../noise/peer-id.js';
 

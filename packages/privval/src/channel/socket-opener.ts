@@ -6,7 +6,7 @@
  */
 
 import { connect, type Socket } from 'node:net';
-import { type DialDeps, type DialFailure, dial } from '@quorumsign/dial';
+import { type DialDeps, type DialFailure, dial } from '@quorumsign/net/dial';
 import { PrivvalError } from '../errors.js';
 import type { NodeAddress } from './node-address.js';
 

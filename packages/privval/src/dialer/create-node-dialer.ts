@@ -3,8 +3,8 @@
  */
 
 import { hash, type KeyObject, randomBytes } from 'node:crypto';
-import { type AddressBook, createAddressBook } from '@quorumsign/dial';
-import type { Clock, Logger } from '@quorumsign/runtime';
+import type { Clock, Logger } from '@quorumsign/base';
+import { type AddressBook, createAddressBook } from '@quorumsign/net/dial';
 import { type NodeAddress, parseNodeAddress } from '../channel/node-address.js';
 import { PlainLayer, type SecurityLayer } from '../channel/security-layer.js';
 import { openSocketChannel } from '../channel/socket-channel.js';

@@ -14,8 +14,7 @@
  * ends, its request is withdrawn. Each state is logged once, not each try.
  */
 
-import type { Clock, Logger } from '@quorumsign/runtime';
-import { Throttle } from '@quorumsign/runtime/internal';
+import { type Clock, type Logger, Throttle } from '@quorumsign/base';
 import type { NodeChannel, OpenChannel } from '../channel/node-channel.js';
 import { PrivvalError } from '../errors.js';
 import type { RelayNote } from '../messages/node-message.js';

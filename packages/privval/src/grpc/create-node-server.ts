@@ -1,8 +1,8 @@
 /** Creates the server for nodes from its components: files, port, gRPC, calls. */
 
 import { Server, type ServerUnaryCall, type ServiceDefinition, status } from '@grpc/grpc-js';
-import { createSocketInjector, guardStreams, type SocketInjector } from '@quorumsign/grpc-guard';
-import { parseHostPort } from '@quorumsign/runtime/internal';
+import { parseHostPort } from '@quorumsign/base';
+import { createSocketInjector, guardStreams, type SocketInjector } from '@quorumsign/net/grpc-guard';
 import { DEFAULT_REQUEST_BYTES_MAX } from '../dialer/dialer-options.js';
 import { PrivvalError } from '../errors.js';
 import type { RequestContext } from '../requests/request-handler.js';

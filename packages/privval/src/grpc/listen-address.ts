@@ -4,7 +4,7 @@
  */
 
 import { isIPv4, isIPv6 } from 'node:net';
-import { parseHostPort } from '@quorumsign/runtime/internal';
+import { parseHostPort } from '@quorumsign/base';
 import { PrivvalError } from '../errors.js';
 
 export interface ListenAddress {

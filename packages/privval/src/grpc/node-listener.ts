@@ -18,9 +18,9 @@ import {
   type TLSSocket,
   type Server as TlsServer,
 } from 'node:tls';
-import { checkNodeCertificate, PkiError, STRONG_CIPHERS, trustedForNodes, verdictOfSocket } from '@quorumsign/pki';
-import { ConnectionPlaces, peerKey } from '@quorumsign/port-guard';
-import type { Clock, Logger } from '@quorumsign/runtime';
+import type { Clock, Logger } from '@quorumsign/base';
+import { checkNodeCertificate, PkiError, STRONG_CIPHERS, trustedForNodes, verdictOfSocket } from '@quorumsign/net/pki';
+import { ConnectionPlaces, peerKey } from '@quorumsign/net/port-guard';
 import { PrivvalError } from '../errors.js';
 import { formatGrpcListen, type ListenAddress } from './listen-address.js';
 import type { NodeServerTls } from './node-server.js';

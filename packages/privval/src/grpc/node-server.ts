@@ -8,7 +8,7 @@
  * again.
  */
 
-import type { Clock, Logger } from '@quorumsign/runtime';
+import type { Clock, Logger } from '@quorumsign/base';
 import type { SignExtensions } from '../requests/sign-checks.js';
 import type { SignerBackend } from '../signer-backend.js';
 import type { Refusal } from './refusals.js';

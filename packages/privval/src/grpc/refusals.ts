@@ -6,8 +6,7 @@
  * try would hide the important one.
  */
 
-import type { Clock, Logger } from '@quorumsign/runtime';
-import { Throttle, ThrottledLog } from '@quorumsign/runtime/internal';
+import { type Clock, type Logger, Throttle, ThrottledLog } from '@quorumsign/base';
 
 /** Number of addresses that the log keeps apart. */
 const ADDRESSES_MAX = 8;

@@ -8,7 +8,7 @@
  */
 
 import { constants, type Http2Session, type IncomingHttpHeaders, type ServerHttp2Stream } from 'node:http2';
-import type { Clock } from '@quorumsign/runtime';
+import type { Clock } from '@quorumsign/base';
 import { DEFAULT_REQUEST_BYTES_MAX } from '../dialer/dialer-options.js';
 import { PrivvalError } from '../errors.js';
 

@@ -8,9 +8,8 @@
  */
 
 import { stat } from 'node:fs/promises';
-import { checkKeyPermissions, checkNodeServerFiles, PkiError } from '@quorumsign/pki';
-import type { Clock, Logger } from '@quorumsign/runtime';
-import { asUtf8, readInput } from '@quorumsign/runtime';
+import { asUtf8, type Clock, type Logger, readInput } from '@quorumsign/base';
+import { checkKeyPermissions, checkNodeServerFiles, PkiError } from '@quorumsign/net/pki';
 import { PrivvalError } from '../errors.js';
 import type { NodeServerTls } from './node-server.js';
 

@@ -9,7 +9,7 @@
  * the wrong question is worse than none.
  */
 
-import type { Clock } from '@quorumsign/runtime';
+import type { Clock } from '@quorumsign/base';
 import type { NodeChannel } from '../channel/node-channel.js';
 import { PrivvalError } from '../errors.js';
 import { DelimitedReader, encodeDelimited } from '../messages/framing.js';

@@ -3,7 +3,7 @@
  */
 
 import type { Socket } from 'node:net';
-import type { Clock } from '@quorumsign/runtime';
+import type { Clock } from '@quorumsign/base';
 import { TestNodeError } from './test-node-error.js';
 
 export class PullStream {

@@ -8,7 +8,7 @@
  */
 
 import { createServer, type Server, type Socket } from 'node:net';
-import type { Clock } from '@quorumsign/runtime';
+import type { Clock } from '@quorumsign/base';
 import { parsePeerId, peerIdOf } from '../noise/peer-id.js';
 import { type ConnectionFault, faultyHandshake } from './fault.js';
 import { acceptNoiseLink } from './noise-link.js';

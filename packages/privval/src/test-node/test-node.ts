@@ -11,7 +11,7 @@
  * more requests. This one drops it at the first.
  */
 
-import type { Clock } from '@quorumsign/runtime';
+import type { Clock } from '@quorumsign/base';
 import { exchange, expectBody } from './exchange.js';
 import type { ConnectionFault, RequestFault } from './fault.js';
 import { assertExtensions, assertVerifies, isFamilyOf1, type TestNodeFamily } from './node-checks.js';

@@ -3,8 +3,8 @@
  * when the node is dialled and when it is left. It has no socket, and its clock is a parameter.
  */
 
-import { decodeRequest, type NodeReply } from '@quorumsign/privval/socket/internal';
-import type { Clock, LogLevel } from '@quorumsign/runtime';
+import type { Clock, LogLevel } from '@quorumsign/base';
+import { decodeRequest, type NodeReply } from '@quorumsign/privval';
 import { Cosigners, type NodeState } from './cosigners.js';
 import { Link, type Wire } from './link.js';
 import { Patience } from './patience.js';

@@ -1,7 +1,7 @@
 /** The links of one chain: who is connected, who is asked first, and who holds the chain. */
 
-import type { RelayNote } from '@quorumsign/privval/socket/internal';
-import type { Clock } from '@quorumsign/runtime';
+import type { Clock } from '@quorumsign/base';
+import type { RelayNote } from '@quorumsign/privval';
 import type { Link } from './link.js';
 
 /** A cosigner that holds the chain hangs up right after its refusal. One lost packet fits in. */

@@ -3,8 +3,8 @@
  * of the requests. So every reply goes to the function that asked for it, however late it is.
  */
 
-import { encodeRelayPing, type NodeReply, type RelayNote } from '@quorumsign/privval/socket/internal';
-import type { Clock } from '@quorumsign/runtime';
+import type { Clock } from '@quorumsign/base';
+import { encodeRelayPing, type NodeReply, type RelayNote } from '@quorumsign/privval';
 
 /** A secured connection. Neither method may call back at once. */
 export interface Wire {

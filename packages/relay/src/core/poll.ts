@@ -3,8 +3,8 @@
  * gives a reply that proves nothing, it asks all, and also each that comes or gets free later.
  */
 
-import type { NodeReply } from '@quorumsign/privval/socket/internal';
-import type { Clock } from '@quorumsign/runtime';
+import type { Clock } from '@quorumsign/base';
+import type { NodeReply } from '@quorumsign/privval';
 import type { Link } from './link.js';
 
 /** A node waits for 5 s. It asks again if the relay closes before that. */

@@ -3,7 +3,7 @@
  * nothing of the reply but the timestamp and the signatures.
  */
 
-import { checkProposal, checkVote, type NodeReply, type NodeRequest } from '@quorumsign/privval/socket/internal';
+import { checkProposal, checkVote, type NodeReply, type NodeRequest } from '@quorumsign/privval';
 import { encodeCelestiaRawBytes, equalBytes } from '@quorumsign/sign-state';
 import type { Verdict } from './poll.js';
 import type { PublicKey } from './validator-key.js';

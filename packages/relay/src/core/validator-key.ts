@@ -7,7 +7,7 @@
  * (`node-height.ts`). So a cosigner that is asked to confirm first gets the requests that it has missed.
  */
 
-import { encodeKeyRequest, KEY_BYTES, type NodeReply } from '@quorumsign/privval/socket/internal';
+import { encodeKeyRequest, KEY_BYTES, type NodeReply } from '@quorumsign/privval';
 import { equalBytes } from '@quorumsign/sign-state';
 import type { Link } from './link.js';
 import type { Question, Verdict } from './poll.js';

@@ -5,7 +5,8 @@
 
 import type { KeyObject } from 'node:crypto';
 import type { Socket } from 'node:net';
-import { ConnectionPlaces, peerKey } from '@quorumsign/port-guard';
+import type { Clock } from '@quorumsign/base';
+import { ConnectionPlaces, peerKey } from '@quorumsign/net/port-guard';
 import {
   DEFAULT_REQUEST_BYTES_MAX,
   DelimitedReader,
@@ -16,8 +17,7 @@ import {
   REPLY_BYTES_MAX,
   SecretConnection,
   secretConnectionIdOfKey,
-} from '@quorumsign/privval/socket/internal';
-import type { Clock } from '@quorumsign/runtime';
+} from '@quorumsign/privval';
 import { COSIGNERS_MAX } from '../config.js';
 import type { ChainRelay } from '../core/chain-relay.js';
 import type { Link } from '../core/link.js';

@@ -1,7 +1,7 @@
 /** `/healthz`, `/status` and `/metrics`. They are read-only, and show nothing secret. */
 
 import type { Server } from 'node:http';
-import { createBoundedServer, escapeLabel, LatencyHistogram } from '@quorumsign/console/http/internal';
+import { createBoundedServer, escapeLabel, LatencyHistogram } from '@quorumsign/net/http';
 import type { Answered } from '../core/chain-relay.js';
 import type { NodeState } from '../core/cosigners.js';
 

@@ -2,7 +2,7 @@
 
 import { unwatchFile, watchFile } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Logger, systemClock } from '@quorumsign/runtime';
+import { type Logger, systemClock } from '@quorumsign/base';
 import { RelayError, reasonOf } from '../errors.js';
 import { loadConfig, loadFiles, type RelayFiles, storeLoaded } from './files.js';
 import { Relay, type RelayDeps } from './relay.js';

@@ -1,6 +1,7 @@
 /** One chain at work: its core, between the door for the cosigners and the dialer for the node. */
 
 import { hash, type KeyObject, verify } from 'node:crypto';
+import { type Clock, type Logger, Throttle, ThrottledLog } from '@quorumsign/base';
 import {
   createNodeDialer,
   type DialerState,
@@ -9,9 +10,7 @@ import {
   importPublicKey,
   type NodeDialer,
   type NodeReply,
-} from '@quorumsign/privval/socket/internal';
-import type { Clock, Logger } from '@quorumsign/runtime';
-import { Throttle, ThrottledLog } from '@quorumsign/runtime/internal';
+} from '@quorumsign/privval';
 import type { RelayConfig } from '../config.js';
 import { ChainRelay } from '../core/chain-relay.js';
 import { type NodeState, witnessesOf } from '../core/cosigners.js';

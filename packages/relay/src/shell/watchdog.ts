@@ -5,8 +5,7 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import type { Logger } from '@quorumsign/runtime';
-import { Throttle, ThrottledLog } from '@quorumsign/runtime/internal';
+import { type Logger, Throttle, ThrottledLog } from '@quorumsign/base';
 import { reasonOf } from '../errors.js';
 
 const BEAT_MS = 500;

@@ -6,13 +6,13 @@ import {
   loadUsableConfig,
   ONLY_PASSPHRASE,
   type OpenedBackup,
+  offlinePassphraseOf,
   type PassphraseCommand,
   passphraseCommandOf,
   type UnlockedBackup,
   unlockBackup,
 } from '@quorumsign/home';
-import { offlinePassphraseOf } from '@quorumsign/home/internal';
-import type { CheckedShare } from '@quorumsign/keystore';
+import type { CheckedShare } from '@quorumsign/home/keystore';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { CliError, usageError } from '../../errors.js';
 

@@ -4,7 +4,7 @@
  */
 
 import type { X509Certificate } from 'node:crypto';
-import { isIssuedBy, isSelfSigned } from '@quorumsign/pki';
+import { isIssuedBy, isSelfSigned } from '@quorumsign/net/pki';
 
 export interface ShownChain {
   /** File and place of each certificate, from this one to the last one found. */

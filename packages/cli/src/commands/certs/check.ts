@@ -18,7 +18,7 @@ import {
   PkiError,
   readNodeKey,
   warnOfNodeExpiry,
-} from '@quorumsign/pki';
+} from '@quorumsign/net/pki';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { CliError, usageError } from '../../errors.js';
 import { loadCommandConfig } from '../usable-config.js';

@@ -4,7 +4,7 @@
  */
 
 import { dialProblem, issueForNodes, isWildcardHost } from '@quorumsign/home';
-import type { NodeCertificateRole } from '@quorumsign/pki';
+import type { NodeCertificateRole } from '@quorumsign/net/pki';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { usageError } from '../../errors.js';
 import { wholeNumber } from '../whole-number.js';

@@ -5,7 +5,7 @@
 
 import type { KeyObject } from 'node:crypto';
 import { readFileAsIs } from '@quorumsign/home';
-import { isNodeKeyEncrypted, PkiError, readNodeKey } from '@quorumsign/pki';
+import { isNodeKeyEncrypted, PkiError, readNodeKey } from '@quorumsign/net/pki';
 import type { CommandContext } from '../../context.js';
 
 const PASSPHRASE_BYTES_MAX = 4096;

@@ -5,10 +5,10 @@ import {
   type ConfiguredHome,
   type InstalledCertificate,
   installRenewed,
+  offlinePassphraseOf,
   renewInHome,
   renewInto,
 } from '@quorumsign/home';
-import { offlinePassphraseOf } from '@quorumsign/home/internal';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { usageError } from '../../errors.js';
 import { loadCommandConfig } from '../usable-config.js';

@@ -2,7 +2,7 @@
  * The output of `certs show` as text: one block for each certificate, and one entry for each key.
  */
 
-import type { CertificateDescription, CertificateDetails } from '@quorumsign/pki';
+import type { CertificateDescription, CertificateDetails } from '@quorumsign/net/pki';
 import type { ShownChain } from './chain-of.js';
 
 /** A certificate as it is shown. The answer of `-o json` has a list of these. */

@@ -21,7 +21,7 @@ import {
   PkiError,
   readNodeCertificates,
   unknownCritical,
-} from '@quorumsign/pki';
+} from '@quorumsign/net/pki';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { CliError, usageError } from '../../errors.js';
 import { chainOf } from './chain-of.js';

@@ -1,9 +1,9 @@
 /** The flags of the commands that take cluster.yaml. */
 
 import { resolve } from 'node:path';
-import type { Forwarded } from '@quorumsign/cluster-file';
-import { shellWord } from '@quorumsign/runtime/internal';
+import { shellWord } from '@quorumsign/base';
 import { type Command, CommanderError, type Option } from 'commander';
+import type { Forwarded } from '../../cluster-file/commands/table.js';
 import { type CommandContext, withoutControls } from '../../context.js';
 import { usageError } from '../../errors.js';
 import type { ExitCode } from '../../exit-code.js';

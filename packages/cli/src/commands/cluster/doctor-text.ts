@@ -1,7 +1,7 @@
 /** The answers of `doctor` from several machines as one list. A fault that several see is named once. */
 
-import type { Answer } from '@quorumsign/cluster-file';
 import { z } from 'zod';
+import type { Answer } from '../../cluster-file/commands/request.js';
 import { GRADES } from '../doctor.js';
 
 /** Far above the rows of the largest cluster. */

@@ -2,20 +2,14 @@
 
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  applyFile,
-  type ClusterContext,
-  connect,
-  initFile,
-  isComplete,
-  type Plan,
-  type PlanRequest,
-  planFile,
-  planJson,
-  planText,
-  readStatuses,
-} from '@quorumsign/cluster-file';
-import type { AskedStatus } from '@quorumsign/console/internal';
+import type { AskedStatus } from '@quorumsign/daemon/status';
+import { applyFile, type PlanRequest, planFile } from '../../cluster-file/apply/apply.js';
+import { readStatuses } from '../../cluster-file/commands/statuses.js';
+import type { ClusterContext } from '../../cluster-file/context.js';
+import { initFile } from '../../cluster-file/file/init.js';
+import { connect } from '../../cluster-file/machines/machine.js';
+import { isComplete, planJson, planText } from '../../cluster-file/plan/text.js';
+import type { Plan } from '../../cluster-file/plan/types.js';
 import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../../context.js';
 import { CliError, usageError } from '../../errors.js';
 import { EXIT_FAILED, EXIT_OK, EXIT_SAFETY, type ExitCode } from '../../exit-code.js';

@@ -1,6 +1,6 @@
 /** `keys export` with the cluster's file: its question, and what to do with the files. */
 
-import { leave } from '@quorumsign/cluster-file';
+import { leave } from '../../cluster-file/commands/leave.js';
 import { type CommandContext, type GlobalOptions, printAnswer, warnOn } from '../../context.js';
 import { usageError } from '../../errors.js';
 import { confirm } from '../confirm.js';

@@ -1,9 +1,11 @@
 /** A command for the whole cluster: its question is asked here, and the machines' answers are printed here. */
 
-import { type Answer, type Forwarded, forward } from '@quorumsign/cluster-file';
-import { type Operation, parseJson } from '@quorumsign/home/channel';
+import { type Operation, parseJson } from '@quorumsign/daemon/channel';
 import type { Command } from 'commander';
 import { z } from 'zod';
+import { forward } from '../../cluster-file/commands/forward.js';
+import type { Answer } from '../../cluster-file/commands/request.js';
+import type { Forwarded } from '../../cluster-file/commands/table.js';
 import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../../context.js';
 import { CliError } from '../../errors.js';
 import { EXIT_FAILED, EXIT_OK, EXIT_UNREACHABLE, type ExitCode } from '../../exit-code.js';

@@ -2,11 +2,12 @@
 
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Forwarded, ForwardRequest } from '@quorumsign/cluster-file';
+import { EXPORTED_STATE_FILE } from '@quorumsign/daemon/apply';
+import { type OperationOf, operationSchema } from '@quorumsign/daemon/channel';
 import { readTextFile, sealedSeedText } from '@quorumsign/home';
-import { EXPORTED_STATE_FILE } from '@quorumsign/home/apply';
-import { type OperationOf, operationSchema } from '@quorumsign/home/channel';
 import type { Command } from 'commander';
+import type { ForwardRequest } from '../../cluster-file/commands/request.js';
+import type { Forwarded } from '../../cluster-file/commands/table.js';
 import { usageError } from '../../errors.js';
 
 const STATE_BYTES_MAX = 1024 * 1024;

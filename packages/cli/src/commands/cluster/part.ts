@@ -1,7 +1,7 @@
 /** `cluster part`: one request of `cluster apply`, on the cosigner's machine. */
 
+import { doPart } from '@quorumsign/daemon/apply';
 import { readTextFile } from '@quorumsign/home';
-import { doPart } from '@quorumsign/home/apply';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 
 /** The first home of the largest cluster has a few megabytes. */

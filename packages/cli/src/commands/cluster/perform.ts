@@ -1,12 +1,12 @@
 /** The machine's side of a request. It calls what the command line calls, and gives the answer back as data. */
 
-import { asFile, type CheckedOperation, type CheckedRequest, type Reply } from '@quorumsign/home/channel';
+import { asFile, type CheckedOperation, type CheckedRequest, type Reply } from '@quorumsign/daemon/channel';
 import type { CommandAnswer, CommandContext, GlobalOptions } from '../../context.js';
 import { exitCodeOf, refusalOf } from '../../errors.js';
 import { EXIT_OK } from '../../exit-code.js';
 import { onDemand } from '../../on-demand.js';
 
-const { doPart } = onDemand(() => import('@quorumsign/home/apply'));
+const { doPart } = onDemand(() => import('@quorumsign/daemon/apply'));
 const { configReload, leaderShow, leaderTransfer, status } = onDemand(() => import('../admin.js'));
 const { backupCreate } = onDemand(() => import('../backup/create.js'));
 const { certsShow } = onDemand(() => import('../certs/show.js'));

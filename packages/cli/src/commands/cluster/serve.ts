@@ -1,6 +1,6 @@
 /** `cluster serve`: the one process that an operator's run has on this machine. */
 
-import { serve } from '@quorumsign/home/channel';
+import { serve } from '@quorumsign/daemon/channel';
 import type { CommandContext, GlobalOptions } from '../../context.js';
 import { usageError } from '../../errors.js';
 import { perform } from './perform.js';

@@ -1,7 +1,7 @@
 /** `keys export`: the question before the whole key goes to another signer, and what to do with the files. */
 
 import { type ExportRequest, exportKeys, horcruxSize, rehearseExport, shellWord } from '@quorumsign/home';
-import type { StateForm } from '@quorumsign/keystore';
+import type { StateForm } from '@quorumsign/home/keystore';
 import { type CommandContext, type GlobalOptions, printAnswer, warnOn } from '../../context.js';
 import { confirm } from '../confirm.js';
 import { wholeNumber } from '../whole-number.js';

@@ -1,7 +1,7 @@
 /** `keys init` and `keys show --home-key`: the key to which the shares of one home are encrypted. */
 
-import { ConsoleError } from '@quorumsign/console';
 import { type InitHomeKeyRequest, initHomeKey, readHomeRecipient } from '@quorumsign/home';
+import { ConsoleError } from '@quorumsign/net/http';
 import { z } from 'zod';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { CliError } from '../../errors.js';

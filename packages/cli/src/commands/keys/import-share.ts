@@ -1,6 +1,7 @@
 /** `keys import`: the flags and the words for a home that takes over the shards of Horcrux. */
 
 import { resolve } from 'node:path';
+import { shellWord } from '@quorumsign/base';
 import {
   type ImportedShard,
   type ImportRequest,
@@ -8,7 +9,6 @@ import {
   loadConfig,
   passphraseCommandOf,
 } from '@quorumsign/home';
-import { shellWord } from '@quorumsign/runtime/internal';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { parseHeight } from '../../create/floor.js';
 import { NEW_KEY_AFTER_HORCRUX } from '../../create/readme-text.js';

@@ -1,7 +1,7 @@
 /** `keys node-id`: a node's peer id for `noise://`. Programs of the Cosmos SDK cannot print it. */
 
 import { readNodeKey } from '@quorumsign/home';
-import { peerIdOf } from '@quorumsign/privval/signer';
+import { peerIdOf } from '@quorumsign/privval';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 
 /** @throws HomeError `FILE` */

@@ -1,7 +1,12 @@
 /** `keys rotate-passphrase`: another passphrase for the shares of a home. */
 
-import { changePassphrase, findPassphrase, type PassphraseCommand, passphraseCommandOf } from '@quorumsign/home';
-import { offlinePassphraseOf } from '@quorumsign/home/internal';
+import {
+  changePassphrase,
+  findPassphrase,
+  offlinePassphraseOf,
+  type PassphraseCommand,
+  passphraseCommandOf,
+} from '@quorumsign/home';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { usageError } from '../../errors.js';
 import { loadCommandConfig } from '../usable-config.js';

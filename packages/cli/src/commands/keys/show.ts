@@ -3,7 +3,7 @@
  * cosigner's identities towards nodes.
  */
 
-import { noKeyYet } from '@quorumsign/console';
+import { noKeyYet } from '@quorumsign/daemon/status';
 import {
   homePaths,
   type ListedKey,
@@ -12,7 +12,7 @@ import {
   publicKeyForms,
   readNodeIdentity,
 } from '@quorumsign/home';
-import { peerIdOf, secretConnectionIdOf, secretConnectionKeyOf } from '@quorumsign/privval/signer';
+import { peerIdOf, secretConnectionIdOf, secretConnectionKeyOf } from '@quorumsign/privval';
 import { bech32 } from '@scure/base';
 import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../../context.js';
 import { usageError } from '../../errors.js';

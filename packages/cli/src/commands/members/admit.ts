@@ -1,8 +1,7 @@
 /** `members admit`: the flags for the homes of new cosigners, and what to do with those homes. */
 
 import { join } from 'node:path';
-import { admitNewcomers, isNewName, planAdmission } from '@quorumsign/home';
-import { offlinePassphraseOf } from '@quorumsign/home/internal';
+import { admitNewcomers, isNewName, offlinePassphraseOf, planAdmission } from '@quorumsign/home';
 import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../../context.js';
 import { parseHttp } from '../../create/plan-cluster.js';
 import { locksForNewHomes } from '../../create/share-locks.js';

@@ -1,6 +1,6 @@
 /** Says in words what a change of epoch does. Operators read this before they authorise it. */
 
-import type { EpochChange } from '@quorumsign/cosigner';
+import type { EpochChange } from '@quorumsign/core';
 import { withoutControls } from '../../context.js';
 
 /** So much of a change's id is shown and typed. */

@@ -1,9 +1,9 @@
 /** The wait of `members apply`. It reports only an end that the cosigner or its store has shown. */
 
-import { ConsoleError } from '@quorumsign/console';
-import type { EpochChange } from '@quorumsign/cosigner';
+import type { EpochChange } from '@quorumsign/core';
 import { type MembersJson, membersSchema } from '@quorumsign/daemon';
 import { HomeError, loadUsableConfig, readCurrentEpoch } from '@quorumsign/home';
+import { ConsoleError } from '@quorumsign/net/http';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { CliError } from '../../errors.js';
 import { ask } from '../admin.js';

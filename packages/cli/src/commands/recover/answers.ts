@@ -1,7 +1,14 @@
 /** What `recover` makes of its flags on one machine. */
 
-import { assertNotRetired, assertNotRootIn, assertStopped, loadConfig, type RecoveringHome } from '@quorumsign/home';
-import { type AnswerFlags, assertPlaceForStore } from '@quorumsign/home/internal';
+import {
+  type AnswerFlags,
+  assertNotRetired,
+  assertNotRootIn,
+  assertPlaceForStore,
+  assertStopped,
+  loadConfig,
+  type RecoveringHome,
+} from '@quorumsign/home';
 import { type CommandContext, withoutControls } from '../../context.js';
 
 /** The machine that was given the answers must make the plan. With `rpc` they need not include heights. */

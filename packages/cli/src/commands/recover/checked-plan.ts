@@ -1,9 +1,8 @@
 /** Plans once more with what the endpoints show. That comes last, because the operator's answers take time. */
 
-import { planRecovery, type RecoveryInput, type RecoveryOutcome } from '@quorumsign/cosigner';
+import { planRecovery, type RecoveryInput, type RecoveryOutcome } from '@quorumsign/core';
 import { lookAtChains } from '@quorumsign/daemon';
-import type { RecoveringHome } from '@quorumsign/home';
-import { loweredFloors, plannerDeps, uncheckedText } from '@quorumsign/home/internal';
+import { loweredFloors, plannerDeps, type RecoveringHome, uncheckedText } from '@quorumsign/home';
 import type { CommandContext } from '../../context.js';
 import { CliError } from '../../errors.js';
 

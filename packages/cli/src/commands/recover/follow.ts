@@ -1,9 +1,8 @@
 /** `recover` on the other machines: each computes the plan again, and its operator approves it. */
 
-import { approveRecovery, epochLabel, type RecoveryAnswers, type RecoveryPlan } from '@quorumsign/cosigner';
+import { approveRecovery, epochLabel, type RecoveryAnswers, type RecoveryPlan } from '@quorumsign/core';
 import { inputOf, lookAtChains, type Proposal, reasonOf } from '@quorumsign/daemon';
-import { writePlan } from '@quorumsign/home';
-import { answersOf, heightsOf, plannerDeps } from '@quorumsign/home/internal';
+import { answersOf, heightsOf, plannerDeps, writePlan } from '@quorumsign/home';
 import { CliError } from '../../errors.js';
 import { type Preview, previewOf } from './preview.js';
 import { refusalError } from './refusal-error.js';

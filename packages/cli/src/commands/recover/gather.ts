@@ -1,9 +1,9 @@
 /** The first step of `recover`: the machines that are left find each other, and one of them leads. */
 
-import { type HomeKnowledge, planRecovery } from '@quorumsign/cosigner';
+import { systemClock } from '@quorumsign/base';
+import { type HomeKnowledge, planRecovery } from '@quorumsign/core';
 import type { Proposal } from '@quorumsign/daemon';
-import { answersOf, halfRemovedTexts, plannerDeps, refusalText } from '@quorumsign/home/internal';
-import { systemClock } from '@quorumsign/runtime';
+import { answersOf, halfRemovedTexts, plannerDeps, refusalText } from '@quorumsign/home';
 import { promptOf, type Recovering, say, until, type Waiting } from './session.js';
 
 /** Within this time, every machine that already waits has dialled this one. */

@@ -3,7 +3,7 @@
  * a refusal changes nothing.
  */
 
-import { epochLabel, type HomeKnowledge, type RecoveryPlan } from '@quorumsign/cosigner';
+import { epochLabel, type HomeKnowledge, type RecoveryPlan } from '@quorumsign/core';
 import { type MeetingMessage, proposalOf, reasonOf } from '@quorumsign/daemon';
 import { writePlan } from '@quorumsign/home';
 import { CliError } from '../../errors.js';

@@ -1,9 +1,8 @@
 /** A plan that is shown now and approved later: `--dry-run` prints its id, and `--plan-id` takes no other plan. */
 
 import { createHash } from 'node:crypto';
-import type { RecoveryAnswers, RecoveryPlan } from '@quorumsign/cosigner';
-import type { Config } from '@quorumsign/home';
-import { draftText, termsOf, warningTexts } from '@quorumsign/home/internal';
+import type { RecoveryAnswers, RecoveryPlan } from '@quorumsign/core';
+import { type Config, draftText, termsOf, warningTexts } from '@quorumsign/home';
 
 const ID_CHARACTERS = 32;
 

@@ -7,19 +7,19 @@ import {
   type RecoveryInput,
   type RecoveryPlan,
   type RecoveryQuestion,
-} from '@quorumsign/cosigner';
-import { HomeError } from '@quorumsign/home';
+} from '@quorumsign/core';
 import {
   answersOf,
   answerText,
   draftText,
   HEIGHT_ADVICE,
+  HomeError,
   halfRemovedTexts,
   heightsOf,
   parseHeight,
   plannerDeps,
   refusalText,
-} from '@quorumsign/home/internal';
+} from '@quorumsign/home';
 import { type CliError, usageError } from '../../errors.js';
 import { warn } from './answers.js';
 import { checkedPlan } from './checked-plan.js';

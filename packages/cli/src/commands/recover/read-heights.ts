@@ -1,6 +1,6 @@
 /** Takes the heights of a recovery from the chains that have `rpc`. The operator gives the others. */
 
-import type { DraftChain, HomeKnowledge } from '@quorumsign/cosigner';
+import type { DraftChain, HomeKnowledge } from '@quorumsign/core';
 import { keysInHomes, lookAtChains, readChainHeights } from '@quorumsign/daemon';
 import { CliError } from '../../errors.js';
 import { warn } from './answers.js';

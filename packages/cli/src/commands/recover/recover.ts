@@ -4,11 +4,10 @@
  * operator for the rest, and each approves the plan.
  */
 
-import { epochLabel } from '@quorumsign/cosigner';
+import { epochLabel } from '@quorumsign/core';
 import { openMeeting } from '@quorumsign/daemon';
-import { homePaths, parseDurationMs, readKnowledge } from '@quorumsign/home';
-import { planJson, writtenLines } from '@quorumsign/home/internal';
-import { loadTlsIdentity } from '@quorumsign/pki';
+import { homePaths, parseDurationMs, planJson, readKnowledge, writtenLines } from '@quorumsign/home';
+import { loadTlsIdentity } from '@quorumsign/net/pki';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { usageError } from '../../errors.js';
 import { rankOf, stoppedHome } from './answers.js';

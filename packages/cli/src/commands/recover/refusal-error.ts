@@ -1,7 +1,7 @@
 /** A refusal of the planner, with its exit code. */
 
-import type { RecoveryRefusal } from '@quorumsign/cosigner';
-import { refusalText } from '@quorumsign/home/internal';
+import type { RecoveryRefusal } from '@quorumsign/core';
+import { refusalText } from '@quorumsign/home';
 import { CliError } from '../../errors.js';
 
 /** Something is wrong with what was typed, and not with the homes. */

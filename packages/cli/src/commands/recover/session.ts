@@ -1,10 +1,9 @@
 /** What the steps of `recover` share on one machine. */
 
-import type { HomeKnowledge, RecoveryAnswers, RecoveryPlan } from '@quorumsign/cosigner';
+import { systemClock } from '@quorumsign/base';
+import type { HomeKnowledge, RecoveryAnswers, RecoveryPlan } from '@quorumsign/core';
 import type { Meeting } from '@quorumsign/daemon';
-import type { RecoveringHome } from '@quorumsign/home';
-import type { AnswerFlags } from '@quorumsign/home/internal';
-import { systemClock } from '@quorumsign/runtime';
+import type { AnswerFlags, RecoveringHome } from '@quorumsign/home';
 import { type CommandContext, type GlobalOptions, withoutControls } from '../../context.js';
 import { CliError } from '../../errors.js';
 import { confirm } from '../confirm.js';

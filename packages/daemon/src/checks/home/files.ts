@@ -1,6 +1,5 @@
 /** Checks the files of a home as a start would, but without the passphrase and the store's lock. */
 
-import { noKeyYet } from '@quorumsign/console';
 import {
   assertNotRetired,
   checkChain,
@@ -22,7 +21,8 @@ import {
   staleFileWarnings,
   writableWarnings,
 } from '@quorumsign/home';
-import { EXPIRY_WARNING_DAYS, loadTlsIdentity } from '@quorumsign/pki';
+import { EXPIRY_WARNING_DAYS, loadTlsIdentity } from '@quorumsign/net/pki';
+import { noKeyYet } from '../../status/cluster-view.js';
 import type { HomeCheck } from '../check.js';
 import type { Found } from '../found.js';
 import { attempt, failure, fine, type HomeFacts, knownEpoch, warnings } from './facts.js';

@@ -6,6 +6,7 @@ import {
   backupDirectoryWarnings,
   checkSocketPath,
   fileProblem,
+  fileSystemFault,
   hasBackupOf,
   homePaths,
   lastBackupNeedsPassphrase,
@@ -13,7 +14,6 @@ import {
   openFilesWarnings,
   platformProblem,
 } from '@quorumsign/home';
-import { fileSystemFault } from '@quorumsign/home/internal';
 import { historyWarnings } from '../../history/history-limits.js';
 import type { HomeCheck } from '../check.js';
 import type { Found } from '../found.js';

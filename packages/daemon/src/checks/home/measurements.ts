@@ -4,8 +4,8 @@ import { randomUUID } from 'node:crypto';
 import { open, rm } from 'node:fs/promises';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
-import { type AddressBook, type DialFailure, dial } from '@quorumsign/dial';
-import { systemClock } from '@quorumsign/runtime';
+import { systemClock } from '@quorumsign/base';
+import { type AddressBook, type DialFailure, dial } from '@quorumsign/net/dial';
 
 const SYNCS = 50;
 const BLOCK_BYTES = 4096;

@@ -1,11 +1,11 @@
 /** Tries the ways from this machine to the other cosigners, the nodes and the RPC endpoints. */
 
-import { lookOnce, type WatchedChain } from '@quorumsign/chain-watch';
-import { parseListenAddress } from '@quorumsign/console';
-import { historyBegin } from '@quorumsign/history';
-import { assertNotRetired, type CurrentEpoch, homePaths, readEndpoints } from '@quorumsign/home';
-import { type Names, openNames } from '@quorumsign/home/internal';
-import { parseNodeAddress } from '@quorumsign/privval/signer';
+import { assertNotRetired, type CurrentEpoch, homePaths, type Names, openNames, readEndpoints } from '@quorumsign/home';
+import { historyBegin } from '@quorumsign/home/history';
+import { parseListenAddress } from '@quorumsign/net/http';
+import { parseNodeAddress } from '@quorumsign/privval';
+import type { WatchedChain } from '../../chain-watch/chain-watch.js';
+import { lookOnce } from '../../chain-watch/look-once.js';
 import type { HomeCheck } from '../check.js';
 import type { Found } from '../found.js';
 import { fine, type HomeFacts, knownEpoch } from './facts.js';

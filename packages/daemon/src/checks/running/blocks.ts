@@ -1,9 +1,9 @@
 /** Checks the recent blocks of each chain, and the RPC endpoints that show them. */
 
-import { endpointWords, RPC_WARNING } from '@quorumsign/console';
-import { keepsUp, MISSED_IN_A_ROW_MIN } from '@quorumsign/console/internal';
 import { shellWord } from '@quorumsign/home';
 import { BEHIND_MAX } from '../../chain/outrun.js';
+import { endpointWords, keepsUp, RPC_WARNING } from '../../status/on-chain.js';
+import { MISSED_IN_A_ROW_MIN } from '../../status/sight-view.js';
 import type { RunningCheck } from '../check.js';
 import type { Found } from '../found.js';
 import { type ChainFacts, eachChain } from './facts.js';

@@ -1,6 +1,7 @@
 /** Checks whether enough cosigners are there, and whether they agree on their chains. */
 
-import { ailmentWords, missingEntries } from '@quorumsign/console/internal';
+import { missingEntries } from '../../status/bad-entries.js';
+import { ailmentWords } from '../../status/sick.js';
 import type { RunningCheck } from '../check.js';
 import type { Found } from '../found.js';
 import { eachChain, type RunningFacts } from './facts.js';

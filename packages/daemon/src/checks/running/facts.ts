@@ -1,10 +1,14 @@
 /** What the checks of a running cosigner are given: its status, and what the others last said. */
 
-import { bestSight, type ConsoleWarning, hasLiveEndpoint, type OnChain, type StatusJson } from '@quorumsign/console';
-import { bestValidator, FLOOR_ROUND, groupBy, isServed } from '@quorumsign/console/internal';
-import type { CosignerStatus } from '@quorumsign/cosigner';
 import type { Other } from '../../cluster/others.js';
+import type { CosignerStatus } from '../../cosigner/cosigner-status.js';
 import { hasUnheardPeer } from '../../health/unheard.js';
+import { FLOOR_ROUND } from '../../status/chain-table.js';
+import { groupBy } from '../../status/names.js';
+import { isServed } from '../../status/node-view.js';
+import { bestSight, hasLiveEndpoint, type OnChain } from '../../status/on-chain.js';
+import type { ConsoleWarning, StatusJson } from '../../status/status.js';
+import { bestValidator } from '../../status/validator-view.js';
 import type { Found } from '../found.js';
 import { type ChainMemory, Memory } from './memory.js';
 

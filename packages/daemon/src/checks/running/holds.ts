@@ -1,7 +1,8 @@
 /** Checks for chains that the cluster, or some of its cosigners, hold back from signing. */
 
-import { hasLoneFloor, partStandby } from '@quorumsign/console/internal';
 import { shellWord } from '@quorumsign/home';
+import { hasLoneFloor } from '../../status/lone-floor.js';
+import { partStandby } from '../../status/sight-view.js';
 import type { RunningCheck } from '../check.js';
 import type { Found } from '../found.js';
 import { type ChainFacts, eachChain, type RunningFacts } from './facts.js';

@@ -1,6 +1,6 @@
 /** What the checks remember from one status to the next. It reads no clock, and a restart empties it. */
 
-import type { StatusJson } from '@quorumsign/console';
+import type { StatusJson } from '../../status/status.js';
 
 /** As in the alert `MissingBlocks`. */
 export const PAGED_IN_A_ROW = 5;

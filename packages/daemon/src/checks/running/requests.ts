@@ -1,8 +1,8 @@
 /** Checks for what a validator loses while its votes are signed. */
 
-import { bestProposals } from '@quorumsign/console/internal';
 import { shellWord } from '@quorumsign/home';
 import { FAULT_MS } from '../../health/judge-silence.js';
+import { bestProposals } from '../../status/validator-view.js';
 import type { RunningCheck } from '../check.js';
 import type { Found } from '../found.js';
 import { type ChainFacts, eachChain } from './facts.js';

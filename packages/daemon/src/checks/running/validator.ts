@@ -1,7 +1,6 @@
 /** Checks what the modules of a Cosmos SDK chain say of the validator, and adds why it came to that. */
 
-import { ageInWords } from '@quorumsign/console';
-import { timeInWords } from '@quorumsign/console/internal';
+import { ageInWords, timeInWords } from '../../status/time-words.js';
 import type { RunningCheck } from '../check.js';
 import type { Found } from '../found.js';
 import { type ChainFacts, eachChain, type RunningFacts } from './facts.js';

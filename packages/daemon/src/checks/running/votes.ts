@@ -1,8 +1,10 @@
 /** Checks whether the nodes of each chain get their votes. */
 
-import { CAUSE_WORDS, groupBy, headlineOf, nodeLine, relayState } from '@quorumsign/console/internal';
-import type { HeightAlarm } from '@quorumsign/cosigner';
+import type { HeightAlarm } from '@quorumsign/core';
 import { shellWord } from '@quorumsign/home';
+import { groupBy } from '../../status/names.js';
+import { nodeLine, relayState } from '../../status/node-view.js';
+import { CAUSE_WORDS, headlineOf } from '../../status/silence.js';
 import type { RunningCheck } from '../check.js';
 import type { Found } from '../found.js';
 import { type ChainFacts, eachChain, highest, type RunningFacts } from './facts.js';

@@ -1,0 +1,45 @@
+/** Makes the secret of a new home, and tries that of an existing one. */
+
+import { join } from 'node:path';
+import { type PartRequest, PREPARED_KEY_FILE } from '@quorumsign/daemon/apply';
+import { refused } from '../context.js';
+import { passphraseCommandFor, releaseOf, serviceOf } from '../file/schema.js';
+import { type Host, MachineError } from '../machines/host.js';
+import type { Session } from './session.js';
+
+/** Where the Helm chart mounts it. */
+const POD_PASSPHRASE = '/run/quorumsign/passphrase';
+
+/** @throws MachineError */
+export async function makeSecret({ wanted, run }: Session, host: Host): Promise<void> {
+  const init = (file: string): string[] =>
+    host.command(['keys', 'init', `--passphrase-file=${file}`, `--out=${join(host.home, PREPARED_KEY_FILE)}`]);
+  const command = passphraseCommandFor(wanted, host.entry);
+  if (serviceOf(host.entry) === 'helm') await host.must(init(POD_PASSPHRASE));
+  else if (command === undefined) await host.script('secret', init('/dev/stdin'));
+  else {
+    await host.script('no-credential', [releaseOf(wanted, host.entry)?.name ?? 'quorumsign']);
+    await asService(host, { do: 'make-secret', run, command });
+  }
+}
+
+/**
+ * Opens the home's key as the next start would.
+ *
+ * @param command - a `keys.passphraseCommand` that is not written yet
+ * @throws HomeError `REFUSED`; MachineError
+ */
+export async function trySecret(host: Host, command?: string[]): Promise<void> {
+  if (serviceOf(host.entry) !== 'systemd') return;
+  await asService(host, { do: 'try-secret', command }).catch((error: unknown) => {
+    if (!(error instanceof MachineError) || error.isAway) throw error;
+    const kept = command ? 'its keys.passphraseCommand was not changed' : 'it was not stopped. Keep it running';
+    throw refused(
+      `${host.name} could not open its key shares at a start, so ${kept}. See docs/operation/machines.md#the-secret\n${error.reason}`,
+    );
+  });
+}
+
+async function asService(host: Host, request: PartRequest): Promise<void> {
+  await host.script('as-service', [host.program], { stdin: JSON.stringify(request) });
+}

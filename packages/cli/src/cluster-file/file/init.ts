@@ -1,0 +1,190 @@
+/** `cluster init`: a commented cluster.yaml, as an example or from a cluster that runs, and its JSON Schema. */
+
+import { existsSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { basename, dirname, join, resolve } from 'node:path';
+import { configSchema, HomeError, parseWritten } from '@quorumsign/home';
+import { Document, isMap, isScalar, visit } from 'yaml';
+import { z } from 'zod';
+import { type ClusterContext, refused } from '../context.js';
+import { Host } from '../machines/host.js';
+import { readReport } from '../observe.js';
+import { isSame } from '../plan/settings.js';
+import { ignoreSecrets } from './git-ignore.js';
+import {
+  type ClusterFile,
+  type CosignerEntry,
+  clusterJsonSchema,
+  clusterSchema,
+  mayHaveSecret,
+  type Settings,
+} from './schema.js';
+
+const SCHEMA_FILE = 'cluster.schema.json';
+const HEAD = `# yaml-language-server: $schema=${SCHEMA_FILE}
+# The whole cluster. This file has no secrets, and fits into Git. Paths start at its directory.
+# After each edit: quorumsign cluster apply
+`;
+const NOTIFY_HINT = `
+# To hear of trouble, save a webhook's URL in a file. docs/operation/alerts.md has the other services.
+# notify: { slack: notify/slack }
+`;
+const COMMENTS: Readonly<Record<string, string>> = {
+  threshold:
+    'The cosigners that a signature needs: more than half.\nAnyone who can log in to that many machines has the key.',
+  release: 'The archive that each machine runs. Name a newer one to upgrade.',
+  offline: "The cluster's CA (ca/) and the backup keys, sealed with the offline passphrase. Keep a copy elsewhere.",
+  backups: 'A backup of each cosigner is fetched to here. Only its backup key opens it.',
+  cosigners:
+    'address: where the other cosigners dial it. ssh: a login as root, or add "sudo: true".\nFor a new machine, change the entry to a new name, and add "replaces: OLD_NAME".',
+  chains:
+    'Entries as in quorumsign.yaml. A keyFile is split on this computer, and its chain stands by until\nyou resume it. For a new validator, write "key: generate" in its place.\nA new chain needs rpc, which shows a second signer, or "rpc: none".',
+  settings: 'More of quorumsign.yaml. A cosigner can have settings of its own, too.',
+};
+
+export interface InitRequest {
+  readonly file: string;
+  readonly version: string;
+  /** How each cosigner of a running cluster is reached. Empty: the file is an example. */
+  readonly from: readonly Omit<CosignerEntry, 'address'>[];
+  readonly sshConfig?: string | undefined;
+}
+
+interface Found {
+  readonly entry: CosignerEntry;
+  readonly settings: Settings;
+  readonly threshold: number;
+  readonly members: readonly string[];
+}
+
+/** @throws HomeError `WOULD_OVERWRITE`, `REFUSED`, `CONFIG`; MachineError */
+export async function initFile(context: ClusterContext, request: InitRequest): Promise<void> {
+  const { file, version, from } = request;
+  if (existsSync(file)) throw new HomeError({ code: 'WOULD_OVERWRITE', path: file });
+  const sshConfig = request.sshConfig && resolve(request.sshConfig);
+  const hosts = from
+    .map((way) => ({ ...way, address: '' }))
+    .map((entry) => new Host(entry, context.connect(entry, { sshConfig })));
+  const [first, ...more] = await Promise.all(hosts.map(read));
+  const { cluster, threshold, ...rest } = first === undefined ? example() : describe(first, more);
+  const isInstalled = rest.cosigners.some(({ ssh, home }) => ssh && !home);
+  const release = isInstalled ? `release/quorumsign-${version}-linux-x64.tar.gz` : undefined;
+  const text = render({ cluster, threshold, release, sshConfig, offline: 'offline', backups: 'backups', ...rest });
+  parseWritten(clusterSchema, text, file);
+  await writeFile(join(dirname(file), SCHEMA_FILE), `${JSON.stringify(clusterJsonSchema(), undefined, 2)}\n`);
+  // A key file may get any name, and be committed before the first apply.
+  await ignoreSecrets(
+    context,
+    file,
+    [],
+    [
+      '/offline',
+      '/backups',
+      '/notify',
+      '/*.json',
+      `!/${SCHEMA_FILE}`,
+      ...(file.endsWith('.json') ? [`!/${basename(file)}`] : []),
+    ],
+  );
+  await writeFile(file, text, { flag: 'wx' });
+}
+
+function example(): ClusterFile {
+  const chain = { chainId: 'my-chain-1', keyFile: 'priv_validator_key.json' };
+  return {
+    cluster: 'my-cluster',
+    threshold: 2,
+    cosigners: ['alpha', 'beta', 'gamma'].map((name) => ({
+      name,
+      address: `${name}.example:7070`,
+      ssh: `root@${name}.example`,
+    })),
+    chains: [{ ...chain, nodes: [{ address: 'tcp://node.example:26659' }], rpc: ['http://node.example:26657'] }],
+  };
+}
+
+async function read(host: Host): Promise<Found> {
+  const { config = '', epoch } = await readReport(host);
+  const shown = z.object({ threshold: z.int(), members: z.array(z.object({ name: z.string() })) });
+  const { threshold, members } = await host.ask(shown, { do: 'members show' });
+  const settings = parseWritten(configSchema, config, `${host.name}: quorumsign.yaml`);
+  const name = settings.cosigner;
+  const address = (epoch?.members ?? settings.cosigners).find((each) => each.name === name)?.address ?? '';
+  return { entry: { ...host.entry, name, address }, settings, threshold, members: members.map((each) => each.name) };
+}
+
+/** Only what all machines agree on is shared. So no machine can put a setting on the others. */
+function describe(first: Found, more: readonly Found[]): ClusterFile {
+  const all = [first, ...more];
+  const names = all.map(({ entry }) => entry.name).sort();
+  const factsOf = ({ settings, threshold }: Found) => [
+    settings.cluster,
+    threshold,
+    settings.chains.map((each) => each.chainId).sort(),
+  ];
+  if (!all.every(({ members }) => isSame(members.toSorted(), names)))
+    throw refused(`Give each member of the cluster once. They are ${first.members.join(', ')}`);
+  if (!all.every((each) => isSame(factsOf(each), factsOf(first))))
+    throw refused('These cosigners differ in their cluster or their chains. See quorumsign status');
+  const settings = divide(all.map((each) => sharedSettings(each.settings)));
+  const chains = first.settings.chains.map(({ chainId }) => ({
+    chainId,
+    ...divide(
+      all.flatMap((each) => each.settings.chains.filter((chain) => chain.chainId === chainId)).map(sharedEntry),
+    ),
+  }));
+  const isHelm = all.every(({ entry }) => entry.kubectl);
+  const cosigners = all.map(({ entry }, at) => {
+    const own = chains.flatMap(({ chainId, rest }) => (rest[at] ? [[chainId, rest[at]] as const] : []));
+    return entry.kubectl ? entry : { ...entry, settings: settings.rest[at], chains: own[0] && Object.fromEntries(own) };
+  });
+  return {
+    cluster: first.settings.cluster,
+    threshold: first.threshold,
+    cosigners,
+    chains: chains.map(({ chainId, common }) => ({ chainId, ...(isHelm ? {} : common) })),
+    settings: isHelm ? undefined : settings.common,
+  };
+}
+
+function sharedSettings(settings: Settings): object {
+  const keys = settings.keys && without(settings.keys, ['passphraseCommand']);
+  return { ...without(settings, ['version', 'cluster', 'cosigner', 'threshold', 'cosigners', 'chains']), keys };
+}
+
+function sharedEntry(chain: Settings['chains'][number]): object {
+  const rpc = chain.rpc?.filter((each) => !mayHaveSecret(each));
+  return { ...without(chain, ['floor', 'standBy', 'nextKey']), rpc: rpc?.length ? rpc : undefined };
+}
+
+function divide(all: readonly object[]): { common: object; rest: (object | undefined)[] } {
+  const common = Object.entries(all[0] ?? {}).filter(([key, value]) =>
+    all.every((each) => isSame(Reflect.get(each, key), value)),
+  );
+  const rest = all.map((each) =>
+    without(
+      each,
+      common.map(([key]) => key),
+    ),
+  );
+  return { common: Object.fromEntries(common), rest: rest.map((each) => (isSame(each, {}) ? undefined : each)) };
+}
+
+function without(value: object, keys: readonly string[]): object {
+  return Object.fromEntries(Object.entries(value).filter(([key]) => !keys.includes(key)));
+}
+
+function render(file: ClusterFile): string {
+  const document = new Document(file, { aliasDuplicateObjects: false });
+  visit(document, {
+    Collection(_key, node) {
+      node.flow = JSON.stringify(node).length < 90;
+    },
+  });
+  for (const { key } of isMap(document.contents) ? document.contents.items : []) {
+    const comment = COMMENTS[String(key)];
+    if (isScalar(key) && comment !== undefined)
+      Object.assign(key, { commentBefore: comment.replace(/^/gm, ' '), spaceBefore: true });
+  }
+  return `${HEAD}\n${document.toString({ lineWidth: 0 })}${file.settings?.notify ? '' : NOTIFY_HINT}`;
+}

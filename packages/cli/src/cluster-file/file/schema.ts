@@ -1,0 +1,230 @@
+/** The shape of cluster.yaml. Chain entries and settings are those of quorumsign.yaml. */
+
+import {
+  asHttp,
+  CHAINS_MAX,
+  chainIdText,
+  configSchema,
+  cosignerName,
+  peerAddress,
+  type RpcConfig,
+  type Service,
+  type StoredBackup,
+  thresholdProblem,
+  typedNameProblem,
+} from '@quorumsign/home';
+import { z } from 'zod';
+import { entryProblems } from '../relays/plan/entry.js';
+
+/** The name that `npm run release` gives an archive. */
+export const ARCHIVE: RegExp = /(?:^|\/)(quorumsign-(\d+\.\d+\.\d+)-linux-(?:x64|arm64))\.tar\.gz$/;
+
+/** ssh and kubectl would read a dash at the beginning as an option. */
+const argument = z
+  .string()
+  .regex(/^[^-\p{C}]\P{C}{0,1000}$/u, 'give a text without control characters or a dash in front');
+const release = argument.regex(ARCHIVE, 'give the path of an archive, named as in a release');
+const { shape } = configSchema;
+
+const settings = configSchema
+  .omit({ version: true, cluster: true, cosigner: true, threshold: true, cosigners: true, chains: true })
+  .partial();
+
+/** A list answers for its own faults, which a plain union would hide behind one message. */
+const endpoints = shape.chains.element.shape.rpc.unwrap();
+const rpcOrNone = z.union([endpoints, z.literal('none')], {
+  error: ({ input, errors }) =>
+    Array.isArray(input) ? errors[0]?.[0]?.message : 'give a list of URLs, such as ["http://10.0.1.9:26657"], or none',
+});
+
+/** Whether a chain may be signed is for `resume` and `pause` to say, so the file has no floor. */
+const chain = shape.chains.element.omit({ floor: true, standBy: true, nextKey: true }).extend({
+  rpc: rpcOrNone.optional().describe('A new chain needs it. Only none takes the last endpoint away'),
+});
+
+const cosigner = z.strictObject({
+  name: cosignerName,
+  address: peerAddress.describe('Where the other cosigners dial this one'),
+  ssh: argument.regex(/^[\w.@:/%[\]-]+$/, 'give a destination of ssh, such as root@10.0.1.5').optional(),
+  kubectl: z.strictObject({ namespace: argument, context: argument.optional() }).optional(),
+  local: z.literal(true).optional(),
+  sudo: z.boolean().optional().describe('The login is not root, and may use sudo without a password'),
+  home: argument.optional().describe('A home that you start yourself, without the service'),
+  replaces: cosignerName.optional().describe('The member that leaves for this one'),
+  release: release.optional(),
+  settings: settings.optional(),
+  chains: z.record(chainIdText, chain.omit({ chainId: true }).partial()).optional(),
+});
+
+const relay = cosigner.pick({ name: true, sudo: true, release: true }).extend({
+  ssh: cosigner.shape.ssh.unwrap(),
+  http: argument.optional().describe('Where it serves its health and metrics'),
+  chains: z.array(
+    z.strictObject({
+      chainId: chainIdText,
+      address: peerAddress.describe('Where the cosigners dial the relay'),
+      listen: argument.optional().describe('Without it: the port of address, on every interface'),
+      node: argument.describe("The node's priv_validator_laddr, such as tcp://127.0.0.1:26669"),
+    }),
+  ),
+});
+
+const fields = z.strictObject({
+  cluster: shape.cluster,
+  threshold: shape.threshold,
+  release: release.optional().describe('The archive that is installed on each machine'),
+  sshConfig: argument.optional(),
+  offline: argument.optional().describe('The directory with the CA and the backup keys'),
+  backups: argument.optional().describe('The directory for the fetched backups; default backups'),
+  cosigners: z.array(cosigner).min(2, 'give at least 2 cosigners'),
+  chains: z
+    .array(chain.extend({ keyFile: argument.optional().describe('An existing key, which is split on this computer') }))
+    .min(1, 'give at least one chain')
+    .max(CHAINS_MAX),
+  settings: settings.optional(),
+  notify: shape.notify.describe('Where incidents are sent. Its files are on this computer, and apply copies them'),
+  relays: z.array(relay).optional().describe("Each runs on a node's machine"),
+  remove: z
+    .strictObject({
+      cosigners: z.array(cosignerName).optional(),
+      chains: z.array(chainIdText).optional(),
+      relays: z.array(cosignerName).optional(),
+    })
+    .optional(),
+});
+
+export const clusterSchema = fields.superRefine((file, context) => {
+  const add = (path: PropertyKey[], message: string | undefined): void => {
+    if (message !== undefined) context.addIssue({ code: 'custom', path, message });
+  };
+  add(['threshold'], thresholdProblem(file.threshold, file.cosigners.length));
+  if (file.notify && file.settings?.notify) add(['settings', 'notify'], 'the file has notify twice. Take this one out');
+  const ids = file.chains.map(({ chainId }) => chainId);
+  const leaving = leavers(file);
+  const seen = new Set<string>();
+  for (const [at, entry] of file.cosigners.entries()) {
+    const { name, address, ssh, kubectl, local, home, chains = {} } = entry;
+    const path = ['cosigners', at];
+    if ([ssh, kubectl, local].filter(Boolean).length !== 1) add(path, 'give one of ssh, kubectl and local');
+    if (leaving.includes(name)) add(path, `${name} is also replaced or removed. Take one of the two out`);
+    const machine = JSON.stringify([ssh, kubectl && name, home]);
+    for (const [what, value] of Object.entries({ name, address, machine })) {
+      if (seen.has(`${what} ${value}`)) add(path, `another entry has the same ${what}`);
+      seen.add(`${what} ${value}`);
+    }
+    for (const [id, { rpc }] of Object.entries(chains))
+      add([...path, 'chains', id], ids.includes(id) ? secretProblem(rpc) : 'the file has no such chain');
+  }
+  for (const [at, { chainId, key, keyFile, keyOf, rpc }] of file.chains.entries()) {
+    const path = ['chains', at];
+    add(path, typedNameProblem(chainId) ?? secretProblem(rpc));
+    if (ids.indexOf(chainId) < at || file.remove?.chains?.includes(chainId)) add(path, `the file has ${chainId} twice`);
+    if (keyFile !== undefined && (key ?? keyOf) !== undefined) add(path, 'give only one of keyFile, key and keyOf');
+  }
+  const entries = [...file.chains, ...file.cosigners.flatMap(({ chains = {} }) => Object.values(chains))];
+  const rest = {
+    chainIds: ids,
+    names: [...file.cosigners.map(({ name }) => name), ...leaving],
+    removed: file.remove?.relays ?? [],
+    nodes: entries.flatMap(({ nodes = [] }) => nodes.flatMap((node) => (node.kind === 'dial' ? node.address : []))),
+  };
+  for (const [path, message] of entryProblems(file.relays ?? [], rest)) add(['relays', ...path], message);
+});
+
+export type ClusterFile = z.input<typeof fields>;
+export type CosignerEntry = ClusterFile['cosigners'][number];
+export type RelayEntry = z.input<typeof relay>;
+/** A quorumsign.yaml as it is written, without defaults. */
+export type Settings = z.input<typeof configSchema>;
+export type Endpoint = string | RpcConfig;
+
+/** A private key in `offline`. */
+export interface OfflineFile {
+  readonly file: string;
+  readonly isSealed: boolean;
+}
+
+/** The file with absolute paths, and what lies beside it on this computer. */
+export interface Wanted extends ClusterFile {
+  readonly offline: string;
+  readonly backups: string;
+  /** The CA's certificate, beside the file. It says that this cluster was made, and which one it is. */
+  readonly pin: { readonly file: string; readonly ca: string | undefined };
+  readonly caKey: OfflineFile | undefined;
+  /** By chain: the validator's address, if its key file is there. */
+  readonly addresses: ReadonlyMap<string, string>;
+  /** The backup keys in `offline`. A sealed one that was renamed does not show its public key. */
+  readonly backupKeys: readonly (OfflineFile & { readonly name: string; readonly recipient: string | undefined })[];
+  /** What is wrong with the files in `offline` that are named like a key, and are none. */
+  readonly unusable: readonly string[];
+  /** Other files in `offline` that have a private key of age in the clear, such as copies. */
+  readonly clearCopies?: readonly string[];
+  /** The whole backups in `backups`. */
+  readonly fetched: readonly Pick<StoredBackup, 'cosigner' | 'content' | 'file' | 'epoch' | 'otherEpochs'>[];
+  /** What the files of `notify` hold. */
+  readonly tokens?: readonly ({ readonly service: Service } & ({ digest: string } | { problem: string }))[];
+  /** The cosigners whose key shares are in the clear. */
+  readonly hasClearShares?: readonly string[];
+  /** By relay: the id that its machine has named in this run. */
+  readonly relayIds?: ReadonlyMap<string, string>;
+}
+
+export function clusterJsonSchema(): object {
+  return z.toJSONSchema(fields, { io: 'input', unrepresentable: 'any', target: 'draft-7' });
+}
+
+export function offlineKeys({ caKey, backupKeys }: Wanted): OfflineFile[] {
+  return [...(caKey ? [caKey] : []), ...backupKeys];
+}
+
+export function leavers(
+  file: Pick<ClusterFile, 'remove'> & { cosigners: Pick<CosignerEntry, 'replaces'>[] },
+): string[] {
+  return [...(file.remove?.cosigners ?? []), ...file.cosigners.flatMap(({ replaces }) => replaces ?? [])];
+}
+
+/** Who installs, starts and stops this cosigner. */
+export function serviceOf({ kubectl, home }: Pick<CosignerEntry, 'kubectl' | 'home'>): 'systemd' | 'helm' | 'operator' {
+  if (kubectl !== undefined) return 'helm';
+  return home === undefined ? 'systemd' : 'operator';
+}
+
+export interface Release {
+  readonly archive: string;
+  readonly name: string;
+  readonly version: string;
+}
+
+export function releaseOf(
+  file: Pick<ClusterFile, 'release'>,
+  entry: Pick<CosignerEntry, 'release' | 'kubectl' | 'home'>,
+): Release | undefined {
+  const archive = entry.release ?? file.release ?? '';
+  const [, name, version] = ARCHIVE.exec(archive) ?? [];
+  return name && version && serviceOf(entry) === 'systemd' ? { archive, name, version } : undefined;
+}
+
+/** The file refuses such an endpoint. */
+export function hasSecret(endpoint: Endpoint): boolean {
+  const urls = typeof endpoint === 'string' ? [endpoint] : [endpoint.url, endpoint.proxy ?? ''];
+  return urls.some((url) => URL.canParse(url) && new URL(url).password + new URL(url).search !== '');
+}
+
+/** Providers put tokens into the path and the user too. `init` leaves such an endpoint on its machine, and `apply` keeps it. */
+export function mayHaveSecret(endpoint: Endpoint): boolean {
+  const { url, passwordFile }: RpcConfig = typeof endpoint === 'string' ? { url: endpoint } : endpoint;
+  const { pathname, username } = new URL(asHttp(url));
+  return hasSecret(endpoint) || pathname !== '/' || (username !== '' && passwordFile === undefined);
+}
+
+function secretProblem(rpc: readonly RpcConfig[] | 'none' = []): string | undefined {
+  if (!Array.isArray(rpc) || !rpc.some(hasSecret)) return undefined;
+  return 'an RPC URL has a password or a query, and this file holds no secrets. Use passwordFile or headersFile';
+}
+
+export function passphraseCommandFor(
+  { settings }: Pick<Wanted, 'settings'>,
+  entry: CosignerEntry,
+): string[] | undefined {
+  return entry.settings?.keys?.passphraseCommand ?? settings?.keys?.passphraseCommand;
+}

@@ -1,0 +1,82 @@
+/** Finds the keys in `offline` without opening a sealed one. Whatever else lies there is passed over. */
+
+import { readdir, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { readInput } from '@quorumsign/base';
+import {
+  backupKeyProblem,
+  KEY_FILE_BYTES_MAX,
+  openOfflineKey,
+  parseBackupKey,
+  unsealFile,
+} from '@quorumsign/home/keystore';
+import { messageOf } from '../context.js';
+import type { OfflineFile, Wanted } from '../file/schema.js';
+
+/** It begins with the name of a cosigner, and so never with the dot of a Mac's `._` file. */
+const BACKUP_KEY = /^([A-Za-z0-9][\w.-]*)-backup(?:-(\w+))?\.key$/;
+/** `offline` may name a whole stick. */
+const FILES_MAX = 1000;
+
+export const NO_PASSPHRASE = { passphrase: async (): Promise<undefined> => undefined };
+
+export function caKeyFile(offline: string): string {
+  return join(offline, 'ca', 'ca-key.pem');
+}
+
+/** The name has the public key, so that a plan needs no passphrase, and no key overwrites another. */
+export function backupKeyFile(offline: string, cosigner: string, recipient: string): string {
+  return join(offline, `${cosigner}-backup-${recipient}.key`);
+}
+
+/** Never rejects. */
+export async function findOfflineKeys(
+  offline: string,
+): Promise<Pick<Wanted, 'caKey' | 'backupKeys' | 'unusable' | 'clearCopies'>> {
+  const unusable: string[] = [];
+  const passOver = (error: unknown): undefined => {
+    if (!(error instanceof Error && 'code' in error && error.code === 'ENOENT')) unusable.push(messageOf(error));
+  };
+  const backupKeys: Wanted['backupKeys'][number][] = [];
+  for (const found of (await readdir(offline).catch(passOver))?.sort() ?? []) {
+    const [, name, named = ''] = BACKUP_KEY.exec(found) ?? [];
+    if (name === undefined) continue;
+    const key = await look(join(offline, found)).catch(passOver);
+    if (key?.isSealed) backupKeys.push({ ...key, name, recipient: backupKeyProblem(named) ? undefined : named });
+    else if (key !== undefined) {
+      const clear = await readKeyText(key.file)
+        .then((text) => parseBackupKey(key.file, text))
+        .catch(passOver);
+      if (clear !== undefined) backupKeys.push({ ...key, name, recipient: clear.recipient });
+    }
+  }
+  const clearCopies = (await filesWithClearKeys(offline)).filter(
+    (file) => !backupKeys.some((key) => key.file === file),
+  );
+  return { caKey: await look(caKeyFile(offline)).catch(passOver), backupKeys, unusable, clearCopies };
+}
+
+async function filesWithClearKeys(offline: string): Promise<string[]> {
+  const found: string[] = [];
+  for (const name of (await readdir(offline, { recursive: true }).catch(() => [])).sort().slice(0, FILES_MAX)) {
+    const file = join(offline, name);
+    const isFile = (await stat(file).catch(() => undefined))?.isFile();
+    if (isFile && (await readKeyText(file).catch(() => '')).includes('AGE-SECRET-KEY-1')) found.push(file);
+  }
+  return found;
+}
+
+/** Whatever its mode is: a sealed key needs none, and a clear one that others can read must be sealed all the more. */
+export async function readKeyText(file: string, passphrase?: string): Promise<string> {
+  return String(await openOfflineKey(file, await readInput(file, KEY_FILE_BYTES_MAX), async () => passphrase));
+}
+
+/** @returns undefined for a directory, and for a pipe, which would wait for ever */
+async function look(file: string): Promise<OfflineFile | undefined> {
+  if (!(await stat(file)).isFile()) return undefined;
+  const found = await unsealFile(file, await readInput(file, KEY_FILE_BYTES_MAX), NO_PASSPHRASE);
+  const isSealed = found.kind === 'missing' && found.needs === 'passphrase';
+  // It says what is wrong with any other age file.
+  if (!isSealed) await readKeyText(file);
+  return { file, isSealed };
+}

@@ -1,0 +1,119 @@
+/**
+ * The quorumsign.yaml that the file means for one cosigner. Some of it belongs to the machine, and is
+ * kept: the first epoch, each floor and standby, a chain's last endpoint, and what holds or opens a secret.
+ */
+
+import { tokenPath } from '@quorumsign/daemon/apply';
+import { configSchema, peerListenOf, withReceiverFiles } from '@quorumsign/home';
+import type { CosignerEntry, Settings, Wanted } from '../file/schema.js';
+import { withRelays } from '../relays/plan/nodes.js';
+import { endpointsFor, givenEndpoints } from './endpoints.js';
+import type { Epoch } from './types.js';
+
+export { NEED_A_RESTART } from '@quorumsign/daemon/apply';
+
+/** @param keyed - the chains of which the home has a key share by then. A chain without any key is left out */
+export function settingsFor(
+  wanted: Wanted,
+  entry: CosignerEntry,
+  present: Settings,
+  keyed: readonly string[],
+): Settings {
+  const { cluster, cosigner, threshold, cosigners } = present;
+  const given = { ...wanted.settings, ...entry.settings };
+  const keys = { ...wanted.settings?.keys, ...entry.settings?.keys };
+  const made = new Set(wanted.backupKeys.flatMap(({ name, recipient }) => (name === entry.name && recipient) || []));
+  const backupKeys = [keys.backup, present.keys?.backup].find((list) => list?.length) ?? [...made];
+  // A home with key shares in the clear takes a backup key only beside this setting.
+  const needsSetting = wanted.hasClearShares?.includes(entry.name) && backupKeys.length > 0;
+  const chains = wanted.chains.flatMap(({ keyFile: _keyFile, ...shared }): Settings['chains'] => {
+    const listed = present.chains.find(({ chainId }) => chainId === shared.chainId);
+    const rpc = endpointsFor(givenEndpoints(shared, entry), listed?.rpc);
+    const chain = withRelays(wanted, { ...shared, ...entry.chains?.[shared.chainId], rpc }, listed);
+    if (listed !== undefined) {
+      const { floor, standBy, nextKey } = listed;
+      return [{ ...chain, floor, standBy, nextKey }];
+    }
+    // Another signer may have any key that exists, also that of an entry which comes back.
+    if (keyed.includes(chain.chainId) || chain.keyOf !== undefined) return [{ ...chain, standBy: true }];
+    return chain.key === 'generate' ? [chain] : [];
+  });
+  return {
+    ...{ cluster, cosigner, threshold, cosigners },
+    ...given,
+    ...(needsSetting && { backup: given.backup ?? { required: false } }),
+    notify: notifyFor(wanted, entry),
+    peer: given.peer ?? { listen: peerListenOf(entry.address) },
+    keys: {
+      passphraseCommand: present.keys?.passphraseCommand,
+      ...keys,
+      backup: backupKeys,
+    },
+    chains,
+  };
+}
+
+/** Under `settings`, it names files on the machine. The files of the whole cluster's have one place in each home. */
+export function notifyFor(wanted: Wanted, { settings }: CosignerEntry): Settings['notify'] {
+  const carried = withReceiverFiles(wanted.notify, ({ service }) => tokenPath(service));
+  return settings?.notify ?? carried ?? wanted.settings?.notify;
+}
+
+/** What a new home begins with, before the file's settings. */
+export function emptySettings(
+  { cluster }: Wanted,
+  { name: cosigner, address }: CosignerEntry,
+  { threshold, members }: Pick<Epoch, 'threshold' | 'members'>,
+): Settings {
+  const cosigners = members.map(({ name, identifier: id, address: at }) => ({ name, id, address: at }));
+  return { cluster, cosigner, threshold, cosigners, peer: { listen: peerListenOf(address) }, chains: [] };
+}
+
+export interface Differences {
+  readonly added: string[];
+  readonly removed: string[];
+  /** The names of settings. Their values may be secret. */
+  readonly changed: string[];
+}
+
+/** A default that is written out, and the order of the chains, make no difference. */
+export function differences(before: Settings, after: Settings): Differences {
+  const { chains: entries, version: _version, ...others } = configSchema.shape;
+  // A cosigner has no use for a relay's name, so its schema drops that.
+  const read = (written: Settings['chains'][number]): Record<string, unknown> => {
+    const chain = entries.element.parse(written);
+    return { ...chain, nodes: chain.nodes.map((node, at) => [node, written.nodes?.[at]?.relay]) };
+  };
+  const byId = ({ chains }: Settings) => new Map(chains.map((each) => [each.chainId, read(each)]));
+  const rest = (settings: Record<string, unknown>): Record<string, unknown> =>
+    Object.fromEntries(Object.entries(others).map(([key, schema]) => [key, schema.parse(settings[key])]));
+  const [old, next] = [byId(before), byId(after)];
+  return {
+    added: [...next.keys()].filter((id) => !old.has(id)),
+    removed: [...old.keys()].filter((id) => !next.has(id)),
+    changed: [
+      ...differingKeys(rest(before), rest(after)),
+      ...[...next].flatMap(([id, chain]) => differingKeys(old.get(id) ?? chain, chain).map((key) => `${key} of ${id}`)),
+    ],
+  };
+}
+
+/** The addresses of nodes that a remaining chain loses. They are no secret: the status shows them too. */
+export function droppedNodes(before: Settings, after: Settings): { chainId: string; address: string }[] {
+  const addressesOf = (chain: Settings['chains'][number] | undefined): string[] =>
+    chain?.nodes?.flatMap(({ address, listen }) => address ?? listen ?? []) ?? [];
+  return after.chains.flatMap((chain) =>
+    addressesOf(before.chains.find(({ chainId }) => chainId === chain.chainId))
+      .filter((address) => !addressesOf(chain).includes(address))
+      .map((address) => ({ chainId: chain.chainId, address })),
+  );
+}
+
+export function isSame(a: unknown, b: unknown): boolean {
+  const text = (of: unknown) => JSON.stringify(of, (_key, value) => (typeof value === 'bigint' ? `${value}` : value));
+  return text(a) === text(b);
+}
+
+function differingKeys(a: Record<string, unknown>, b: Record<string, unknown>): string[] {
+  return Object.keys({ ...a, ...b }).filter((key) => !isSame(a[key], b[key]));
+}

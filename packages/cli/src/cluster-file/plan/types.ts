@@ -1,0 +1,135 @@
+/** What the planner takes, and what it gives. */
+
+import type { HomeReport } from '@quorumsign/daemon/apply';
+import type { ChangeFile, Service } from '@quorumsign/home';
+import type { RelayConfig } from '@quorumsign/relay/config';
+import type { CosignerEntry, Settings, Wanted } from '../file/schema.js';
+
+export type Change = Pick<ChangeFile, 'id' | 'change'>;
+export type Epoch = NonNullable<HomeReport['epoch']>;
+
+export interface Fitness {
+  /** Its version; 0: the machine does not run it. */
+  readonly systemd: number;
+  /** As `uname -m` prints it. */
+  readonly cpu: string;
+  /** Free in /opt. */
+  readonly megabytes: number;
+  /** Programs that the scripts use. */
+  readonly lacks: readonly string[];
+  /** False if the file has a `keys.passphraseCommand` whose program is not there. */
+  readonly fetches: boolean;
+  /**
+   * `opens`: with the TPM. `no-tpm`, `tpm-unused`: with the disk alone, on a machine without or with a TPM.
+   * `pcr7`: it opens until Secure Boot changes. `only-in-use`: it does not open, but the running service has
+   * the passphrase. `other`: the unit does not use the encrypted credential at its usual path.
+   */
+  readonly credential: 'opens' | 'no-tpm' | 'tpm-unused' | 'pcr7' | 'only-in-use' | 'lost' | 'other';
+}
+
+/** A machine that has answered. */
+export interface Seen extends HomeReport {
+  readonly name: string;
+  readonly entry: CosignerEntry;
+  /** False: no program is there that could report. */
+  readonly isRead: boolean;
+  /** Only under systemd. `linked` names the release that the next start runs. */
+  readonly probe?: {
+    readonly id: string;
+    readonly linked: string;
+    /** The machine's Unix time, read before its report. */
+    readonly seconds: number;
+    readonly has: Readonly<Record<'release' | 'user' | 'files', boolean>>;
+    readonly fitness?: Fitness | undefined;
+  };
+  readonly settings?: Settings | undefined;
+  /** The settings in `loaded`. */
+  readonly running?: Settings | undefined;
+  /** Why its quorumsign.yaml cannot be read. */
+  readonly settingsProblem?: string | undefined;
+  readonly expiry?: { readonly ownMs: number; readonly caMs: number } | undefined;
+  readonly admitted?: Change | undefined;
+  /** The change that this cosigner has approved. */
+  readonly underWay?: Change | undefined;
+  readonly proposals: readonly Change[];
+}
+
+export interface Observed {
+  readonly seen: Seen[];
+  readonly away: { readonly name: string; readonly reason: string }[];
+  readonly unreadable: Observed['away'];
+}
+
+export interface MemberChange {
+  readonly from: Epoch;
+  readonly add: readonly string[];
+  readonly renew: readonly string[];
+  readonly remove: readonly string[];
+  /** Undefined: nobody has proposed it yet. */
+  readonly known: Change | undefined;
+  readonly proposer: string;
+}
+
+export type Action =
+  | { readonly kind: 'install' | 'secret' | 'reseal' | 'backup-key' | 'seal' | 'accept' | 'pin' | 'start' }
+  /** From `stopBySeconds` on, the machine refuses. It is missing for a run that needs no turn. */
+  | { readonly kind: 'restart'; readonly stopBySeconds?: number | undefined }
+  | { readonly kind: 'certificate' | 'withdraw' | 'backup' | 'wait' }
+  /** With `homes`, the delivery also has each cosigner's first home. */
+  | { readonly kind: 'deal'; readonly epoch: Epoch; readonly chainIds: string[]; readonly homes?: Settings[] }
+  | { readonly kind: 'settings'; readonly settings: Settings; readonly needs: 'reload' | 'restart' }
+  | { readonly kind: 'tokens'; readonly write: readonly Service[]; readonly remove: readonly Service[] }
+  | { readonly kind: 'generate'; readonly chainId: string }
+  | { readonly kind: 'admit'; readonly change: MemberChange; readonly settings: Settings }
+  | { readonly kind: 'approve'; readonly change: MemberChange }
+  | { readonly kind: 'relay-install' }
+  | { readonly kind: 'relay-settings' | 'relay-start'; readonly config: RelayConfig };
+
+export type Step = Action & {
+  /** The cosigner or relay; empty for a step on this computer. */
+  readonly name: string;
+  readonly text: string;
+  /** What is missing at this moment. The runner waits for it, and does not take the step. */
+  readonly waitsFor?: string | undefined;
+  /** The runner waits so much longer for this step. */
+  readonly turnsMs?: number;
+};
+
+export type RelayStep = Extract<Step, { kind: `relay-${string}` }>;
+
+export function isRelayStep(step: Step): step is RelayStep {
+  return step.kind.startsWith('relay-');
+}
+
+export interface Plan {
+  readonly steps: Step[];
+  /** With any of these, there are no steps. */
+  readonly refusals: string[];
+  readonly away: Observed['away'];
+  /** What the file asks for, and a later run has to do. */
+  readonly later: string[];
+  readonly notes: string[];
+  /** The chains whose keyFile has another key than the cluster. */
+  readonly otherKeys?: string[];
+}
+
+export interface PlanOptions {
+  readonly nowMs: number;
+  readonly only?: readonly string[] | undefined;
+  /** The offline passphrase cannot be had. */
+  readonly isLocked?: boolean | undefined;
+  /** Keys in the clear stay so. */
+  readonly leavesKeys?: boolean | undefined;
+  /** These certificates are renewed, however long they still last. */
+  readonly renew?: readonly string[] | undefined;
+}
+
+/** A plan while its parts are added. */
+export interface Draft extends Plan {
+  readonly otherKeys: string[];
+  readonly wanted: Wanted;
+  readonly seen: readonly Seen[];
+  /** The cosigners of the file that are away, or left out by `only`. */
+  readonly absent: readonly string[];
+  readonly options: PlanOptions;
+}

@@ -1,0 +1,210 @@
+/**
+ * What a home knows, as it goes to another machine: JSON in UTF-8, with bytes in base64. The same
+ * knowledge always gives the same bytes, because the name of a pooled epoch is a hash of them.
+ */
+
+import { assertKnownVersion, FORMATS, type Origin, versionKey } from '@quorumsign/base';
+import {
+  CHAIN_ID_BYTES_MAX,
+  decodeMarkRecord,
+  encodeMarkRecord,
+  isFloor,
+  type MarkRecord,
+  NEXT_KEY_ID_EXTRA_BYTES,
+  ROUND_MAX,
+} from '@quorumsign/sign-state';
+import { z } from 'zod';
+import { isMarkError } from '../signing/errors.js';
+import { LIVES_APART_MAX } from '../signing/resets/chain-lives.js';
+import { FLOORS_MAX } from '../signing/storage/chain-record.js';
+import { DIGEST_DIGITS, INTENTS_MAX, SIGNED_MAX } from './known-chains.js';
+import { distinct } from './lists.js';
+import type { ChainStanding, HomeKnowledge } from './types.js';
+
+/** A home needs about 1 KB for each chain, and 150 bytes more for each further folder with its share. */
+export const KNOWLEDGE_BYTES_MAX = 4 * 1024 * 1024;
+/** As many as a leader takes marks of. */
+const CHAINS_MAX = 1024;
+/** Folders, stores and members. Each recovery that is begun adds a folder and a store. */
+const LIST_MAX = 256;
+/** A precommit has under 200 bytes. */
+const PRECOMMIT_CHARS_MAX = 1024;
+const INT64_MAX = 2n ** 63n - 1n;
+const UINT32_MAX = 2 ** 32 - 1;
+
+/** A peer has sent something that no home says. */
+export class KnowledgeError extends Error {
+  override readonly name = 'KnowledgeError';
+  readonly code = 'KNOWLEDGE_MALFORMED';
+
+  constructor(problem: string, options?: ErrorOptions) {
+    super(`KNOWLEDGE_MALFORMED: ${problem}`, options);
+  }
+}
+
+const toBase64 = (bytes: Uint8Array): string => btoa(String.fromCharCode(...bytes));
+const fromBase64 = (text: string): Uint8Array => Uint8Array.from(atob(text), (each) => each.charCodeAt(0));
+const list = <T extends z.ZodType>(item: T, max = LIST_MAX) => z.array(item).max(max).readonly();
+const hex = (digits: number) => z.string().regex(new RegExp(`^[0-9a-f]{${digits}}$`));
+/** It goes to an operator's terminal. */
+const text = (max: number) =>
+  z
+    .string()
+    .min(1)
+    .max(max)
+    .regex(/^\P{Cc}*$/u);
+const bytes = (length: number) =>
+  z.codec(
+    z.base64(),
+    z.custom<Uint8Array>((value) => value instanceof Uint8Array && value.length === length),
+    { decode: fromBase64, encode: toBase64 },
+  );
+const whole = (max: bigint) =>
+  z.codec(z.string().regex(/^(0|[1-9][0-9]{0,19})$/), z.bigint().max(max), { decode: BigInt, encode: String });
+const isEachOnce = <T>(keyOf: (item: T) => unknown) => {
+  return (items: readonly T[]): boolean => distinct(items, keyOf).length === items.length;
+};
+
+const name = text(63);
+const chainId = text(CHAIN_ID_BYTES_MAX);
+const keyId = text(CHAIN_ID_BYTES_MAX + NEXT_KEY_ID_EXTRA_BYTES);
+const place = text(4096);
+const height = whole(INT64_MAX);
+const epochName = z.union([z.literal(''), hex(16)]);
+const epoch = z.strictObject({ number: z.int().min(0).max(UINT32_MAX), name: epochName });
+const stand = z.strictObject({ name: hex(32), batches: whole(2n ** 64n - 1n) });
+const mark = z.codec(z.base64(), z.custom<MarkRecord>(), {
+  decode: (encoded) => decodeMarkRecord(fromBase64(encoded)),
+  encode: (decoded) => toBase64(encodeMarkRecord(decoded)),
+});
+const members = list(z.strictObject({ name, identifier: z.int().min(1).max(UINT32_MAX) })).refine(
+  isEachOnce((each: { name: string }) => each.name),
+);
+const epochFields = { epoch, threshold: z.int().min(1), members };
+const isMajority = (of: { threshold: number; members: readonly unknown[] }): boolean =>
+  2 * of.threshold > of.members.length && of.threshold <= of.members.length;
+const knownEpoch = z.strictObject(epochFields).refine(isMajority);
+
+const shares = z
+  .strictObject({
+    ...epochFields,
+    chains: list(z.strictObject({ chainId: keyId, key: bytes(32), sharing: bytes(32).optional() }), CHAINS_MAX),
+    recoveredFrom: list(epoch, LIST_MAX * LIST_MAX).optional(),
+    restored: list(name).optional(),
+  })
+  // The configuration of a newcomer describes no epoch, and it has no shares of the first one.
+  .refine((each) => each.chains.length === 0 || isMajority(each));
+
+const store = z.strictObject({
+  place,
+  isCurrent: z.boolean(),
+  stand,
+  epoch,
+  admission: z.enum(['admitted', 'first', 'recovered', 'refused']),
+  begun: knownEpoch.optional(),
+  ended: list(epochName),
+  changes: list(z.strictObject({ from: knownEpoch, to: knownEpoch, holds: z.boolean(), isWithdrawn: z.boolean() })),
+  remembered: list(z.strictObject({ cosigner: name, stand })),
+});
+
+const intent = z.strictObject({
+  height,
+  round: z.int().min(0).max(ROUND_MAX),
+  step: z.enum(['proposal', 'prevote', 'precommit']),
+  digest: hex(DIGEST_DIGITS),
+});
+
+const chain = z
+  .strictObject({
+    chainId,
+    life: z.int().min(1).max(UINT32_MAX).optional(),
+    isResetSince: z.literal(true).optional(),
+    floor: mark.optional(),
+    signed: list(z.strictObject({ mark, signature: bytes(64).optional(), place: place.optional() }), SIGNED_MAX),
+    intents: list(intent, INTENTS_MAX),
+    seen: z
+      .strictObject({ height: whole(2n ** 64n - 1n), timeMs: z.int(), pace: z.int().min(1).optional() })
+      .optional(),
+  })
+  .refine(({ chainId: id, floor }) => floor === undefined || (floor.chainId === id && isFloor(floor)))
+  .refine(({ chainId: id, signed }) => signed.every((each) => each.mark.chainId === id));
+
+const life = z.int().min(0).max(UINT32_MAX);
+const signBytes = z.codec(z.base64().max(PRECOMMIT_CHARS_MAX), z.custom<Uint8Array>(), {
+  decode: fromBase64,
+  encode: toBase64,
+});
+const standing = z.strictObject({
+  chainId,
+  life,
+  resetMs: z.int().min(0),
+  earlier: list(z.strictObject({ life, height }), LIVES_APART_MAX),
+  hold: z.enum(['new', 'standby', 'operator', 'recovery']).optional(),
+  number: z.int().min(0),
+  foreign: z.strictObject({ signBytes, signature: bytes(64) }).optional(),
+  isEveryKey: z.literal(true).optional(),
+  withdrawn: list(whole(2n ** 64n - 1n), FLOORS_MAX).optional(),
+  isGone: z.literal(true).optional(),
+  keys: list(bytes(32), 2).optional(),
+});
+const standings = list(standing, CHAINS_MAX).refine(isEachOnce((each: { chainId: string }) => each.chainId));
+
+const knowledge = z.strictObject({
+  version: z.literal([1, FORMATS.homeKnowledge.version]),
+  cluster: text(200),
+  cosigner: name,
+  shareSets: list(shares),
+  furtherChains: list(z.strictObject({ chainId, keyOf: chainId }), CHAINS_MAX),
+  hasStore: z.boolean(),
+  stores: list(store).refine((stores) => stores.filter(({ isCurrent }) => isCurrent).length <= 1),
+  chains: list(chain, CHAINS_MAX).refine(isEachOnce((each: { chainId: string }) => each.chainId)),
+  standings: standings.optional(),
+});
+
+/** As JSON, for a backup. */
+export function encodeStandings(all: readonly ChainStanding[]): unknown {
+  return z.encode(standings, all);
+}
+
+/** @returns undefined if they are malformed */
+export function decodeStandings(found: unknown): readonly ChainStanding[] | undefined {
+  return standings.safeParse(found).data;
+}
+
+/** @throws KnowledgeError if no other machine would take it */
+export function encodeKnowledge(home: HomeKnowledge): Uint8Array {
+  const version = home.standings === undefined ? 1 : FORMATS.homeKnowledge.version;
+  const encoded = z.safeEncode(knowledge, { ...home, version });
+  if (!encoded.success) throw malformed(encoded.error);
+  return withinLimit(new TextEncoder().encode(JSON.stringify(encoded.data)));
+}
+
+/** @throws KnowledgeError, NewerFormatError */
+export function decodeKnowledge(encoded: Uint8Array, origin: Origin = 'what another home knows'): HomeKnowledge {
+  let document: unknown;
+  const limited = withinLimit(encoded);
+  try {
+    document = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(limited));
+  } catch (cause) {
+    throw new KnowledgeError('it is not JSON in UTF-8', { cause });
+  }
+  assertKnownVersion('homeKnowledge', versionKey(document), origin);
+  try {
+    const { version: _, ...home } = knowledge.parse(document);
+    return home;
+  } catch (cause) {
+    if (cause instanceof z.ZodError) throw malformed(cause);
+    if (isMarkError(cause)) throw new KnowledgeError('one of its marks cannot be read', { cause });
+    throw cause;
+  }
+}
+
+function withinLimit(encoded: Uint8Array): Uint8Array {
+  if (encoded.length <= KNOWLEDGE_BYTES_MAX) return encoded;
+  throw new KnowledgeError(`it has ${encoded.length} bytes, and the limit is ${KNOWLEDGE_BYTES_MAX}`);
+}
+
+/** Names only the field. Its value may be a liar's text. */
+function malformed(cause: z.ZodError): KnowledgeError {
+  return new KnowledgeError(`the field ${cause.issues[0]?.path.join('.') || 'at its top'} is not valid`, { cause });
+}

@@ -1,0 +1,149 @@
+/**
+ * The planner of a recovery: new stores for a cluster that has too few old ones left, with the
+ * shares that it has. `docs/internals/recovery.md` has the argument.
+ */
+
+import { chainOfKeyId, equalBytes } from '@quorumsign/sign-state';
+import type { Epoch } from '../signing/epoch.js';
+import { problemOfAnswers } from './attendance.js';
+import { type Choice, chooseShares, draftOf } from './draft.js';
+import { signedChains } from './held-shares.js';
+import { currentStore } from './knowledge.js';
+import { encodeKnowledge } from './knowledge-codec.js';
+import { uncountedEpoch } from './known-epochs.js';
+import { distinct, sortedBy } from './lists.js';
+import type { PlannedChain, RecoveryDraft, RecoveryOutcome, RecoveryQuestion, RecoveryRefusal } from './outcome.js';
+import { judgeOutside } from './outside.js';
+import { carriedChains } from './recovered-chains.js';
+import { pooledEpoch, typedEpoch } from './recovered-epoch.js';
+import { inLastLife, markAfter, tooLow, type Witness, warningsOf, witnessesByChain } from './recovered-marks.js';
+import type { HomeKnowledge, RecoveryDeps, RecoveryInput } from './types.js';
+
+/** What is settled before the heights count. */
+interface Settled extends Choice {
+  readonly draft: RecoveryDraft;
+  readonly witnesses: ReadonlyMap<string, readonly Witness[]>;
+}
+
+/**
+ * The same homes and answers give the same epoch, in any order and at any time.
+ *
+ * @throws KnowledgeError if a pooled home cannot be encoded; RangeError without a home, or with
+ *   several that are not pooled
+ */
+export function planRecovery(given: RecoveryInput, deps: RecoveryDeps): RecoveryOutcome {
+  if (given.homes.length === 0 || (!given.isPooled && given.homes.length > 1))
+    throw new RangeError(`a recovery cannot be planned with ${given.homes.length} homes`);
+  const input = { ...given, homes: sortedBy(given.homes, ({ cosigner }) => cosigner) };
+  const choice = problemOfHomes(input.homes) ?? chooseShares(input);
+  if ('kind' in choice) return refused(choice);
+  const { from, attendance, counted } = choice;
+  const { heights, olderShares } = input.answers;
+  const disks =
+    (olderShares === true ? undefined : uncountedEpoch(input, from.epoch, counted)) ??
+    problemOfAnswers(input, from, attendance, counted) ??
+    judgeOutside(input, attendance, counted);
+  if ('kind' in disks) return refused(disks);
+  const witnesses = witnessesByChain(input.homes);
+  const draft = draftOf(input, choice, witnesses);
+  const problem = unknownChain(input, draft);
+  if (problem !== undefined) return refused(problem);
+  const questions: RecoveryQuestion[] = [
+    ...disks.map((cosigner) => ({ kind: 'disk' as const, cosigner, takesPart: draft.takers.includes(cosigner) })),
+    ...draft.chains.flatMap(({ chainId, signed }) =>
+      heights.has(chainId) ? [] : { kind: 'height' as const, chainId, signed },
+    ),
+  ];
+  if (questions.length > 0) return { kind: 'asks', questions, draft };
+  return planWith(input, { ...choice, draft, witnesses }, deps);
+}
+
+/**
+ * What each machine runs before it writes anything. It trusts nobody else's plan, and nobody else's
+ * account of its own home.
+ *
+ * @param own - read from this home, which nothing else may write to until the plan is written
+ * @throws as {@link planRecovery}
+ */
+export function approveRecovery(own: HomeKnowledge, input: RecoveryInput, deps: RecoveryDeps): RecoveryOutcome {
+  const { cosigner } = own;
+  const stated = input.homes.find((home) => home.cosigner === cosigner);
+  if (stated === undefined) return refused({ kind: 'home-omitted', cosigner });
+  if (!equalBytes(encodeKnowledge(stated), encodeKnowledge(own))) return refused({ kind: 'home-misstated', cosigner });
+  return planRecovery(input, deps);
+}
+
+function planWith(input: RecoveryInput, settled: Settled, deps: RecoveryDeps): RecoveryOutcome {
+  const { answers, isPooled } = input;
+  const { from, counted, draft, witnesses } = settled;
+  const wallMs = deps.wallMs();
+  const chains: PlannedChain[] = [];
+  for (const [at, chain] of signedChains(from).entries()) {
+    const [height, drafted] = [answers.heights.get(chain.chainId), draft.chains[at]];
+    if (height === undefined || drafted === undefined) throw new Error(`impossible: ${chain.chainId} has no height`);
+    const known = witnesses.get(chain.chainId) ?? [];
+    const problem = tooLow(chain, height, inLastLife(known, from, answers), deps);
+    if (problem !== undefined) return refused(problem);
+    const { mark, served } = markAfter(chain, height, known, deps);
+    // These go into the log, which must be the same in all stores.
+    chains.push({ ...drafted, height, mark, served: isPooled ? served : [] });
+  }
+  const terms = { ...draft, chains, restored: draft.copies.map(({ cosigner }) => cosigner) };
+  const epoch = isPooled ? pooledEpoch(input, terms, counted, deps) : typedEpoch(input, terms, deps);
+  if ('kind' in epoch) return refused(epoch);
+  const carried = carriedChains(input, from, witnesses, deps);
+  if ('kind' in carried) return refused(carried);
+  const warnings = chains.flatMap((each) => warningsOf(each, witnesses.get(each.chainId) ?? [], { isPooled, wallMs }));
+  const plan = {
+    ...terms,
+    epoch,
+    isPooled,
+    timeMs: wallMs,
+    recoveredFrom: epochsThatEnd(input, settled).filter(({ name }) => name !== epoch.name),
+    ...carried,
+    shares: from.shares,
+    warnings: [...draft.warnings, ...warnings],
+  };
+  return { kind: 'plan', plan };
+}
+
+/** The first is where the shares come from. */
+function epochsThatEnd({ homes }: RecoveryInput, { from, counted }: Choice): Epoch[] {
+  const all = [
+    from.epoch,
+    ...from.shares.flatMap(({ sources }) => sources),
+    ...counted.map(({ epoch }) => epoch),
+    ...homes.flatMap((home) => currentStore(home)?.epoch ?? []),
+  ];
+  return distinct(
+    all.filter(({ number }) => number > 0),
+    ({ name }) => name,
+  );
+}
+
+function problemOfHomes(homes: readonly HomeKnowledge[]): RecoveryRefusal | undefined {
+  const expected = homes[0]?.cluster ?? '';
+  const foreign = homes.find(({ cluster }) => cluster !== expected);
+  if (foreign !== undefined)
+    return { kind: 'other-cluster', cosigner: foreign.cosigner, cluster: foreign.cluster, expected };
+  const twice = homes.find(({ cosigner }, at) => homes[at + 1]?.cosigner === cosigner);
+  return twice && { kind: 'home-twice', cosigner: twice.cosigner };
+}
+
+/** Operators give the heights of all their chains. They cannot know beforehand which are left out. */
+function unknownChain({ answers, homes, isPooled }: RecoveryInput, draft: RecoveryDraft): RecoveryRefusal | undefined {
+  const chainIds = draft.chains.map(({ chainId }) => chainId);
+  const others = isPooled ? homes.flatMap(({ chains }) => chains.map(({ chainId }) => chainId)) : [];
+  const isUnknown = (each: string): boolean => !chainIds.includes(each) && !others.includes(each);
+  // A backup also tells of chains that are left out, and have never signed.
+  const shared = homes
+    .flatMap(({ shareSets, furtherChains }) => [...shareSets.flatMap(({ chains }) => chains), ...furtherChains])
+    .map(({ chainId }) => chainOfKeyId(chainId));
+  const told = [...(answers.resetNumbers?.keys() ?? []), ...(answers.held ?? [])];
+  const chainId = [...answers.heights.keys(), ...told.filter((each) => !shared.includes(each))].find(isUnknown);
+  return chainId === undefined ? undefined : { kind: 'no-such-chain', chainId, chainIds };
+}
+
+function refused(refusal: RecoveryRefusal): RecoveryOutcome {
+  return { kind: 'refused', refusal };
+}

@@ -1,0 +1,102 @@
+/**
+ * The chain records of recovered stores (ADR 35). A height says what the cluster may have signed, and
+ * not that another signer has stopped. So a hold stays unless a home knows of its end. One home's
+ * word is enough for a hold, because all the others may be older backups.
+ */
+
+import { compareHrs, equalBytes, tryParseSignBytes } from '@quorumsign/sign-state';
+import type { Grant } from '../signing/holds/claims.js';
+import { believedWithdrawn } from '../signing/holds/floors.js';
+import { believed } from '../signing/holds/following.js';
+import { released } from '../signing/holds/gate.js';
+import { type ChainRecord, NO_RECORD } from '../signing/storage/chain-record.js';
+import type { Carrying } from './recovered-lives.js';
+import type { Witness } from './recovered-marks.js';
+import type { KnowledgeDeps } from './types.js';
+
+/** @returns `recovery` if nothing else holds the chain. Only a height ends that one */
+export function carriedHold(
+  witnesses: readonly Witness[],
+  { liars, wallMs, isHeld }: Omit<Carrying, 'chainId'>,
+): { readonly hold: 'standby' | 'operator' | 'recovery'; readonly number: number } {
+  const all = witnesses.flatMap(({ standing }) => standing ?? []);
+  const free = all.filter(({ hold }) => hold === undefined || hold === 'recovery');
+  const ended =
+    believed(
+      free.filter(({ hold }) => hold === undefined),
+      liars,
+    )?.number ?? 0;
+  const held = all.filter(({ hold, number }) => (hold === 'standby' || hold === 'operator') && number > ended);
+  const last = believed(held, 0);
+  if (last !== undefined) {
+    // A Byzantine home must not use up the numbers.
+    const number = Math.max(believed(held, liars)?.number ?? ended + 1, Math.min(last.number, Math.floor(wallMs)));
+    return { hold: last.hold === 'operator' ? 'operator' : 'standby', number };
+  }
+  if (isHeld) return { hold: 'operator', number: (believed(free, liars)?.number ?? 0) + 1 };
+  const signing = witnesses.filter(({ standing, signed, floor }) =>
+    standing !== undefined && standing.hold !== 'new'
+      ? standing.hold === undefined
+      : (signed[0] ?? floor) !== undefined,
+  );
+  if (signing.length <= liars && all.some(({ hold }) => hold === 'new')) return { hold: 'standby', number: ended + 1 };
+  return { hold: 'recovery', number: believed(free, liars)?.number ?? 0 };
+}
+
+export interface RecordCarrying extends Carrying, Pick<KnowledgeDeps, 'verify'> {
+  readonly life: number;
+  /** Of the shares that are recovered. */
+  readonly keys: readonly Uint8Array[];
+  /** Of the operator's height; undefined: the chain has got none. */
+  readonly grant: Grant | undefined;
+}
+
+export function recoveredRecord(witnesses: readonly Witness[], carrying: RecordCarrying): ChainRecord {
+  const { life, liars, grant } = carrying;
+  const all = witnesses.flatMap(({ standing }) => standing ?? []);
+  const { hold, number } = carriedHold(witnesses, carrying);
+  const withdrawn = all.map((each) => (each.life === life && each.withdrawn) || []);
+  const record: ChainRecord = {
+    ...NO_RECORD,
+    ...secondSigner(witnesses, carrying),
+    life,
+    hold,
+    number,
+    withdrawn: believedWithdrawn(withdrawn, liars),
+    entry: all.some(({ isGone }) => isGone) ? 'gone' : 'unknown',
+    keys: recordedKeys(witnesses, carrying),
+  };
+  if (hold !== 'recovery') return record;
+  if (grant === undefined) return { ...record, number: number + 1 };
+  // A member that has recovered alone from an older backup follows this as a resume.
+  return { ...released(record, grant, number), resumed: number > 0 ? grant.floor : undefined };
+}
+
+/** A proof from before a reset counts until more homes know of that reset than may lie. */
+function secondSigner(
+  witnesses: readonly Witness[],
+  { chainId, liars, keys, verify }: RecordCarrying,
+): Pick<ChainRecord, 'foreign' | 'isEveryKey'> {
+  const all = witnesses.flatMap(({ standing }) => standing ?? []);
+  const sure = all.map(({ life }) => life).sort((a, b) => b - a)[liars] ?? 0;
+  const known = keys.length > 0 ? keys : witnesses.flatMap((each) => each.keys);
+  const proofs = all.flatMap(({ life, foreign, isEveryKey = false }) => {
+    const message = foreign && tryParseSignBytes(foreign.signBytes);
+    if (foreign === undefined || message?.chainId !== chainId || life < sure) return [];
+    const { signature } = foreign;
+    return known.some((key) => verify(key, message.bytes, signature))
+      ? { foreign: { message, signature }, isEveryKey }
+      : [];
+  });
+  const [highest] = proofs.sort((a, b) => compareHrs(b.foreign.message, a.foreign.message));
+  return highest ?? { foreign: undefined, isEveryKey: false };
+}
+
+/** The latest stores know best. Shares of a key that they have left behind are not used. */
+function recordedKeys(witnesses: readonly Witness[], { keys, liars }: RecordCarrying): readonly Uint8Array[] {
+  const knowing = witnesses.filter((each) => each.keys.length > 0).sort((a, b) => b.epoch - a.epoch);
+  const latest = knowing.filter(({ epoch }) => epoch >= (knowing[liars]?.epoch ?? 0));
+  const holders = ([key]: readonly Uint8Array[]): number =>
+    latest.filter((each) => each.keys.some((one) => key !== undefined && equalBytes(one, key))).length;
+  return holders(keys) > liars ? keys : (latest.find((each) => holders(each.keys) > liars)?.keys ?? keys);
+}

@@ -1,0 +1,206 @@
+/**
+ * Plans a `state reset`: a chain has begun again under the same id, so the store goes on to the
+ * next life of that chain (ADR 25). The plan is one batch for the existing store. Everything else
+ * in the store stays, and so does the mark of the life that it leaves.
+ *
+ * The command may be repeated, after a kill or by a script. The operator names the life to go to,
+ * so a store that is there already stays in it.
+ */
+
+import {
+  compareHrs,
+  floorMark,
+  isFloor,
+  type MarkRecord,
+  type ParsedSignBytes,
+  tryParseSignBytes,
+} from '@quorumsign/sign-state';
+import { ClosingContent } from '../gen/cosigner/cosigner.js';
+import { PeerInputError } from '../signing/errors.js';
+import type { GateRefusal } from '../signing/holds/claims.js';
+import { askGate } from '../signing/holds/gate.js';
+import { loggedIn } from '../signing/replication/entry-data.js';
+import { FIRST_LIFE, isNear, LIFE_MAX, marksByLife, othersOf } from '../signing/resets/chain-lives.js';
+import { bareUnless, readClosedLives } from '../signing/resets/closed-lives.js';
+import { afterMark, storedRecord } from '../signing/storage/chain-record.js';
+import { livesRecord } from '../signing/storage/lives-record.js';
+import { heightBudgetRecord, markRecord, type RestoredStore } from '../signing/storage/records.js';
+import type { CoreRecord } from '../signing/types.js';
+import { decodeFromPeer } from '../signing/wire/peer-decoding.js';
+import { type LastKnown, type ResetEvidence, voteOfThisLife } from './reset-evidence.js';
+import { recordAtReset } from './reset-record.js';
+
+/** What the operator says. */
+export interface ResetClaim {
+  readonly chainId: string;
+  /** Nothing up to this height is signed in the new life. 0 takes a mistyped floor back. */
+  readonly floor: bigint | undefined;
+  /** The floor of the configuration. It is of the life that ends. */
+  readonly configuredFloor?: bigint | undefined;
+  /** The life to go to. Operators know it as the reset number. */
+  readonly life: number;
+  /** The chain's entry has `standBy`. */
+  readonly standBy?: boolean | undefined;
+  /** The floor once more, if it is right although the endpoints are far below it. */
+  readonly accepts?: bigint | undefined;
+  /** The height that a refusal has named: the votes up to it are of a chain that has ended. */
+  readonly forgets?: bigint | undefined;
+  /** Wall clock, ms since 1970. */
+  readonly nowMs: number;
+}
+
+export interface ResetPlan {
+  readonly kind: 'plan';
+  /** To be appended as one batch. */
+  readonly records: readonly CoreRecord[];
+  /** The life in which the store was, and the one in which it is afterwards. They may be the same. */
+  readonly from: number;
+  readonly life: number;
+  /** When the chain was last reset here, ms since 1970; 0: never. */
+  readonly earlierMs: number;
+  /** The highest height that was signed in the life that ends, as far as this store knows. */
+  readonly forgets: bigint | undefined;
+  /** The mark with which the store goes on. */
+  readonly mark: MarkRecord | undefined;
+  /** The chain may have been signed in that life. */
+  readonly isUsed?: boolean;
+}
+
+export type ResetRefusal =
+  /** The store may have dropped the mark of that life. */
+  | { readonly code: 'TOO_FAR'; readonly from: number; readonly life: number }
+  /** The chain was signed in the current life, so the reset to it was no lone mistake. */
+  | { readonly code: 'SIGNED_SINCE'; readonly from: number; readonly life: number; readonly height: bigint }
+  /** The chain makes blocks, and has a vote at `shown`. The store would forget those up to `height`. */
+  | { readonly code: 'CHAIN_GOES_ON'; readonly from: number; readonly shown: bigint; readonly height: bigint }
+  /**
+   * A recovery or a resume has set the mark, so the key may have voted up to `height`. Another reset
+   * number does not prove that the chain has begun again, so those votes must not be forgotten.
+   */
+  | { readonly code: 'HIDDEN_VOTES'; readonly from: number; readonly height: bigint }
+  | { readonly code: 'FLOOR_REFUSED'; readonly refusal: GateRefusal };
+
+export type ResetVerdict = ResetPlan | { readonly kind: 'refused'; readonly refusal: ResetRefusal };
+
+export function planReset(known: RestoredStore, claim: ResetClaim, shown?: ResetEvidence): ResetVerdict {
+  const { chainId, life, configuredFloor = 0n, nowMs } = claim;
+  const before = known.lives?.get(chainId) ?? FIRST_LIFE;
+  const from = before.life;
+  const marks = marksByLife(known, chainId);
+  const own = marks.get(from);
+  // This floor hides no vote of its own life. So a repeated command may correct a typing mistake in it.
+  const isOwnFloor = own !== undefined && isFloor(own) && own.height === before.floor;
+  if (isOwnFloor) marks.delete(from);
+  // A command without a floor corrects nothing.
+  const given = claim.floor ?? (isOwnFloor && life === from ? before.floor : undefined);
+  const floor = given ?? 0n;
+  const logged = loggedVotes(known, chainId);
+  const signed = highest([own === undefined || isFloor(own) ? undefined : own, ...logged])?.height;
+  if (!isNear(from, life) || life > LIFE_MAX) return refused({ code: 'TOO_FAR', from, life });
+  if (life < from && signed !== undefined) return refused({ code: 'SIGNED_SINCE', from, life, height: signed });
+
+  const kept = marks.get(life) ?? inClosings(known, chainId, life);
+  const stays = (life === from ? given : claim.floor) ?? 0n;
+  const last = life === from ? undefined : lastKnown(marks.get(from), logged);
+  const atStake = last?.height === claim.forgets ? undefined : last;
+  const isHiding = atStake !== undefined && logged.length === 0 && mayHideVotes(known, claim, from);
+  if (isHiding && stays < atStake.height) return refused({ code: 'HIDDEN_VOTES', from, height: atStake.height });
+  // A reset claims that the chain which runs has no vote above the floor.
+  // So does a correction, because the last reset may have passed only by its floor.
+  const lowered = isOwnFloor && life >= from && stays < own.height ? lastKnown(own, []) : undefined;
+  const dropped = (life > from ? last : undefined) ?? lowered;
+  const isOverruled = dropped?.height === claim.forgets;
+  const vote = shown && dropped && !isOverruled ? voteOfThisLife(shown, dropped) : undefined;
+  const verdict = askGate(
+    {
+      chainId,
+      by: 'operator',
+      floor: stays === 0n ? undefined : floorMark(stays, chainId, nowMs),
+      accepts: claim.accepts,
+    },
+    { own: { mark: kept }, signed: vote, chain: claim.floor === undefined ? undefined : shown },
+  );
+  if (verdict.kind === 'refused') {
+    const { refusal } = verdict;
+    return refusal.code === 'SIGNED_ABOVE'
+      ? refused({ code: 'CHAIN_GOES_ON', from, shown: refusal.signed.height, height: dropped?.height ?? 0n })
+      : refused({ code: 'FLOOR_REFUSED', refusal });
+  }
+  const mark = verdict.floor;
+  // A start ignores the file's floor only up to the marks of earlier lives.
+  const isCovered = [...othersOf(marks, life)].some(([of, { height }]) => of < life && height >= configuredFloor);
+  if (life > from && configuredFloor > floor && !isCovered) marks.set(from, floorMark(configuredFloor, chainId, nowMs));
+  const facts = { chainId, standBy: claim.standBy === true, hasMark: own !== undefined, isLogged: logged.length > 0 };
+  const record = recordAtReset(known, facts, verdict);
+  const lives = {
+    life,
+    others: othersOf(marks, life),
+    resetMs: life === from ? before.resetMs : nowMs,
+    floor: kept === undefined && !isHiding ? stays : 0n,
+    batches: before.batches + 1,
+  };
+  const budget = life === from && signed !== undefined ? known.heights.get(chainId) : undefined;
+  const records = [
+    livesRecord(chainId, lives),
+    ...(mark === undefined ? [] : [markRecord(mark)]),
+    ...(record === undefined ? [] : [storedRecord(chainId, mark === kept ? record : afterMark(record))]),
+    ...(budget === undefined ? [] : [heightBudgetRecord(chainId, budget)]),
+  ];
+  const forgets = life === from ? undefined : signed;
+  const isUsed = kept !== undefined || (life === from && signed !== undefined);
+  return { kind: 'plan', records, from, life, earlierMs: before.resetMs, forgets, mark, isUsed };
+}
+
+/** A cosigner that was not needed for a signature has no mark there. So its log counts too. */
+function loggedVotes(known: RestoredStore, chainId: string): ParsedSignBytes[] {
+  const { intents, results } = loggedIn(known.raft, known.lives);
+  const logged = [...intents, ...results].flatMap(({ signBytes }) => tryParseSignBytes(signBytes) ?? []);
+  return logged.filter((each) => each.chainId === chainId);
+}
+
+function lastKnown(own: MarkRecord | undefined, logged: readonly ParsedSignBytes[]): LastKnown | undefined {
+  const vote = highest([own?.signBytes, ...logged]);
+  const top = highest([own, vote]);
+  const timeMs = Math.max(own?.timeMs ?? 0, Number(vote?.timestamp.seconds ?? 0n) * 1000);
+  return top && { height: top.height, timeMs, isVote: top.height === vote?.height };
+}
+
+/**
+ * Whether the mark may stand for votes of the chain that runs. A lower number never means a new chain.
+ * A higher one need not either, because homes that recover alone can end with different numbers.
+ */
+function mayHideVotes({ wasRecovered, begunMs, pauses }: RestoredStore, claim: ResetClaim, from: number): boolean {
+  if (claim.life > from) return wasRecovered === true && begunMs === 0;
+  const record = pauses?.get(claim.chainId);
+  return wasRecovered === true || (record?.life === from && record.resumed !== undefined);
+}
+
+/**
+ * The mark of a life in the closings with which the epoch began. If release 0.1.0 began the
+ * epoch with this store, it has kept the closings and has not read that mark.
+ */
+function inClosings({ changes }: RestoredStore, chainId: string, life: number): MarkRecord | undefined {
+  const marks = (changes.start?.closings ?? []).map(({ content }) => {
+    try {
+      return readClosedLives(decodeFromPeer(ClosingContent, content).lives).get(chainId)?.marks.get(life);
+    } catch (error) {
+      if (error instanceof PeerInputError) return undefined; // Only a liar's closing cannot be read.
+      throw error;
+    }
+  });
+  const mark = highest(marks);
+  return mark && bareUnless(false, mark);
+}
+
+function highest<T extends Pick<MarkRecord, 'height' | 'round' | 'step'>>(
+  all: readonly (T | undefined)[],
+): T | undefined {
+  return all
+    .filter((each) => each !== undefined)
+    .sort(compareHrs)
+    .at(-1);
+}
+
+function refused(refusal: ResetRefusal): ResetVerdict {
+  return { kind: 'refused', refusal };
+}

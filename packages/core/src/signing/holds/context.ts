@@ -1,0 +1,66 @@
+/** What the parts of this folder share, and the evidence that a running cosigner has for the gate. */
+
+import { compareHrs, type Hrs } from '@quorumsign/sign-state';
+import type { Sight } from '../readings/sight.js';
+import { signedMs } from '../readings/sightings.js';
+import type { ReplicatedState } from '../replication/replicated-state.js';
+import type { OwnLives } from '../resets/own-lives.js';
+import type { Signer } from '../signer/signer.js';
+import type { Batches } from '../storage/batches.js';
+import type { Connection, CoreChain, CoreDeps, CoreOptions } from '../types.js';
+import type { Outbox } from '../wire/outbox.js';
+import type { Evidence } from './claims.js';
+import type { Permits } from './permits.js';
+
+export interface PermissionContext {
+  readonly options: CoreOptions;
+  readonly deps: CoreDeps;
+  readonly batches: Batches;
+  readonly outbox: Outbox;
+  readonly lives: OwnLives;
+  readonly signer: Signer;
+  readonly state: ReplicatedState;
+  readonly sight: Sight;
+  readonly permits: Permits;
+  readonly chains: ReadonlyMap<string, CoreChain>;
+  readonly connections: ReadonlyMap<string, Connection>;
+  /** The safety margin. */
+  readonly liars: number;
+  verify(chainId: string, message: Uint8Array, signature: Uint8Array): boolean;
+}
+
+/** Without the peers, and without signatures. */
+export function ownEvidence(context: PermissionContext, chainId: string): Evidence {
+  const { permits, sight, signer, lives, liars, verify } = context;
+  const { life = 0, resetMs = 0, others = [] } = lives.all?.get(chainId) ?? {};
+  const earlier = [...others].flatMap(([of, mark]) => (of < life ? mark : []));
+  const height = earlier.reduce((max, mark) => (mark.height > max ? mark.height : max), 0n);
+  // This machine's clock may be behind. A vote from before the reset is dated by the same clocks as a state.
+  const atMs = Math.max(resetMs, ...earlier.map(({ signBytes }) => (signBytes ? signedMs(signBytes) : 0)));
+  return {
+    own: permits.mark(chainId),
+    liars,
+    chain: sight.witnesses.evidence(chainId),
+    reset: life === 0 ? undefined : { atMs, height },
+    withdrawn: permits.record(chainId).withdrawn,
+    isOfKey: (signBytes, signature) => verify(chainId, signBytes, signature),
+    canBeAt: (floor) => signer.heights.canBeAt(floor),
+  };
+}
+
+/** The highest verified signature that this cosigner knows of, whoever made it. */
+export function highestSigned({ sight, permits, state }: PermissionContext, chainId: string): Hrs | undefined {
+  return [
+    sight.sightings.highest(chainId),
+    permits.record(chainId).foreign?.message,
+    state.highestResult(chainId)?.message,
+  ]
+    .filter((each) => each !== undefined)
+    .sort(compareHrs)
+    .at(-1);
+}
+
+/** A file has released the chain, and the cluster is not known to have signed it since. */
+export function isUntried({ permits, state }: Pick<PermissionContext, 'permits' | 'state'>, chainId: string): boolean {
+  return permits.record(chainId).isUntried && state.highestResult(chainId) === undefined;
+}

@@ -1,0 +1,105 @@
+/**
+ * Permission to sign (ADR 35): connects the chain records with the three sources of claims, which are
+ * the configuration (`loads.ts`), the operator (`commands.ts`) and the peers (`following.ts`).
+ */
+
+import type { MarkRecord, ParsedSignBytes } from '@quorumsign/sign-state';
+import type { PauseNote } from '../../gen/cosigner/cosigner.js';
+import { Sight } from '../readings/sight.js';
+import { safetyMargin } from '../safety-margin.js';
+import type { RestoredCore } from '../storage/records.js';
+import { Commands } from './commands.js';
+import type { PermissionContext } from './context.js';
+import { follow } from './following.js';
+import { Loads } from './loads.js';
+import { Notes } from './notes.js';
+import { notServed, type Order, type OrderOutcome, refused } from './orders.js';
+import { Permits } from './permits.js';
+
+export interface PermissionDeps extends Omit<PermissionContext, 'sight' | 'permits' | 'liars'> {
+  /** Whether the others have admitted this cosigner's store. */
+  isAdmitted(): boolean;
+  /** The peers have to hear of a chain. */
+  changed(chainId: string): void;
+}
+
+export class Permission {
+  readonly permits: Permits;
+  readonly sight: Sight;
+  readonly loads: Loads;
+  readonly notes: Notes;
+  readonly commands: Commands;
+  readonly #context: PermissionContext;
+  /** Answers that wait for this cosigner's own disk. */
+  readonly #unsynced = new Map<(outcome: OrderOutcome) => void, string>();
+
+  constructor(given: PermissionDeps, restored: Pick<RestoredCore, 'pauses' | 'wasRecovered'>) {
+    const { options, chains, lives, signer, state, changed } = given;
+    const height = (chainId: string): bigint =>
+      [
+        signer.marks.latest(chainId)?.height,
+        state.highestResult(chainId)?.message.height,
+        this.sight.witnesses.of(chainId)?.highest,
+      ].reduce<bigint>((max, each = 0n) => (each > max ? each : max), 0n);
+    const permits = new Permits(
+      { ...given, chain: (chainId) => chains.get(chainId), life: (chainId) => lives.own(chainId), height, changed },
+      restored.pauses,
+    );
+    this.permits = permits;
+    const liars = safetyMargin(options.threshold, options.members.length);
+    this.sight = new Sight({ ...given, permits, liars, peers: (chainId) => this.notes.unreadBelow(chainId) });
+    this.#context = { ...given, permits, sight: this.sight, liars };
+    this.notes = new Notes(this.#context, (chainId) => this.commands.asking(chainId));
+    this.commands = new Commands(this.#context, this.notes);
+    this.loads = new Loads(this.#context, restored.wasRecovered === true);
+  }
+
+  /** @returns why a message gets no share; undefined: the chain's record and its endpoints allow it */
+  refusal(message: ParsedSignBytes, key: Uint8Array): string | undefined {
+    return this.permits.refusal(message, key) ?? this.sight.resetCheck.refusal(message);
+  }
+
+  /** @throws PeerInputError */
+  heard(peer: string, notes: readonly PauseNote[]): void {
+    this.notes.heard(peer, notes, (chainId) => this.follow(chainId));
+  }
+
+  /** Something new is known of a chain. */
+  follow(chainId: string): void {
+    if (!this.#context.chains.has(chainId)) return;
+    follow(this.#context, chainId, this.notes.of(chainId));
+    this.commands.advance(chainId);
+  }
+
+  /** @param answer - called once, when what it says is on disk here */
+  order(order: Order, answer: (outcome: OrderOutcome) => void): void {
+    this.commands.begin(order, (outcome) => {
+      const settle = (given: OrderOutcome): void => {
+        if (this.#unsynced.delete(settle)) answer(given);
+      };
+      this.#unsynced.set(settle, order.chainId);
+      this.#context.batches.waiting.callbacks.push(() => settle(outcome));
+    });
+  }
+
+  /**
+   * A resume for a caller that takes a refusal only at once.
+   *
+   * @param stored - called if t members store it
+   */
+  resume(floor: MarkRecord, stored: () => void): string | undefined {
+    const { chainId } = floor;
+    if (this.permits.of(chainId) === undefined) return `${chainId} is not paused, and does not stand by`;
+    const order = { kind: 'resume', chainId, hold: undefined, claim: { floor } } as const;
+    const judged = this.commands.judge(order, []);
+    if ('code' in judged) return judged.text;
+    this.order(order, ({ kind }) => kind === 'done' && stored());
+    return undefined;
+  }
+
+  /** The next epoch begins, and no sync of this core is reported any more. */
+  abandon(): void {
+    this.commands.abandon();
+    for (const [settle, chainId] of this.#unsynced) settle(refused('UNCONFIRMED', notServed(chainId).text));
+  }
+}

@@ -1,0 +1,174 @@
+/** Whole clusters with one node and 1 s blocks, by a virtual clock. */
+
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { ClusterView } from '../../src/signing/cluster/cluster-view.js';
+import { CoreCluster } from '../core-cluster.js';
+
+const HANGS_MS = 1e9;
+
+async function voting() {
+  const cluster = await CoreCluster.create({ seed: 4 });
+  cluster.restartAll();
+  cluster.run(1000);
+  const leader = cluster.leader() as string;
+  const [first, second] = cluster.names.filter((name) => name !== leader) as [string, string];
+  let height = 0n;
+  /** @returns for each block: `.` signed at once, `s` signed slowly, `X` not signed */
+  const blocks = (through: string, count: number) =>
+    Array.from({ length: count }, () => {
+      const sinceMs = cluster.nowMs;
+      const asked = cluster.begin(through, cluster.vote({ height: ++height }), undefined, 'node');
+      cluster.run(3000, () => asked.outcome !== undefined);
+      const tookMs = cluster.nowMs - sinceMs;
+      cluster.run(Math.max(0, 1000 - tookMs));
+      return asked.outcome?.kind !== 'signed' ? 'X' : tookMs < 100 ? '.' : 's';
+    }).join('');
+  expect(blocks(leader, 5)).toBe('.....');
+  const status = (name: string) => cluster.core(name).status();
+  return { cluster, leader, first, second, blocks, status };
+}
+
+it('a leader whose disk hangs gives up the lead without waiting for its disk', async () => {
+  const { cluster, leader, first, blocks, status } = await voting();
+  cluster.slowDisks.set(leader, HANGS_MS);
+  // The others are told nothing, so the move is the leader's own.
+  cluster.tamper = (_from, _to, { pulse }) => pulse && Object.assign(pulse, { diskMs: 1 });
+  expect(blocks(leader, 4)).toBe('s...');
+  expect(status(leader).role).toBe('follower');
+  expect(blocks(first, 2)).toBe('..');
+});
+
+it('the others take over from a leader that sends heartbeats and answers nothing', async () => {
+  const { cluster, leader, second, blocks, status } = await voting();
+  cluster.tamper = (_from, to, frame) => to === leader && frame.forwardRequests.splice(0);
+  expect(blocks(second, 4)).toBe('s...');
+  expect(status(second).sick).toMatchObject([{ name: leader, cause: 'silent' }]);
+});
+
+it('the lead follows the node only to a cosigner that answers', async () => {
+  const { cluster, leader, second, blocks, status } = await voting();
+  const { term } = status(leader);
+  cluster.tamper = (from, _to, frame) =>
+    from === second && Object.assign(frame, { shareRequests: [], shareReplies: [], forwardReplies: [] });
+  expect(blocks(second, 25)).not.toContain('X');
+  expect(status(leader)).toMatchObject({ role: 'leader', term });
+  cluster.tamper = undefined;
+  expect(blocks(second, 20)).toBe('.'.repeat(20));
+  expect(status(second).role).toBe('leader');
+});
+
+it.each([200, 700, 1500])('a cluster whose disks are all slow signs on without elections: %i ms', async (ms) => {
+  const { cluster, leader, blocks, status } = await voting();
+  const { term } = status(leader);
+  for (const name of cluster.names) cluster.slowDisks.set(name, ms);
+  expect(blocks(leader, 15)).toBe('s'.repeat(15));
+  for (const name of cluster.names) expect(status(name)).toMatchObject({ term, sick: [] });
+});
+
+it('a sick member that is needed for t stays in use', async () => {
+  const { cluster, leader, first, blocks, status } = await voting();
+  cluster.slowDisks.set(first, 700);
+  blocks(leader, 3);
+  expect(status(first).sick).toMatchObject([{ name: first, needed: false }]);
+  cluster.kill(leader);
+  expect(blocks(first, 2)).toMatch(/s$/);
+  const { term, sick } = status(first);
+  expect(sick).toMatchObject([{ name: first, needed: true }]);
+  expect(blocks(first, 12)).toBe('s'.repeat(12));
+  expect([status(first).term, cluster.member(first).passed]).toEqual([term, []]);
+});
+
+it('a member that recovers is used again', async () => {
+  const { cluster, leader, first, blocks, status } = await voting();
+  cluster.slowDisks.set(leader, 20_000);
+  blocks(first, 1);
+  cluster.slowDisks.clear();
+  blocks(first, 15);
+  expect(status(first).sick).toMatchObject([{ name: leader, cause: 'disk', lasting: true }]);
+  expect(blocks(leader, 35)).toBe('.'.repeat(35));
+  expect(status(first)).toMatchObject({ leader, sick: [] });
+});
+
+it('a late write is never taken for a finished one', async () => {
+  const { cluster, leader, first, second, blocks, status } = await voting();
+  cluster.kill(second);
+  cluster.slowDisks.set(first, 15_000);
+  const [{ mark }] = status(first).chains;
+  expect(blocks(leader, 1)).toBe('X');
+  cluster.slowDisks.clear();
+  expect(blocks(leader, 4)).toBe('XXXX');
+  expect(status(first).chains[0].mark).toEqual(mark);
+  cluster.run(8000);
+  expect(blocks(leader, 2)).toBe('..');
+  cluster.assertNoDoubleSign();
+});
+
+it('nothing piles up behind a write that hangs, and its member still finds the next leader', async () => {
+  const { cluster, leader, first, second, blocks } = await voting();
+  cluster.slowDisks.set(first, HANGS_MS);
+  blocks(leader, 12);
+  const { entries } = cluster.core(first).restorable().raft;
+  cluster.input(leader, (core) => core.transferLeadership(second));
+  cluster.run(300);
+  expect(blocks(first, 3)).toBe('...');
+  expect(cluster.core(first).restorable().raft.entries).toEqual(entries);
+});
+
+it('a disk that hangs is found while no chain is asked', async () => {
+  const { cluster, first, status } = await voting();
+  cluster.run(3000);
+  cluster.slowDisks.set(first, HANGS_MS);
+  cluster.run(17_000);
+  for (const name of cluster.names)
+    expect(status(name).sick).toMatchObject([{ name: first, cause: 'disk', lasting: true }]);
+});
+
+it('a sick member gives up its nodes, and ever more rarely if they come back', async () => {
+  const { cluster, leader, blocks } = await voting();
+  cluster.slowDisks.set(leader, 700);
+  blocks(leader, 2);
+  expect(cluster.member(leader).passed).toEqual(['node']);
+  blocks(leader, 40);
+  expect(cluster.member(leader).passed).toHaveLength(3);
+});
+
+it('a cosigner that starts alone writes nothing, so an old disk cannot catch up with the fence', async () => {
+  const { cluster, first, status } = await voting();
+  for (const name of cluster.names) cluster.kill(name);
+  cluster.start(first);
+  cluster.run(1000);
+  const { batches } = status(first).position;
+  cluster.run(20_000);
+  expect(status(first).position.batches).toBe(batches);
+});
+
+it('the lead is not handed to a member that stays sick', async () => {
+  const { cluster, leader, first, blocks } = await voting();
+  cluster.slowDisks.set(first, HANGS_MS);
+  blocks(leader, 13);
+  expect(cluster.core(leader).transferLeadership(first)).toContain(`${first} is sick (disk)`);
+});
+
+it('a new sickness begins with the short pauses again', async () => {
+  const { cluster, leader, blocks } = await voting();
+  for (const _ of [1, 2]) {
+    cluster.slowDisks.set(leader, 700);
+    blocks(leader, 12);
+    cluster.slowDisks.clear();
+    blocks(leader, 70);
+  }
+  expect(cluster.member(leader).passed).toHaveLength(6);
+});
+
+it('a request that is given up names a sick member, without a look at the other chains', async () => {
+  const { cluster, leader, first, second, blocks } = await voting();
+  cluster.slowDisks.set(first, HANGS_MS);
+  blocks(leader, 3);
+  cluster.kill(second);
+  // Under overload each chain's request is given up, so the work would grow with the square of the chains.
+  const scans = vi.spyOn(ClusterView.prototype, 'sick');
+  onTestFinished(() => scans.mockRestore());
+  const outcome = cluster.ask(leader, cluster.vote({ height: 9n }));
+  expect(outcome).toMatchObject({ kind: 'gave-up', reason: expect.stringContaining(`${first} is sick (disk)`) });
+  expect(scans).not.toHaveBeenCalled();
+});

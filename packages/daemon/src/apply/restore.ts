@@ -1,0 +1,94 @@
+/**
+ * Brings a backup to an empty machine. The backup key stays on the operator's computer, because it
+ * opens older backups, and perhaps those of other cosigners. Each key share travels encrypted to the
+ * key that the new machine has made.
+ */
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import {
+  assertRestorable,
+  assertSameCosigner,
+  HomeError,
+  IN_HOME,
+  isBackupPath,
+  MANIFEST_FILE,
+  namedFiles,
+  type OpenedBackup,
+  packArchive,
+  parseConfig,
+  restoreBackup,
+  unpackArchive,
+} from '@quorumsign/home';
+import {
+  HOME_KEY_FILE,
+  type HomeKey,
+  lockShare,
+  readPreparedHomeKey,
+  removePrivate,
+  replacePrivateFile,
+  unlockShare,
+} from '@quorumsign/home/keystore';
+import { PREPARED_KEY_FILE } from './delivery.js';
+
+const HOME_KEY = `${IN_HOME.shares}/${HOME_KEY_FILE}`;
+const CERTIFICATE = `${IN_HOME.tls}/cert.pem`;
+const TLS_KEY = `${IN_HOME.tls}/key.pem`;
+
+interface NewHome {
+  /** Public. */
+  readonly homeKey: string;
+  /** The text of quorumsign.yaml. */
+  readonly settings: string;
+  readonly certificatePem: string;
+  readonly keyPem: string;
+}
+
+/** On the operator's computer. @returns a tar archive, in base64. @throws KeystoreError; HomeError `CONFIG` */
+export async function archiveFor(to: NewHome, backup: OpenedBackup, backupKey: HomeKey): Promise<string> {
+  const config = parseConfig(to.settings, IN_HOME.config);
+  const { inside } = namedFiles(backup.home, config);
+  const files = new Map([...backup.files].filter(([path]) => path !== HOME_KEY && isBackupPath(path, inside)));
+  for (const share of backup.shares) {
+    const path = `${IN_HOME.shares}/${share.path}`;
+    const content = files.get(path) ?? new Uint8Array();
+    files.delete(path);
+    // Nobody uses a key that is in no epoch yet.
+    if (share.verdict !== 'good' || share.epoch === undefined) {
+      files.delete(path.replace(/\w+$/, 'json'));
+      continue;
+    }
+    const text = share.encrypted ? await unlockShare(path, content, { homeKey: backupKey }) : Uint8Array.from(content);
+    const locked = await lockShare(new TextDecoder().decode(text), {
+      recipient: to.homeKey,
+      backup: config.keys.backup,
+    });
+    text.fill(0);
+    if (locked === undefined) throw new Error('impossible: a share with a recipient is encrypted');
+    files.set(path.replace(/\w+$/, 'age'), locked);
+  }
+  files.set(IN_HOME.config, Buffer.from(to.settings));
+  files.set(CERTIFICATE, Buffer.from(to.certificatePem));
+  files.set(TLS_KEY, Buffer.from(to.keyPem));
+  return Buffer.from(await packArchive({ ...backup, files }, backup.home, new Date(backup.madeAt))).toString('base64');
+}
+
+/** On the machine. The home gets no store. @throws HomeError `REFUSED`, `FILE`; BackupError, KeystoreError */
+export async function restoreHome(
+  home: string,
+  request: { readonly homeKey: string; readonly archive: string },
+): Promise<void> {
+  await assertRestorable(home);
+  const archive = await unpackArchive('the backup', Buffer.from(request.archive, 'base64'));
+  await assertSameCosigner(home, archive);
+  const { recipient, locked } = await readPreparedHomeKey(join(home, PREPARED_KEY_FILE));
+  if (recipient !== request.homeKey)
+    throw new HomeError({ code: 'REFUSED', problem: 'These key shares are for another key than that of this home' });
+  // A restore keeps the files that it finds. A killed one may have left a certificate without its key.
+  await removePrivate(
+    [PREPARED_KEY_FILE, CERTIFICATE, TLS_KEY, MANIFEST_FILE].map((path) => join(home, path)).filter(existsSync),
+  );
+  // These settings are from the operator's file, so they keep their keys.passphraseCommand.
+  await replacePrivateFile(join(home, IN_HOME.config), archive.files.get(IN_HOME.config) ?? '');
+  await restoreBackup(home, { ...archive, files: new Map([...archive.files, [HOME_KEY, locked]]) });
+}

@@ -1,0 +1,15 @@
+export type {
+  Block,
+  ChainView,
+  ChainWatch,
+  ChainWatchEvents,
+  CommitAnswer,
+  EndpointView,
+  Inclusion,
+  RpcAnswer,
+  RpcParams,
+  SeenPrecommit,
+  Tip,
+  WatchedChain,
+} from './chain-watch.js';
+export { RpcWatch } from './rpc-watch.js';

@@ -1,0 +1,81 @@
+/**
+ * One HTTP request, with one deadline from the dial to the last byte. Names go to the address book,
+ * and never to the thread pool that syncs the store. No redirect is followed.
+ */
+
+import { type IncomingHttpHeaders, request } from 'node:http';
+import type { DialDeps } from '@quorumsign/net/dial';
+import { basicAuthorization } from '@quorumsign/net/http';
+import { EndpointError } from '../chain-watch/problem.js';
+import { DialAgent } from '../chain-watch/rpc/dial-agent.js';
+import type { Call } from './message.js';
+
+export const CALL_MS_MAX = 10_000;
+/** Only a refusal's body is of use, and that is short. */
+const BODY_LENGTH_MAX = 16_384;
+
+export type Answer =
+  | { readonly status: number; readonly headers: IncomingHttpHeaders; readonly body: string }
+  /** It has no secret of the URL. `wasSent`: the whole request has left, so it may have arrived. */
+  | { readonly failure: string; readonly wasSent?: boolean };
+
+/** Never rejects. */
+export type Http = (call: Call, proxy: string | undefined, signal: AbortSignal) => Promise<Answer>;
+
+export function createHttp(deps: DialDeps): Http {
+  return async (call, proxyText, signal) => {
+    const url = new URL(call.url);
+    const proxy = proxyText === undefined ? undefined : new URL(proxyText);
+    const agent = new DialAgent({ url, proxy, caPem: undefined }, deps);
+    let [cancelTimer, stop] = [(): void => {}, (): void => {}];
+    try {
+      return await new Promise<Answer>((resolve, reject) => {
+        const late = { failure: `it does not answer within ${CALL_MS_MAX / 1000} s`, wasSent: false };
+        cancelTimer = deps.clock.setTimer(CALL_MS_MAX, () => resolve(late));
+        stop = () => resolve({ failure: 'the cosigner stops, or its setting has changed' });
+        if (signal.aborted) return stop();
+        signal.addEventListener('abort', stop);
+        exchange(agent, call, proxy, () => {
+          late.wasSent = true;
+        }).then(resolve, reject);
+      });
+    } catch (error) {
+      if (error instanceof EndpointError) return { failure: error.message };
+      // Its message may quote the URL or the other side.
+      return {
+        failure: `the connection fails (${error instanceof Error && 'code' in error ? error.code : 'no code'})`,
+      };
+    } finally {
+      cancelTimer();
+      signal.removeEventListener('abort', stop);
+      agent.destroy();
+    }
+  };
+}
+
+function exchange(agent: DialAgent, call: Call, proxy: URL | undefined, onSent: () => void): Promise<Answer> {
+  const url = new URL(call.url);
+  const isForwarded = proxy !== undefined && url.protocol === 'http:';
+  const path = (isForwarded ? url.origin : '') + url.pathname + url.search;
+  const headers = {
+    host: url.host,
+    'user-agent': 'quorumsign',
+    ...(call.body && { 'content-type': 'application/json' }),
+    ...(url.username + url.password !== '' && { authorization: basicAuthorization(url) }),
+  };
+  return new Promise((resolve, reject) => {
+    const sent = request({ agent, path, headers, method: call.body ? 'POST' : 'GET' }, (response) => {
+      let body = '';
+      const done = (): void => resolve({ status: response.statusCode ?? 0, headers: response.headers, body });
+      response.setEncoding('utf8').on('error', done).on('end', done);
+      response.on('data', (chunk: string) => {
+        body += chunk;
+        if (body.length > BODY_LENGTH_MAX) done();
+      });
+    });
+    sent
+      .on('error', reject)
+      .on('finish', onSent)
+      .end(call.body && JSON.stringify(call.body));
+  });
+}

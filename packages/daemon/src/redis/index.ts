@@ -1,0 +1,1 @@
+export { RedisThread } from './redis-thread.js';

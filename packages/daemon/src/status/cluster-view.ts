@@ -1,0 +1,264 @@
+/**
+ * One view of the whole cluster, from what each cosigner says of itself. Pure. Any of them may lie.
+ */
+
+import { shellWord } from '@quorumsign/base';
+import { badEntryLines } from './bad-entries.js';
+import { type Finding, hiderAmong } from './findings.js';
+import { type Judged, judge } from './headline.js';
+import type { Line } from './line.js';
+import { groupBy } from './names.js';
+import { isServed, nodeLine, type SeenNode } from './node-view.js';
+import { RPC_WARNING } from './on-chain.js';
+import type { Reported, Seen } from './reported.js';
+import { type SightView, viewSight } from './sight-view.js';
+import type { ConsoleRecent, StatusJson } from './status.js';
+import { bestValidator, factLines } from './validator-view.js';
+
+const SIGNATURES_MAX = 60;
+/** All cosigners have these kinds of warnings together. Each is shown once. */
+const SHARED_WARNINGS = [RPC_WARNING, 'reset', 'leader', 'peer', 'height', 'blocks', 'floor'];
+
+/** Another cosigner's status, or the reason why it gave none. */
+export interface Answered {
+  readonly name: string;
+  readonly status?: Reported | undefined;
+  /** Why there is no status. */
+  readonly problem?: string | undefined;
+}
+
+interface Signed {
+  readonly height: string;
+  readonly round: number;
+  readonly step: string;
+}
+
+export interface ChainView extends SightView {
+  readonly chainId: string;
+  readonly address: string | null;
+  /** Without an address: what there is to do. */
+  readonly keyWords: string;
+  readonly moniker?: string | undefined;
+  /** The earliest time until jail, at the recent rate of misses. */
+  readonly untilJailMs?: number | undefined;
+  /** What the chain says of the validator, its proposals, and the reset number. */
+  readonly facts?: readonly Line[];
+  /** While the chain has two keys. */
+  readonly rotation?: Line | undefined;
+  /** The highest message that any cosigner has signed. */
+  readonly signed: Signed | undefined;
+  readonly nodes: readonly Line[];
+  /** How many of them use a cosigner. */
+  readonly nodesServed?: number;
+  /** Set if any cosigner lacks or cannot use the chain's entry in its quorumsign.yaml. */
+  readonly badEntry?: Line | undefined;
+  /** Why the validator gets no signatures, and what to do. Undefined while it votes. */
+  readonly silence?: Line | undefined;
+}
+
+export interface WarningLine extends Line {
+  readonly kind?: string;
+  readonly code?: string | undefined;
+  readonly chainId?: string | undefined;
+}
+
+export interface ClusterView {
+  /** Whether the cluster signs, in a sentence. */
+  readonly verdict: Line;
+  readonly judged: Judged;
+  readonly cosigners: readonly Line[];
+  readonly chains: readonly ChainView[];
+  /** Set if the heights in `chains` may be lower than what the cluster has signed. */
+  readonly signedNote?: string | undefined;
+  /** The warnings of each cosigner, without those that the findings tell or hide. */
+  readonly warnings: readonly WarningLine[];
+  /** Which cosigners lack a backup, where that is no warning. Undefined: none does. */
+  readonly backupAdvice?: string | undefined;
+  /** Of all cosigners, oldest first. */
+  readonly signatures: ConsoleRecent['signatures'];
+  /** As this cosigner saw them. */
+  readonly leaders: ConsoleRecent['leaders'];
+}
+
+/** For a chain whose cosigners have not made its key yet. */
+export function noKeyYet(chainId: string): string {
+  return `no key yet: quorumsign keys generate --chain-id ${shellWord(chainId)}`;
+}
+
+export function viewCluster(own: StatusJson, others: readonly Answered[]): ClusterView {
+  const reports: readonly Reported[] = [own, ...others.flatMap(({ status }) => status ?? [])];
+  const cosigners = [cosignerLine(own, undefined), ...others.map((other) => otherLine(other, own))];
+  const seen = groupBy(
+    reports.flatMap(({ cosigner, chains }) => chains.map((chain) => ({ ...chain, cosigner }))),
+    ({ chainId }) => chainId,
+  );
+  const seenOf = (chainId: string): readonly Seen[] => seen.get(chainId) ?? [];
+  const sights = new Map(own.chains.map(({ chainId }) => [chainId, viewSight(seenOf(chainId))]));
+  const badEntries = badEntryLines(reports);
+  const unserved = [...badEntries.keys()].filter((chainId) => !sights.has(chainId));
+  const { cluster, threshold, findings = [tooOld(own)] } = own;
+  const hiderOf = hiderAmong(findings);
+  const view = {
+    cosigners,
+    chains: [
+      ...own.chains.map((chain) => ({
+        ...chainView(chain, seenOf(chain.chainId), sights.get(chain.chainId) ?? {}),
+        rotation: rotationLine(chain, seenOf(chain.chainId)),
+        // In no epoch yet, it gets its keys from the others.
+        keyWords: own.epoch === 0 ? 'no key yet' : noKeyYet(chain.chainId),
+      })),
+      // The other cosigners may serve these.
+      ...unserved.map((chainId) => ({
+        ...chainView(seenOf(chainId)[0] ?? { chainId, address: null }, seenOf(chainId), viewSight(seenOf(chainId))),
+        keyWords: 'not served',
+      })),
+    ].map((chain) => ({
+      ...chain,
+      badEntry: badEntries.get(chain.chainId),
+      // The text of a silence guesses at what the chain's own finding knows.
+      silence: hiderOf({ code: 'no-votes', chainId: chain.chainId })?.chainId === undefined ? chain.silence : undefined,
+    })),
+    signedNote: signedNote(own, others),
+    warnings: warningLines(reports.slice(1)).filter(isUntold(findings)),
+    backupAdvice: backupAdvice(own.epoch, reports),
+    signatures: reports
+      .flatMap(({ recent }) => recent.signatures)
+      .sort((a, b) => (a.at < b.at ? -1 : Number(a.at > b.at)))
+      .slice(-SIGNATURES_MAX),
+    leaders: own.recent.leaders,
+  };
+  return { ...view, ...judge(cluster, { findings, threshold }, view) };
+}
+
+/** Releases up to 0.2.0 report no findings. That must not look as if all were well. */
+function tooOld({ cosigner }: StatusJson): Finding {
+  return {
+    code: 'check-failed',
+    severity: 'critical',
+    cause: `${cosigner} runs a release before 0.4.0, whose status this command cannot judge`,
+    next: 'Use the command of release 0.4.0, and upgrade every cosigner to that release first',
+    hides: [],
+  };
+}
+
+/** A cosigner's mark may lag behind signatures in which it took no part. */
+function signedNote({ threshold }: StatusJson, others: readonly Answered[]): string | undefined {
+  const silent = others.flatMap(({ name, status }) => (status === undefined ? name : []));
+  if (silent.length < threshold) return undefined;
+  return `Signed heights are only from the cosigners that answer: ${silent.join(', ')} may have signed higher ones`;
+}
+
+/** The old key lasts until every cosigner has removed it. */
+function rotationLine({ rotation }: StatusJson['chains'][number], seen: readonly Seen[]): Line | undefined {
+  const keepers = seen.flatMap((each) =>
+    each.rotation?.switched ? { cosigner: each.cosigner, ...each.rotation } : [],
+  );
+  if (keepers[0] !== undefined && rotation?.switched !== false) {
+    const names = keepers.map(({ cosigner }) => cosigner).join(', ');
+    return {
+      name: 'old key',
+      isFine: true,
+      words: `${keepers[0].oldAddress} is kept until you run quorumsign keys remove on ${names}`,
+    };
+  }
+  if (rotation === undefined) return undefined;
+  const { nextAddress, fromHeight } = rotation;
+  const when = fromHeight === null ? 'from a height that is not known yet' : `from height ${fromHeight}`;
+  return { name: 'next key', isFine: true, words: `${nextAddress}, ${when}` };
+}
+
+function isUntold(findings: readonly Finding[]): (warning: WarningLine) => boolean {
+  const hiderOf = hiderAmong(findings);
+  const told = new Set(findings.map(({ kind, chainId }) => `${kind} ${chainId}`));
+  return ({ kind = '', code, chainId }) => {
+    // A full disk here says nothing of the disk there.
+    if (!SHARED_WARNINGS.includes(kind)) return true;
+    return !told.has(`${kind} ${chainId}`) && hiderOf({ code, chainId }) === undefined;
+  };
+}
+
+function warningLines(reports: readonly Reported[]): WarningLine[] {
+  const all = reports.flatMap(({ cosigner, warnings }) => warnings.map((each) => ({ ...each, cosigner })));
+  const groups = groupBy(
+    all,
+    ({ kind, text, cosigner }) => `${SHARED_WARNINGS.includes(kind) ? '' : cosigner} ${kind} ${text}`,
+  );
+  return [...groups.values()].map((same) => {
+    const [{ kind, text, code, chainId }] = same;
+    return {
+      name: [...new Set(same.map(({ cosigner }) => cosigner))].join(', '),
+      isFine: false,
+      words: text,
+      kind,
+      code,
+      chainId,
+    };
+  });
+}
+
+/** An operator who has not set backups up may have copies that no cosigner knows of. */
+function backupAdvice(epoch: number, reports: readonly Reported[]): string | undefined {
+  const names = reports.flatMap(({ cosigner, backup }) =>
+    backup?.current === false && !backup.required ? cosigner : [],
+  );
+  if (names.length === 0) return undefined;
+  const waits = reports.some(({ backup }) => backup?.required) ? ' A scheduled refresh waits for it.' : '';
+  return `No backup of epoch ${epoch} is known on ${names.join(', ')}.${waits} Run quorumsign backup. Without a cluster file, run it there with --out DIR`;
+}
+
+function otherLine({ name, status, problem }: Answered, { peers, version }: StatusJson): Line {
+  const peer = peers.find((each) => each.name === name);
+  if (peer?.fenced === true)
+    return { name, isFine: false, words: 'REFUSED: it came back on an older disk, see its log' };
+  // A peer that is refused for its release still answers, but takes no part.
+  if (status !== undefined && peer?.connected !== false) {
+    const line = cosignerLine({ ...status, cosigner: name }, peer?.rttMs);
+    return status.version && status.version !== version
+      ? { ...line, words: `${line.words}, version ${status.version}` }
+      : line;
+  }
+  if (peer?.connected === true) return { name, isFine: true, words: 'connected, but does not say how it is' };
+  const why = (peer?.lastError ?? problem ?? 'no answer').replace(/^reset: /, '');
+  return { name, isFine: false, words: `AWAY: ${why}. See whether it runs, and its log` };
+}
+
+function cosignerLine({ cosigner, ready, unready, role }: Reported, rttMs: number | null | undefined): Line {
+  const words = ready ? (role === 'leader' ? 'leads' : 'ready') : `NOT READY: ${unready ?? 'it does not say why'}`;
+  return { name: cosigner, isFine: ready, words: typeof rttMs === 'number' ? `${words}, ${rttMs} ms away` : words };
+}
+
+function chainView(
+  { chainId, address, silence }: Pick<Seen, 'chainId' | 'address' | 'silence'>,
+  seen: readonly Seen[],
+  sight: SightView,
+): Omit<ChainView, 'keyWords'> {
+  const [highest] = seen
+    .flatMap(({ height, round, step }) =>
+      height === null || round === null || step === null ? [] : [{ height, round, step }],
+    )
+    .sort(byHeight);
+  const nodes = new Map<string, SeenNode[]>();
+  for (const { cosigner, nodes: list } of seen)
+    for (const node of list) nodes.set(node.address, [...(nodes.get(node.address) ?? []), { ...node, cosigner }]);
+  const isUsed = isServed(seen);
+  // The pause says the same, and more.
+  const isExplained = sight.held === 'paused' && silence?.cause === 'refused' && Boolean(seen[0]?.pause);
+  return {
+    ...sight,
+    chainId,
+    address,
+    moniker: bestValidator(seen)?.moniker ?? undefined,
+    untilJailMs: bestValidator(seen)?.slashing?.untilJailMs ?? undefined,
+    facts: factLines(seen),
+    signed: highest,
+    nodes: [...nodes].map(([name, each]) => nodeLine(name, each, isUsed, sight.held === 'standby')),
+    nodesServed: [...nodes.values()].filter((each) => each.some(({ connected }) => connected)).length,
+    silence: silence && !isExplained ? { name: 'NO VOTES', isFine: false, words: silence.text } : undefined,
+  };
+}
+
+/** Highest first. Heights are decimal. */
+function byHeight(a: Signed, b: Signed): number {
+  const difference = BigInt(b.height) - BigInt(a.height) || BigInt(b.round - a.round);
+  return difference > 0n ? 1 : difference < 0n ? -1 : 0;
+}

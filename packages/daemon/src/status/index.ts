@@ -1,0 +1,10 @@
+export { type ChainRow, type ChainTable, FLOOR_ROUND, notesByHeading, tabulate, viewChain } from './chain-table.js';
+export { type ClusterView, noKeyYet, viewCluster } from './cluster-view.js';
+export { causeWords, type Finding, findingText, hiderAmong, type Problem, sentences } from './findings.js';
+export { createHttpServer } from './http-server.js';
+export type { Line } from './line.js';
+export { mayStop, restartRank, type StopVerdict } from './may-stop.js';
+export { createMetrics, type Metrics } from './metrics.js';
+export { type ConsoleChain, type ConsoleStatus, renderStatus, type StatusJson } from './status.js';
+export { statusSchema } from './status-schema.js';
+export type { AskedStatus } from './witness.js';

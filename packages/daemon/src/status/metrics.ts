@@ -1,0 +1,244 @@
+/**
+ * Prometheus metrics.
+ *
+ * The cosigner's events update the counters and the latency histogram as they happen. The gauges,
+ * and the counts that the cosigner keeps itself, are read from its status at each scrape. So they
+ * always agree with `/status`.
+ *
+ * Labels come from the configuration (chains, peers, nodes) or from closed sets, never from the
+ * network. So their number is limited.
+ */
+
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { LatencyHistogram } from '@quorumsign/net/http';
+import { Counter, collectDefaultMetrics, Gauge, Registry } from 'prom-client';
+import { createChainMetrics } from './chain-metrics.js';
+import { createFindingMetrics } from './finding-metrics.js';
+import { SILENCE_CAUSES } from './silence.js';
+import { type ConsoleStatus, validatorAddress } from './status.js';
+
+/**
+ * Upper bounds of the latency histogram. A healthy signature takes one round trip and one disk
+ * flush: 1 to 50 ms.
+ *
+ * Three bounds are values for alarms: 0.5 is the target after a killed leader, 1 is the target
+ * after a hung leader, and 2.5 is the signing deadline. An alarm on one of them needs no
+ * interpolation.
+ */
+export const SIGN_LATENCY_BUCKETS_SECONDS: readonly number[] = [
+  0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5,
+];
+
+/** The delay of the event loop is measured so often. Each time wakes the process up. */
+const LOOP_LOOK_MS = 500;
+
+/** A scrape lets votes be signed after so many characters, which take a few milliseconds. */
+const PIECE_CHARACTERS = 64 * 1024;
+
+const ROLES = ['follower', 'pre-candidate', 'candidate', 'leader'];
+const RESULTS = ['signed', 'denied', 'failed'];
+const STEPS = ['proposal', 'prevote', 'precommit'];
+
+export interface MetricsOptions {
+  /**
+   * Adds metrics of the process: memory, event loop, garbage collection, open files. Default true.
+   */
+  readonly processMetrics?: boolean;
+}
+
+/**
+ * The metrics of one cosigner. `createObserver` in `packages/daemon/src/history/observer.ts` passes
+ * the cosigner's events to these methods.
+ */
+export interface Metrics {
+  signed(event: { readonly chainId: string; readonly step: string; readonly latencyMs: number }): void;
+  denied(event: { readonly chainId: string }): void;
+  failed(event: { readonly chainId: string }): void;
+  roleChanged(event: { readonly role: string; readonly term: bigint; readonly leader: string | undefined }): void;
+  badShare(event: { readonly culprits: readonly string[] }): void;
+  hedged(event: { readonly chainId: string }): void;
+  readonly contentType: string;
+  /** Returns all metrics in Prometheus's text format. Gauges have the values of this status. */
+  render(status: ConsoleStatus): Promise<string>;
+}
+
+/** Creates the metrics in their own registry. */
+export function createMetrics(options: MetricsOptions = {}): Metrics {
+  const registry = new Registry();
+  if (options.processMetrics ?? true)
+    collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: LOOP_LOOK_MS });
+  const counters = createCounters(registry);
+  const latency = new LatencyHistogram(SIGN_LATENCY_BUCKETS_SECONDS);
+  const setFromStatus = createStatusMetrics(registry);
+  const setFromChains = createChainMetrics(registry);
+  const setFromFindings = createFindingMetrics(registry);
+  let lastLeader: string | undefined;
+  // `increase()` misses the first event of a series that was not there before, at 0.
+  const begun = new Set<string>();
+  const begin = (chain: string): void => {
+    if (begun.has(chain)) return;
+    begun.add(chain);
+    for (const result of RESULTS) counters.results.inc({ chain, result }, 0);
+    for (const step of STEPS) latency.begin(chain, step);
+    counters.hedges.inc({ chain }, 0);
+  };
+  // The series of a removed chain end, and its alerts with them.
+  const end = (chain: string): void => {
+    begun.delete(chain);
+    for (const result of RESULTS) counters.results.remove({ chain, result });
+    latency.remove(chain);
+    counters.hedges.remove({ chain });
+  };
+  let shown: ReadonlySet<string> = new Set();
+  return {
+    signed: ({ chainId, step, latencyMs }) => {
+      begin(chainId);
+      latency.observe(chainId, step, latencyMs / 1000);
+      counters.results.inc({ chain: chainId, result: 'signed' });
+    },
+    denied: ({ chainId }) => counters.results.inc({ chain: chainId, result: 'denied' }),
+    failed: ({ chainId }) => counters.results.inc({ chain: chainId, result: 'failed' }),
+    roleChanged: ({ leader }) => {
+      // If the same leader is lost and comes back, nothing has changed. Only another name counts.
+      if (leader === undefined || leader === lastLeader) return;
+      if (lastLeader !== undefined) counters.leaderChanges.inc();
+      lastLeader = leader;
+    },
+    badShare: ({ culprits }) => {
+      for (const culprit of culprits) counters.badShares.inc({ culprit });
+    },
+    hedged: ({ chainId }) => counters.hedges.inc({ chain: chainId }),
+    contentType: registry.contentType,
+    render: async (status) => {
+      const served = new Set(status.chains.map(({ chainId }) => chainId));
+      for (const chainId of shown) if (!served.has(chainId)) end(chainId);
+      shown = served;
+      for (const chainId of served) begin(chainId);
+      for (const culprit of [status.cosigner, ...status.peers.map(({ name }) => name)])
+        counters.badShares.inc({ culprit }, 0);
+      setFromStatus(status);
+      setFromChains(status);
+      setFromFindings(status);
+      return await renderInPieces(registry, latency);
+    },
+  };
+}
+
+async function renderInPieces(registry: Registry, latency: LatencyHistogram): Promise<string> {
+  let [text, pausedAt] = ['', 0];
+  const add = async (piece: string): Promise<void> => {
+    text += piece;
+    if (text.length - pausedAt < PIECE_CHARACTERS) return;
+    pausedAt = text.length;
+    await nextTurn();
+  };
+  for (const { name } of registry.getMetricsAsArray()) await add(`${await registry.getSingleMetricAsString(name)}\n\n`);
+  for (const piece of latency.render()) await add(piece);
+  return text;
+}
+
+function createCounters(registry: Registry) {
+  const registers = [registry];
+  return {
+    results: new Counter({
+      name: 'quorumsign_sign_results_total',
+      help: 'Requests by outcome: signed, denied by a rule, failed because no quorum answered in time or the node gave up',
+      labelNames: ['chain', 'result'],
+      registers,
+    }),
+    leaderChanges: new Counter({
+      name: 'quorumsign_leader_changes_total',
+      help: 'Times that another cosigner became leader',
+      registers,
+    }),
+    badShares: new Counter({
+      name: 'quorumsign_bad_shares_total',
+      help: 'Signature shares that did not verify, by the cosigner they came from',
+      labelNames: ['culprit'],
+      registers,
+    }),
+    hedges: new Counter({
+      name: 'quorumsign_hedges_total',
+      help: 'Requests for which a second set of signers was asked',
+      labelNames: ['chain'],
+      registers,
+    }),
+  };
+}
+
+function createStatusMetrics(registry: Registry): (status: ConsoleStatus) => void {
+  const gauge = (name: string, help: string, ...labelNames: string[]) =>
+    new Gauge({ name, help, labelNames, registers: [registry] });
+  const ready = gauge('quorumsign_ready', '1 while requests can be signed');
+  const role = gauge('quorumsign_role', '1 for the role that this cosigner has', 'role');
+  const term = gauge('quorumsign_term', 'Raft term');
+  const margin = gauge('quorumsign_safety_margin', 'Cosigners that may lie or be cloned without harm: 2t - n - 1');
+  const busy = gauge('quorumsign_busy_ratio', 'Share of the last minute in which the signing thread had work');
+  const connected = gauge('quorumsign_peer_connected', '1 while the peer is connected', 'peer');
+  const fenced = gauge('quorumsign_peer_fenced', '1 while the peer is refused: it came back on an older disk', 'peer');
+  const rtt = gauge('quorumsign_peer_rtt_seconds', 'Round trip to the peer', 'peer');
+  const height = gauge('quorumsign_mark_height', 'Highest height for which a share may have left', 'chain');
+  const round = gauge('quorumsign_mark_round', 'Round of the mark', 'chain');
+  const nonces = gauge('quorumsign_nonces', 'Nonce pairs in the pool', 'chain');
+  const node = gauge('quorumsign_node_connected', '1 while the node is connected', 'chain', 'node');
+  const warnings = gauge('quorumsign_warnings', 'Problems that an operator must fix: see quorumsign status', 'kind');
+  const backup = gauge('quorumsign_backup_missing', '1 while the current epoch has no backup', 'required');
+  const badChain = gauge(
+    'quorumsign_bad_chain',
+    "1 while the chain's entry cannot be used: see quorumsign status",
+    'chain',
+    'served',
+  );
+  const silence = gauge(
+    'quorumsign_silence',
+    '1 while the validator gets no signatures for this cause: see quorumsign status',
+    'chain',
+    'validator',
+    'cause',
+  );
+  const failures = new Counter({
+    name: 'quorumsign_node_failures_total',
+    help: 'Connections with the node that failed or were lost, by cause',
+    labelNames: ['chain', 'node', 'cause'],
+    registers: [registry],
+  });
+  return (status) => {
+    for (const each of [role, connected, fenced, rtt, height, round, nonces, node, warnings, backup, silence, failures])
+      each.reset();
+    badChain.reset();
+    for (const { chainId, served } of status.badChains ?? [])
+      badChain.set({ chain: chainId, served: String(served) }, 1);
+    ready.set(Number(status.ready));
+    for (const each of new Set([...ROLES, status.role])) role.set({ role: each }, Number(each === status.role));
+    term.set(Number(status.term));
+    margin.set(status.safetyMargin);
+    busy.set(status.busy ?? 0);
+    for (const { kind } of status.warnings) warnings.inc({ kind });
+    if (status.backup !== undefined)
+      backup.set({ required: String(status.backup.required) }, Number(!status.backup.current));
+    for (const peer of status.peers) {
+      connected.set({ peer: peer.name }, Number(peer.connected));
+      fenced.set({ peer: peer.name }, Number(peer.fenced ?? false));
+      if (peer.rttMs !== undefined) rtt.set({ peer: peer.name }, peer.rttMs / 1000);
+    }
+    for (const chain of status.chains) {
+      const labels = { chain: chain.chainId };
+      if (chain.mark !== undefined) {
+        height.set(labels, Number(chain.mark.height));
+        round.set(labels, chain.mark.round);
+      }
+      nonces.set(labels, chain.nonces);
+      if (chain.publicKey !== undefined) {
+        // The address tells two clusters on one chain apart, whatever their jobs are called.
+        const validator = validatorAddress(chain.publicKey);
+        for (const cause of SILENCE_CAUSES)
+          silence.set({ ...labels, validator, cause }, Number(cause === chain.silence?.cause));
+      }
+      for (const each of chain.nodes) {
+        const nodeLabels = { ...labels, node: each.address };
+        node.set(nodeLabels, Number(each.connected));
+        for (const [cause, count] of Object.entries(each.failures ?? {})) failures.inc({ ...nodeLabels, cause }, count);
+      }
+    }
+  };
+}

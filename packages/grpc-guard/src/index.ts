@@ -1,3 +1,0 @@
-export { bufferedSocket } from './buffered-socket.js';
-export { guardStreams } from './guarded-streams.js';
-export { createSocketInjector, type SocketInjector } from './socket-injector.js';

@@ -1,0 +1,64 @@
+/**
+ * A loss of power keeps only what was synced: the content of a file by a sync of the file, and its
+ * name by a sync of its folder. This test follows the calls, and asks what would be left.
+ */
+
+import { randomBytes } from 'node:crypto';
+import { mkdtemp, readdir, rm, stat } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { loadFrost } from '@quorumsign/frost';
+import { afterAll, afterEach, beforeEach, expect, it, vi } from 'vitest';
+
+/** By inode, which stays over a rename: the size of a file, or the names in a folder. */
+const synced = vi.hoisted(() => new Map<number, number | string[]>());
+vi.mock('node:fs/promises', async (original) => {
+  const real = await original<typeof import('node:fs/promises')>();
+  const open: typeof real.open = async (path, ...rest) => {
+    const handle = await real.open(path, ...rest);
+    handle.sync = async () => {
+      const found = await handle.stat();
+      synced.set(found.ino, found.isDirectory() ? await real.readdir(path) : found.size);
+    };
+    return handle;
+  };
+  return { ...real, open };
+});
+
+// Other test files of this worker may have loaded these modules without the mock.
+vi.resetModules();
+// The next file in this worker must not get modules that hold the mock.
+afterAll(() => void vi.resetModules());
+const { removeShareSet, shareSetFolder, writeShareSet } = await import('../../src/keystore/index.js');
+
+const frost = await loadFrost();
+const epoch = { number: 2, name: '00112233aabbccdd' };
+const members = [1, 2].map((identifier) => ({ name: `m${identifier}`, identifier, address: '10.0.1.5:7070' }));
+
+let directory: string;
+beforeEach(async () => {
+  synced.clear();
+  directory = await mkdtemp(join(tmpdir(), 'quorumsign-power-loss-'));
+  const random = (length: number) => Uint8Array.from(randomBytes(length));
+  const secret = frost.randomSecret(random);
+  const { group, shares } = frost.deal({ secret, threshold: 2, identifiers: [1, 2], epoch: 2, random });
+  const chains = shares.slice(0, 1).map((share) => ({ chainId: 'one', group, share }));
+  await writeShareSet({ directory }, { cluster: 'one', epoch, threshold: 2, members }, chains);
+});
+afterEach(() => rm(directory, { recursive: true }));
+
+const leftOf = async (path: string) => synced.get((await stat(path)).ino);
+
+it('the shares of an epoch outlast a loss of power as soon as they are written', async () => {
+  const folder = shareSetFolder(directory, epoch);
+  const files = ['@epoch.json', 'one.json', 'one.share'];
+  expect(await leftOf(directory)).toEqual([`2-${epoch.name}`]);
+  expect(await readdir(folder)).toEqual(files);
+  expect(await leftOf(folder)).toEqual(files);
+  for (const file of files) expect(await leftOf(join(folder, file)), file).toBe((await stat(join(folder, file))).size);
+});
+
+it('destroyed shares do not come back after a loss of power', async () => {
+  await removeShareSet(directory, epoch, ['one']);
+  expect(await leftOf(directory)).toEqual([]);
+});

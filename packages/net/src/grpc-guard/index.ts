@@ -1,0 +1,2 @@
+export { guardStreams } from './guarded-streams.js';
+export { createSocketInjector, type SocketInjector } from './socket-injector.js';

@@ -1,0 +1,1 @@
+export { ConnectionPlaces, peerKey } from './connection-places.js';

@@ -1,1 +1,0 @@
-export { whileLocked } from './node-lock.js';

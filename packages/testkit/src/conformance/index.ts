@@ -1,0 +1,1 @@
+export { conforms, runSuite } from './suite.js';

@@ -1,0 +1,1 @@
+export { ManualChainWatch } from './manual-watch.js';

@@ -1,0 +1,1 @@
+export { type MemoryPeerTransport, type MemoryTransportOptions, memoryNetwork } from './memory-network.js';

@@ -1,0 +1,3 @@
+export { checkTrace, TraceChecker } from './checker.js';
+export { parseTraceEvent } from './parse.js';
+export { RULES, type Rule, TraceViolation } from './violation.js';
