@@ -417,7 +417,7 @@ export const MUTANTS = [
   {
     rule: 'a closing from an older disk does not count',
     file: 'packages/core/src/epochs/proofs/carried-marks.ts',
-    from: 'return accusers <= liars && ',
+    from: 'return accusers <= margin && ',
     to: 'return accusers >= 0 && ',
     tests: ['packages/core/test/epochs/carried-marks.test.ts'],
   },
@@ -566,7 +566,7 @@ export const MUTANTS = [
     file: 'packages/core/src/key-generation/run.ts',
     from: 'if (differing.length > 0)',
     to: 'if (false)',
-    tests: ['packages/core/test/key-generation/liars.test.ts'],
+    tests: ['packages/core/test/key-generation/margin.test.ts'],
   },
   {
     rule: 'a new key is used only when all have their shares on disk',
@@ -592,7 +592,7 @@ export const MUTANTS = [
   {
     rule: 'a recovery counts the liars of an old epoch',
     file: 'packages/core/src/recovery/outside.ts',
-    from: 'unseen.length + liars - threshold',
+    from: 'unseen.length + margin - threshold',
     to: 'unseen.length - threshold',
     tests: ['packages/core/test/recovery/alone.test.ts'],
   },

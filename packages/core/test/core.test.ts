@@ -493,13 +493,13 @@ describe('losses', () => {
   });
 });
 
-describe('liars', () => {
+describe('margin', () => {
   it('the sender of a bad share is named and left out, and the request is still answered', async () => {
     const cluster = await ready(20);
     const leader = cluster.leader() as string;
-    const liars = cluster.names.filter((name) => name !== leader).slice(0, 1);
+    const margin = cluster.names.filter((name) => name !== leader).slice(0, 1);
     cluster.tamper = (from, _to, frame) => {
-      if (!liars.includes(from)) return;
+      if (!margin.includes(from)) return;
       for (const reply of frame.shareReplies) for (const share of reply.shares) share[0] = (share[0] ?? 0) ^ 1;
     };
     for (let height = 1n; height <= 5n; height++) {
@@ -507,7 +507,7 @@ describe('liars', () => {
     }
     const bad = cluster.member(leader).events.filter((event) => event.kind === 'bad-share');
     expect(bad.length).toBeGreaterThan(0);
-    expect(bad.every((event) => event.kind === 'bad-share' && event.culprits.join() === liars.join())).toBe(true);
+    expect(bad.every((event) => event.kind === 'bad-share' && event.culprits.join() === margin.join())).toBe(true);
   });
 });
 

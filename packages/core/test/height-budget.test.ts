@@ -284,7 +284,7 @@ describe('a node that races ahead', () => {
   });
 
   it('is not helped by the nodes that a liar invents, where a liar is tolerated', () => {
-    const judge = new Judge({ toleratesLiars: true });
+    const judge = new Judge({ hasMargin: true });
     judge.run(DAY_MS / 6000, 6000);
     const honest = [
       ['one', 'beta'],

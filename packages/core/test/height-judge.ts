@@ -23,11 +23,11 @@ export class Judge {
   readonly witnesses = new Witnesses(() => this.monotonicMs);
   #result: ParsedSignBytes | undefined;
   #lookedMs = 0;
-  readonly #toleratesLiars: boolean;
+  readonly #hasMargin: boolean;
 
-  constructor({ floor = 0n, budget = undefined as HeightBudget | undefined, toleratesLiars = false } = {}) {
+  constructor({ floor = 0n, budget = undefined as HeightBudget | undefined, hasMargin = false } = {}) {
     this.mark = floor === 0n ? undefined : floorMark(floor, CHAIN, this.wallMs);
-    this.#toleratesLiars = toleratesLiars;
+    this.#hasMargin = hasMargin;
     this.#start(new Map(budget && [[CHAIN, budget]]));
   }
 
@@ -47,7 +47,7 @@ export class Judge {
       },
       restored,
     );
-    this.signs = new HeightSigns(this.heights, this.#toleratesLiars, this.witnesses);
+    this.signs = new HeightSigns(this.heights, this.#hasMargin, this.witnesses);
   }
 
   /** Stops, and starts from its records when the wall clock shows so much more. */

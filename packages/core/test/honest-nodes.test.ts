@@ -39,16 +39,16 @@ it('two liars of seven that only report invented nodes cost three nodes of one c
   const cluster = await CoreCluster.create({ seed: 1, members: 7, threshold: 5, chainHeight: 0n });
   expect(cluster.run(3000, () => cluster.leader() !== undefined)).toBe(true);
   expect(missed(cluster, 1n, 30)).toBe(0);
-  const liars = ['c6', 'c7'];
-  if (liars.includes(cluster.leader() ?? ''))
+  const margin = ['c6', 'c7'];
+  if (margin.includes(cluster.leader() ?? ''))
     cluster.input(cluster.leader() ?? '', (core) => core.transferLeadership('c2'));
   cluster.run(1000);
   let round = 0;
   cluster.tamper = (from, _to, frame) => {
-    if (liars.includes(from)) frame.askedHeights.push({ chainId: CHAIN, node: from, height: 2n, round: ++round });
+    if (margin.includes(from)) frame.askedHeights.push({ chainId: CHAIN, node: from, height: 2n, round: ++round });
   };
   expect(missed(cluster, 31n, 10)).toBe(0);
   cluster.tamper = undefined;
-  for (const liar of liars) cluster.kill(liar);
+  for (const liar of margin) cluster.kill(liar);
   expect(missed(cluster, 41n, 10)).toBe(0);
 }, 60_000);

@@ -140,7 +140,7 @@ describe('beside a chain that makes blocks', () => {
 });
 
 describe('the entry of a chain that is reset', () => {
-  const recordOf = (disk: CoreRecord[]) => foldRecords(disk).pauses?.get(CHAIN);
+  const recordOf = (disk: CoreRecord[]) => foldRecords(disk).chainRecords?.get(CHAIN);
 
   it('has its floor covered by an earlier life, however many follow', () => {
     const disk: CoreRecord[] = [];

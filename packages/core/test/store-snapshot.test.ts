@@ -75,6 +75,6 @@ describe('a snapshot of the store', () => {
     const state = { ...FULL, epoch: FIRST_EPOCH, begunMs: 0, admission: Admission.RECOVERED, refusal: '' };
     cluster.member('a').disk.splice(0, Number.POSITIVE_INFINITY, ...records.dumpRecords(state));
     cluster.start('a');
-    expect(foldRecords(cluster.core('a').dump())).toEqual({ ...state, pauses: expect.any(Map) });
+    expect(foldRecords(cluster.core('a').dump())).toEqual({ ...state, chainRecords: expect.any(Map) });
   });
 });

@@ -36,9 +36,9 @@ describe('a silence', () => {
   it('is not raised by a standby, nor by its refusals after the resume', async () => {
     const cluster = new WatchedCluster();
     for (const name of NAMES) cluster.onChain.set(name, votedFor());
-    for (const name of NAMES) cluster.pauses.set(name, STANDBY);
+    for (const name of NAMES) cluster.chainRecords.set(name, STANDBY);
     await cluster.pass(60, () => cluster.refuse(++cluster.height));
-    cluster.pauses.clear();
+    cluster.chainRecords.clear();
     await cluster.pass(6);
     expect([...cluster.alarms]).toEqual([]);
     await cluster.pass(36, () => cluster.refuse(++cluster.height));
@@ -48,11 +48,11 @@ describe('a silence', () => {
   it('after a resume outside the active set nothing says paused', async () => {
     const cluster = new WatchedCluster();
     await cluster.pass(12, () => cluster.vote());
-    for (const name of NAMES) cluster.pauses.set(name, { cause: 'operator', text: 'paused' });
+    for (const name of NAMES) cluster.chainRecords.set(name, { cause: 'operator', text: 'paused' });
     await cluster.pass(36, () => cluster.refuse(++cluster.height));
     const said = () => JSON.stringify(NAMES.map((name) => judged(cluster.status(name)).findings));
     expect(said()).toMatch(/PAUSED.*was refused/);
-    cluster.pauses.clear();
+    cluster.chainRecords.clear();
     expect(said()).not.toMatch(/paused|(?<!requests-)refused/i);
     await cluster.pass(6);
     expect(said()).not.toMatch(/paused|(?<!requests-)refused/i);
@@ -61,14 +61,14 @@ describe('a silence', () => {
 
   it('is not hidden by a standby while nobody is seen to vote, as with emptied stores', async () => {
     const cluster = new WatchedCluster();
-    for (const name of NAMES) cluster.pauses.set(name, STANDBY);
+    for (const name of NAMES) cluster.chainRecords.set(name, STANDBY);
     await cluster.pass(36, () => cluster.refuse(++cluster.height));
     expect([...cluster.alarms]).toEqual(['refused']);
   });
 
   it('is not hidden by another cosigner that claims a standby', async () => {
     const cluster = new WatchedCluster();
-    cluster.pauses.set('beta', STANDBY);
+    cluster.chainRecords.set('beta', STANDBY);
     cluster.onChain.set('beta', votedFor());
     await cluster.pass(36, () => cluster.refuse(++cluster.height));
     expect(cluster.causes()).toEqual(['refused', undefined, 'refused']);

@@ -38,7 +38,7 @@ export class WatchedCluster {
   lastFailure: { cause: string; error: string; ageMs: number } | undefined;
   /** What the endpoints of each cosigner show. */
   readonly onChain = new Map<Name, OnChain>();
-  readonly pauses = new Map<Name, ConsoleChain['pause']>();
+  readonly chainRecords = new Map<Name, ConsoleChain['pause']>();
   /** Links that are down, as `alpha-beta`. */
   readonly cut = new Set<string>();
   /** Every cause that a ready cosigner has shown. */
@@ -151,7 +151,7 @@ export class WatchedCluster {
     });
     const chain = { chainId: CHAIN, publicKey: PUBLIC_KEY, mark: this.marks.get(name), nonces: 9, nodes };
     const chains = watch
-      .chainsOf({ ready, chains: [{ ...chain, pause: this.pauses.get(name) }] })
+      .chainsOf({ ready, chains: [{ ...chain, pause: this.chainRecords.get(name) }] })
       .map((each) => ({ ...each, onChain: this.onChain.get(name) }));
     return sampleStatus({ cosigner: name, ready, peers, chains, warnings: [], recent: recent.get() });
   }

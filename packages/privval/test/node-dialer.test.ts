@@ -127,16 +127,16 @@ describe('a dialer', () => {
 
   it('dials again after 200 ms, then in doubling steps up to a second, for ever', () => {
     const { clock, channels, refuse } = setUp();
-    const pauses: number[] = [];
+    const chainRecords: number[] = [];
     for (let i = 0; i < 50; i++) {
       refuse();
       const count = channels.length;
       let pauseMs = 0;
       for (; channels.length === count; pauseMs += 50) clock.advance(50);
-      pauses.push(pauseMs);
+      chainRecords.push(pauseMs);
     }
-    expect(pauses.slice(0, 5)).toEqual([200, 400, 800, 1_000, 1_000]);
-    expect(Math.max(...pauses)).toBe(1_000);
+    expect(chainRecords.slice(0, 5)).toEqual([200, 400, 800, 1_000, 1_000]);
+    expect(Math.max(...chainRecords)).toBe(1_000);
   });
 
   it('dials again within 100 ms after a connection that served', async () => {

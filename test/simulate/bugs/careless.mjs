@@ -24,7 +24,7 @@ export const CARELESS_BUGS = [
   ),
   careless(
     'a mistyped floor stays for good',
-    patch('permits', 'floor !== undefined && withdrawn.includes(height)', 'false'),
+    patch('keeper', 'floor !== undefined && withdrawn.includes(height)', 'false'),
   ),
   careless(
     'a mark voids standBy',
@@ -65,11 +65,11 @@ export const CARELESS_BUGS = [
     patch('commands', 'claim, hold = ', 'claim, unnamed: hold = '),
     patch('orders', "readonly kind: 'resume';", "readonly kind: 'resume';\n  readonly unnamed?: number;"),
   ),
-  careless('a hold outlives the stolen key', patch('permits', '!record.isEveryKey && (', 'false && (')),
+  careless('a hold outlives the stolen key', patch('keeper', '!record.isEveryKey && (', 'false && (')),
   careless(
     'votes from before a start only raise the mark',
     patch(
-      'permits',
+      'keeper',
       'this.#raise(proven, unsharedAbove ?? (isAbove(proven, mark) ? { mark } : undefined));',
       'this.signed(proven);',
     ),

@@ -11,7 +11,7 @@ export const RECOVERY_BUGS = [
   planted(
     'a liar does not count among the machines outside',
     'outside.ts',
-    'unseen.length + liars - threshold + 1',
+    'unseen.length + margin - threshold + 1',
     'unseen.length - threshold + 1',
   ),
   planted(

@@ -18,7 +18,7 @@ import type { NextEpoch } from './ceremony/ceremony-deps.js';
  * @param self - this cosigner's name, and its clock
  */
 export function atEpoch(
-  { shareSet, record, marks: carried, lives, peerStores, pauses, wasRecovered }: NextEpoch,
+  { shareSet, record, marks: carried, lives, peerStores, chainRecords, wasRecovered }: NextEpoch,
   { name, wallMs }: { readonly name: string; readonly wallMs: number },
   old: RestoredStore,
 ): RestoredStore {
@@ -51,7 +51,7 @@ export function atEpoch(
     heights,
     changes: record,
     lives: lives.size === 0 ? undefined : lives,
-    pauses,
+    chainRecords,
     wasRecovered,
   };
   return restored;
@@ -60,9 +60,9 @@ export function atEpoch(
 /** The state of a store that leaves its epoch and is in none then. */
 export function atNoEpoch(
   changes: ChangeRecord,
-  { marks, heights, lives, pauses, wasRecovered }: RestoredStore,
+  { marks, heights, lives, chainRecords, wasRecovered }: RestoredStore,
 ): RestoredStore {
-  return { ...newEpoch(NO_EPOCH, new Map()), begunMs: 0, marks, heights, changes, lives, pauses, wasRecovered };
+  return { ...newEpoch(NO_EPOCH, new Map()), begunMs: 0, marks, heights, changes, lives, chainRecords, wasRecovered };
 }
 
 function newEpoch(

@@ -146,13 +146,13 @@ export class CurrentCore {
     const before = this.#core;
     this.#restored = atEpoch(next, { name: this.#options.name, wallMs: this.#deps.wallMs() }, this.state);
     this.#leave();
-    const { peerStores, heights, begunMs, pauses, wasRecovered } = this.#restored;
+    const { peerStores, heights, begunMs, chainRecords, wasRecovered } = this.#restored;
     const records = [
       changeRecord(record),
       epochRecord(shareSet.epoch, begunMs, wasRecovered),
       ...livesRecords(next.lives),
       ...marks.map(markRecord),
-      ...storedRecords(pauses),
+      ...storedRecords(chainRecords),
       ...[...peerStores].map(([peer, store]) => peerStoreRecord(peer, store)),
       ...[...heights].map(([chainId, budget]) => heightBudgetRecord(chainId, budget)),
     ];

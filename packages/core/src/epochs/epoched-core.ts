@@ -65,7 +65,7 @@ export class EpochedCore {
   constructor(options: EpochedOptions, deps: CoreDeps & SealedSeeds, restored: RestoredStore) {
     this.#options = options;
     this.#deps = deps;
-    this.#policies = new ChainPolicies(options.policies, restored.pauses);
+    this.#policies = new ChainPolicies(options.policies, restored.chainRecords);
     this.#writes = new Writes(deps.emit);
     this.#shareSets = new KeyShareSets(options.shareSets, (epoch, chainIds, inUse) =>
       deps.emit({ kind: 'destroy-share-set', epoch, chainIds, inUse }),

@@ -16,7 +16,7 @@ import {
 import { countedEpochs } from './known-epochs.js';
 import type { RecoveryDraft, RecoveryRefusal, RecoveryWarning } from './outcome.js';
 import { bystandersSuffice } from './outside.js';
-import { liarsAmong } from './recovered-chains.js';
+import { marginOf } from './recovered-chains.js';
 import { carriedHold } from './recovered-holds.js';
 import { inLastLife, signedBy, type Witness } from './recovered-marks.js';
 import type { KnownEpoch, RecoveryInput } from './types.js';
@@ -54,7 +54,7 @@ export function draftOf(
   const { from, attendance } = choice;
   const { takers, copies, gone } = attendance;
   const here = input.homes.map(({ cosigner }) => cosigner);
-  const carrying = { liars: liarsAmong(input, from), wallMs: 0 };
+  const carrying = { margin: marginOf(input, from), wallMs: 0 };
   return {
     cluster: input.homes[0]?.cluster ?? '',
     from: from.epoch,

@@ -69,11 +69,11 @@ function isOver(old: KnownEpoch, from: KnownEpoch, homes: readonly HomeKnowledge
   if (homes.some((home) => currentStore(home)?.epoch.name === name)) return false;
   const witnesses = homes.filter(({ stores }) => stores.some(({ ended }) => ended.includes(name)));
   // A witness may have been a member of other epochs too. So the widest margin of all counts.
-  const liars = Math.max(...homes.flatMap(epochsOf).map((each) => safetyMargin(each.threshold, each.members.length)));
+  const margin = Math.max(...homes.flatMap(epochsOf).map((each) => safetyMargin(each.threshold, each.members.length)));
   // A margin bounds the liars of one epoch, and liars can make an epoch up. They gain nothing by
   // making up `old`, and no honest home takes part with a made-up `from`.
   return [old, from].some(
-    ({ members }) => members.filter((each) => witnesses.some(({ cosigner }) => cosigner === each.name)).length > liars,
+    ({ members }) => members.filter((each) => witnesses.some(({ cosigner }) => cosigner === each.name)).length > margin,
   );
 }
 

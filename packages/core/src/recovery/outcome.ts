@@ -186,7 +186,7 @@ export type RecoveryRefusal =
       readonly epoch: Epoch;
       readonly threshold: number;
       readonly members: readonly string[];
-      readonly liars: number;
+      readonly margin: number;
       readonly outside: readonly string[];
       readonly bystanders: readonly string[];
       readonly takers: readonly string[];

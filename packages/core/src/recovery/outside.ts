@@ -23,14 +23,14 @@ export function judgeOutside(
     const bystanders = at('bystander');
     const unseen = at('unseen').filter((name) => !destroyed.includes(name));
     // A liar signs with them too, wherever its own machine is.
-    const liars = safetyMargin(threshold, of.members.length);
-    const atLeast = bystanders.length + unseen.length + liars - threshold + 1;
+    const margin = safetyMargin(threshold, of.members.length);
+    const atLeast = bystanders.length + unseen.length + margin - threshold + 1;
     if (atLeast <= 0) continue;
     const open = isPooled ? unseen.filter((name) => !lost.includes(name) && !restored.includes(name)) : [];
     const members = of.members.map(({ name }) => name);
     const outside = members.filter((name) => bystanders.includes(name) || unseen.includes(name));
     if (open.length < atLeast)
-      return { kind: 'quorum-outside', epoch, threshold, members, liars, outside, bystanders, takers, atLeast };
+      return { kind: 'quorum-outside', epoch, threshold, members, margin, outside, bystanders, takers, atLeast };
     asked.push(...open);
   }
   return distinct(asked).sort();

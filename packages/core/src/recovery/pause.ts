@@ -49,7 +49,7 @@ export function pauseStopped(restored: RestoredStore, chainId: string, nowMs: nu
   if (closedFor !== '') return { kind: 'refused', code: 'EPOCH_CLOSED' };
 
   const lives = restored.lives?.get(chainId) ?? FIRST_LIFE;
-  const before = recordInLife(restored.pauses?.get(chainId) ?? UNRECORDED, lives.life);
+  const before = recordInLife(restored.chainRecords?.get(chainId) ?? UNRECORDED, lives.life);
   const number = pauseNumber(before.number, nowMs);
   const mark = restored.marks.find((each) => each.chainId === chainId);
   const budget = restored.heights.get(chainId);

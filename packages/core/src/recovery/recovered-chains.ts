@@ -21,7 +21,7 @@ import type { KnownEpoch, RecoveryDeps, RecoveryInput } from './types.js';
 type Witnesses = ReadonlyMap<string, readonly Witness[]>;
 
 /** A home that recovers alone believes itself. */
-export function liarsAmong({ isPooled }: RecoveryInput, { threshold, members }: KnownEpoch): number {
+export function marginOf({ isPooled }: RecoveryInput, { threshold, members }: KnownEpoch): number {
   return isPooled ? safetyMargin(threshold, members.length) : 0;
 }
 
@@ -32,15 +32,15 @@ export function carriedChains(
   deps: RecoveryDeps,
 ): Pick<RecoveryPlan, 'lives' | 'records' | 'otherMarks'> | RecoveryRefusal {
   const { answers } = input;
-  const [liars, wallMs] = [liarsAmong(input, from), deps.wallMs()];
+  const [margin, wallMs] = [marginOf(input, from), deps.wallMs()];
   const recovered = new Map(signedChains(from).map((chain) => [chain.chainId, chain]));
-  const others = otherChains(new Map([...witnesses].filter(([chainId]) => !recovered.has(chainId))), liars);
+  const others = otherChains(new Map([...witnesses].filter(([chainId]) => !recovered.has(chainId))), margin);
   const lives = new Map<string, ChainLives>();
   const records = new Map<string, ChainRecord>();
   const otherMarks: MarkRecord[] = [];
   for (const chainId of [...recovered.keys(), ...others.slice(0, Math.max(0, CHAIN_RECORDS_MAX - recovered.size))]) {
     const [chain, known] = [recovered.get(chainId), witnesses.get(chainId) ?? []];
-    const carrying = { chainId, liars, wallMs, isHeld: answers.held?.includes(chainId) };
+    const carrying = { chainId, margin, wallMs, isHeld: answers.held?.includes(chainId) };
     const ofChain = recoveredLives(known, carrying, answers.resetNumbers?.get(chainId));
     const grant = chain && judgeHeight(input, known, carrying, ofChain);
     if (grant?.kind === 'refused') return { kind: 'height-refuted', chainId, refusal: grant.refusal };
@@ -82,12 +82,12 @@ function judgeHeight(
 }
 
 /** Those that most homes know come first. The homes then take turns, so none can crowd out another's chains. */
-function otherChains(witnesses: Witnesses, liars: number): string[] {
+function otherChains(witnesses: Witnesses, margin: number): string[] {
   const isUsed = (each: Witness): boolean => each.standing?.hold !== 'new' || marksOf(each).length > 0;
   const all = [...witnesses].filter(([, known]) => known.some(isUsed));
   return [...grouped(all, ([, known]) => known.map(({ cosigner }) => cosigner).join()).values()]
     .flatMap((ofHomes) => ofHomes.map(([chainId, known], turn) => ({ chainId, homes: known.length, turn })))
-    .filter(({ homes, turn }) => homes > liars || turn < LONE_CHAINS_MAX)
+    .filter(({ homes, turn }) => homes > margin || turn < LONE_CHAINS_MAX)
     .sort((a, b) => b.homes - a.homes || a.turn - b.turn)
     .map(({ chainId }) => chainId);
 }

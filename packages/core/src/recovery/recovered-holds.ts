@@ -17,30 +17,30 @@ import type { KnowledgeDeps } from './types.js';
 /** @returns `recovery` if nothing else holds the chain. Only a height ends that one */
 export function carriedHold(
   witnesses: readonly Witness[],
-  { liars, wallMs, isHeld }: Omit<Carrying, 'chainId'>,
+  { margin, wallMs, isHeld }: Omit<Carrying, 'chainId'>,
 ): { readonly hold: 'standby' | 'operator' | 'recovery'; readonly number: number } {
   const all = witnesses.flatMap(({ standing }) => standing ?? []);
   const free = all.filter(({ hold }) => hold === undefined || hold === 'recovery');
   const ended =
     believed(
       free.filter(({ hold }) => hold === undefined),
-      liars,
+      margin,
     )?.number ?? 0;
   const held = all.filter(({ hold, number }) => (hold === 'standby' || hold === 'operator') && number > ended);
   const last = believed(held, 0);
   if (last !== undefined) {
     // A Byzantine home must not use up the numbers.
-    const number = Math.max(believed(held, liars)?.number ?? ended + 1, Math.min(last.number, Math.floor(wallMs)));
+    const number = Math.max(believed(held, margin)?.number ?? ended + 1, Math.min(last.number, Math.floor(wallMs)));
     return { hold: last.hold === 'operator' ? 'operator' : 'standby', number };
   }
-  if (isHeld) return { hold: 'operator', number: (believed(free, liars)?.number ?? 0) + 1 };
+  if (isHeld) return { hold: 'operator', number: (believed(free, margin)?.number ?? 0) + 1 };
   const signing = witnesses.filter(({ standing, signed, floor }) =>
     standing !== undefined && standing.hold !== 'new'
       ? standing.hold === undefined
       : (signed[0] ?? floor) !== undefined,
   );
-  if (signing.length <= liars && all.some(({ hold }) => hold === 'new')) return { hold: 'standby', number: ended + 1 };
-  return { hold: 'recovery', number: believed(free, liars)?.number ?? 0 };
+  if (signing.length <= margin && all.some(({ hold }) => hold === 'new')) return { hold: 'standby', number: ended + 1 };
+  return { hold: 'recovery', number: believed(free, margin)?.number ?? 0 };
 }
 
 export interface RecordCarrying extends Carrying, Pick<KnowledgeDeps, 'verify'> {
@@ -52,7 +52,7 @@ export interface RecordCarrying extends Carrying, Pick<KnowledgeDeps, 'verify'> 
 }
 
 export function recoveredRecord(witnesses: readonly Witness[], carrying: RecordCarrying): ChainRecord {
-  const { life, liars, grant } = carrying;
+  const { life, margin, grant } = carrying;
   const all = witnesses.flatMap(({ standing }) => standing ?? []);
   const { hold, number } = carriedHold(witnesses, carrying);
   const withdrawn = all.map((each) => (each.life === life && each.withdrawn) || []);
@@ -62,7 +62,7 @@ export function recoveredRecord(witnesses: readonly Witness[], carrying: RecordC
     life,
     hold,
     number,
-    withdrawn: believedWithdrawn(withdrawn, liars),
+    withdrawn: believedWithdrawn(withdrawn, margin),
     entry: all.some(({ isGone }) => isGone) ? 'gone' : 'unknown',
     keys: recordedKeys(witnesses, carrying),
   };
@@ -75,10 +75,10 @@ export function recoveredRecord(witnesses: readonly Witness[], carrying: RecordC
 /** A proof from before a reset counts until more homes know of that reset than may lie. */
 function secondSigner(
   witnesses: readonly Witness[],
-  { chainId, liars, keys, verify }: RecordCarrying,
+  { chainId, margin, keys, verify }: RecordCarrying,
 ): Pick<ChainRecord, 'foreign' | 'isEveryKey'> {
   const all = witnesses.flatMap(({ standing }) => standing ?? []);
-  const sure = all.map(({ life }) => life).sort((a, b) => b - a)[liars] ?? 0;
+  const sure = all.map(({ life }) => life).sort((a, b) => b - a)[margin] ?? 0;
   const known = keys.length > 0 ? keys : witnesses.flatMap((each) => each.keys);
   const proofs = all.flatMap(({ life, foreign, isEveryKey = false }) => {
     const message = foreign && tryParseSignBytes(foreign.signBytes);
@@ -93,10 +93,10 @@ function secondSigner(
 }
 
 /** The latest stores know best. Shares of a key that they have left behind are not used. */
-function recordedKeys(witnesses: readonly Witness[], { keys, liars }: RecordCarrying): readonly Uint8Array[] {
+function recordedKeys(witnesses: readonly Witness[], { keys, margin }: RecordCarrying): readonly Uint8Array[] {
   const knowing = witnesses.filter((each) => each.keys.length > 0).sort((a, b) => b.epoch - a.epoch);
-  const latest = knowing.filter(({ epoch }) => epoch >= (knowing[liars]?.epoch ?? 0));
+  const latest = knowing.filter(({ epoch }) => epoch >= (knowing[margin]?.epoch ?? 0));
   const holders = ([key]: readonly Uint8Array[]): number =>
     latest.filter((each) => each.keys.some((one) => key !== undefined && equalBytes(one, key))).length;
-  return holders(keys) > liars ? keys : (latest.find((each) => holders(each.keys) > liars)?.keys ?? keys);
+  return holders(keys) > margin ? keys : (latest.find((each) => holders(each.keys) > margin)?.keys ?? keys);
 }

@@ -10,7 +10,7 @@ import type { Witness } from './recovered-marks.js';
 export interface Carrying {
   readonly chainId: string;
   /** How many of the homes may be Byzantine. */
-  readonly liars: number;
+  readonly margin: number;
   readonly wallMs: number;
   /** The operator or a backup knows of a pause, whatever the homes say. */
   readonly isHeld?: boolean | undefined;
@@ -18,10 +18,10 @@ export interface Carrying {
 
 /** @param said - the operator's number, for backups that are older than a reset */
 export function recoveredLives(witnesses: readonly Witness[], carrying: Carrying, said = 0): ChainLives {
-  const { chainId, liars, wallMs } = carrying;
+  const { chainId, margin, wallMs } = carrying;
   const numbers = witnesses.map(lifeNow).sort((a, b) => b - a);
   // A Byzantine home must not use up the numbers.
-  const life = Math.max(said, Math.min(numbers[0] ?? 0, (numbers[liars] ?? 0) + LIVES_APART_MAX));
+  const life = Math.max(said, Math.min(numbers[0] ?? 0, (numbers[margin] ?? 0) + LIVES_APART_MAX));
   if (life === 0) return FIRST_LIFE;
   const heights = witnesses.flatMap((each) => [
     ...(each.standing?.earlier ?? []),

@@ -22,12 +22,12 @@ export interface BeforeReset {
 /** @returns what is to be written. A hold always is, because its format's version depends on the mark */
 export function recordAtReset(known: RestoredStore, before: BeforeReset, grant: Grant): ChainRecord | undefined {
   const { chainId, standBy, hasMark, isLogged } = before;
-  const stored = known.pauses?.get(chainId);
+  const stored = known.chainRecords?.get(chainId);
   const isSettled = stored !== undefined && (stored.number > 0 || (stored.hold === undefined && !standBy));
   if (isSettled) return stored.hold === undefined ? undefined : stored;
   const life = lifeOf(known, chainId);
   const own = stored && recordInLife({ ...stored, isUntried: stored.isUntried && !isLogged }, life);
-  const isUpgrade = [...(known.pauses?.values() ?? [])].every(({ entry }) => entry === 'unknown');
+  const isUpgrade = [...(known.chainRecords?.values() ?? [])].every(({ entry }) => entry === 'unknown');
   const hasSigned = hasMark || isLogged;
   const judged = judgeEntry(
     own,

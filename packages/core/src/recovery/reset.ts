@@ -169,9 +169,13 @@ function lastKnown(own: MarkRecord | undefined, logged: readonly ParsedSignBytes
  * Whether the mark may stand for votes of the chain that runs. A lower number never means a new chain.
  * A higher one need not either, because homes that recover alone can end with different numbers.
  */
-function mayHideVotes({ wasRecovered, begunMs, pauses }: RestoredStore, claim: ResetClaim, from: number): boolean {
+function mayHideVotes(
+  { wasRecovered, begunMs, chainRecords }: RestoredStore,
+  claim: ResetClaim,
+  from: number,
+): boolean {
   if (claim.life > from) return wasRecovered === true && begunMs === 0;
-  const record = pauses?.get(claim.chainId);
+  const record = chainRecords?.get(claim.chainId);
   return wasRecovered === true || (record?.life === from && record.resumed !== undefined);
 }
 

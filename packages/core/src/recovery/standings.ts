@@ -39,15 +39,15 @@ export function sharedKeys(shareSets: readonly KnownShares[], chainId: string): 
   return [chainId, nextKeyId(chainId)].flatMap((id) => latest?.chains.find((each) => each.chainId === id)?.key ?? []);
 }
 
-function chainsIn({ marks, lives, pauses }: RestoredStore): string[] {
-  return distinct([...marks.map(({ chainId }) => chainId), ...(lives?.keys() ?? []), ...(pauses?.keys() ?? [])]);
+function chainsIn({ marks, lives, chainRecords }: RestoredStore): string[] {
+  return distinct([...marks.map(({ chainId }) => chainId), ...(lives?.keys() ?? []), ...(chainRecords?.keys() ?? [])]);
 }
 
 function inStore(state: RestoredStore, chainId: string, shareSets: Sources['shareSets']): ChainStanding {
   const { life, resetMs, others } = state.lives?.get(chainId) ?? FIRST_LIFE;
   const earlier = [...others].flatMap(([of, { height }]) => (of < life ? { life: of, height } : []));
   const lives = { ...PLAIN, chainId, life, resetMs, earlier };
-  const stored = state.pauses?.get(chainId);
+  const stored = state.chainRecords?.get(chainId);
   if (stored === undefined) return lives;
   const { hold, number, foreign, isEveryKey, withdrawn, entry, keys, isUntried } = recordInLife(stored, life);
   const [key] = keys;

@@ -14,7 +14,7 @@ import { LeaderPolicy } from './cluster/leader-policy.js';
 import { Vitals } from './cluster/vitals.js';
 import { Coordinator } from './coordinator/coordinator.js';
 import { createFence, type FenceComponents } from './fence/create-fence.js';
-import { Permission } from './holds/permission.js';
+import { Holds } from './holds/holds.js';
 import { IdleWork } from './idle-work.js';
 import { keysOf } from './keys/chain-keys.js';
 import { ParsedMessages } from './parsed-messages.js';
@@ -57,7 +57,7 @@ export interface Components extends FenceComponents, RequestComponents {
   readonly announcements: Announcements;
   readonly policy: LeaderPolicy;
   readonly signer: Signer;
-  readonly permission: Permission;
+  readonly holds: Holds;
   readonly state: ReplicatedState;
   readonly log: SignStateReplicator;
   readonly coordinator: Coordinator;
@@ -88,7 +88,7 @@ export function createComponents(
     lives,
     nowMs,
     isConnected,
-    isHeld: (chainId) => permission.permits.of(chainId) !== undefined,
+    isHeld: (chainId) => holds.keeper.of(chainId) !== undefined,
     isAdmitted: (name) =>
       name === self.name ? !ownStore.isJoining : fence.stores().get(name)?.admission === Admission.ADMITTED,
     delays: (member) => vitals.of(member),
@@ -104,13 +104,13 @@ export function createComponents(
       log: () => log,
       state: () => state,
       releases: () => ownStore.releases(deps.monotonicMs()),
-      whyPaused: (message, key) => permission.refusal(message, key),
-      voted: (chainId) => permission.permits.voted(chainId),
+      whyPaused: (message, key) => holds.refusal(message, key),
+      voted: (chainId) => holds.keeper.voted(chainId),
       answerSelf: (reply) => coordinator.sessions.shareReplied(self, reply),
       copy: (released, shares) => requests.copies.released(released, shares),
       ...common,
       // The share of another key signs no raw bytes either.
-      chain: (chainId) => (permission.permits.hasWrongKey(chainId) ? undefined : chain(chainId)),
+      chain: (chainId) => (holds.keeper.hasWrongKey(chainId) ? undefined : chain(chainId)),
     },
     restored,
   );
@@ -131,11 +131,11 @@ export function createComponents(
     {
       batches,
       connections,
-      marks: { latest: (chainId) => marks.latest(chainId), all: () => permission.permits.sureMarks() },
-      raise: (mark) => permission.permits.signed(mark),
+      marks: { latest: (chainId) => marks.latest(chainId), all: () => holds.keeper.sureMarks() },
+      raise: (mark) => holds.keeper.signed(mark),
       admitted,
       joined: () => {
-        for (const chainId of chains.keys()) permission.sight.review(chainId);
+        for (const chainId of chains.keys()) holds.sight.review(chainId);
       },
       wasReset: (peer, chainId) => coordinator.reports.wasReset(peer, chainId),
       ...common,
@@ -143,7 +143,7 @@ export function createComponents(
     restored,
   );
   const isAdmitted = (): boolean => ownStore.releases(deps.monotonicMs()) !== 'no';
-  const permission: Permission = new Permission(
+  const holds: Holds = new Holds(
     {
       batches,
       signer,
@@ -156,10 +156,7 @@ export function createComponents(
     },
     restored,
   );
-  const announcements: Announcements = new Announcements(
-    { chains, connections, outbox, notes: permission.notes },
-    nowMs(),
-  );
+  const announcements: Announcements = new Announcements({ chains, connections, outbox, notes: holds.notes }, nowMs());
   const log = new ReplicatedLog(
     {
       options,
@@ -201,7 +198,7 @@ export function createComponents(
   const requests = createRequests({
     coordinator,
     heights,
-    permission,
+    holds,
     state,
     log,
     policy,
@@ -238,7 +235,7 @@ export function createComponents(
     announcements,
     policy,
     signer,
-    permission,
+    holds,
     state,
     log,
     ownStore,

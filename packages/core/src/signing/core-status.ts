@@ -11,8 +11,8 @@ export function restorableOf({
   fence,
   ownStore,
   lives,
-  permission: { permits },
-}: Pick<Components, 'log' | 'signer' | 'fence' | 'ownStore' | 'lives' | 'permission'>): RestoredCore {
+  holds: { keeper },
+}: Pick<Components, 'log' | 'signer' | 'fence' | 'ownStore' | 'lives' | 'holds'>): RestoredCore {
   return {
     raft: log.restorable(),
     marks: marks.all(),
@@ -24,7 +24,7 @@ export function restorableOf({
     closedFor: closing.change,
     heights: heights.all(),
     ...(lives.all === undefined ? {} : { lives: lives.all }),
-    ...(permits.all.size === 0 ? {} : { pauses: new Map(permits.all) }),
+    ...(keeper.all.size === 0 ? {} : { chainRecords: new Map(keeper.all) }),
   };
 }
 
@@ -39,10 +39,10 @@ export function statusOf(
     signs,
     lives,
     view,
-    permission: { permits, sight },
+    holds: { keeper, sight },
   }: Pick<
     Components,
-    'log' | 'requests' | 'signer' | 'coordinator' | 'fence' | 'ownStore' | 'signs' | 'view' | 'lives' | 'permission'
+    'log' | 'requests' | 'signer' | 'coordinator' | 'fence' | 'ownStore' | 'signs' | 'view' | 'lives' | 'holds'
   >,
   chainIds: readonly string[],
   connected: Iterable<string>,
@@ -69,8 +69,8 @@ export function statusOf(
       life: sentLife(lives.own(chainId)),
       mismatch: view.mismatch(chainId),
       leaderProblem: view.leaderProblem(log.leader, chainId),
-      pause: permits.of(chainId),
-      ...(permits.record(chainId).unsharedAbove && { hasReturned: true }),
+      pause: keeper.of(chainId),
+      ...(keeper.record(chainId).unsharedAbove && { hasReturned: true }),
       seen: sight.sightings.highest(chainId),
     })),
   };

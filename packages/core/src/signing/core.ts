@@ -108,7 +108,7 @@ export class CosignerCore {
       connections: this.#connections,
     });
     for (const result of results) this.#components.state.addUnverified(result);
-    this.#components.permission.loads.start();
+    this.#components.holds.loads.start();
   }
 
   /**
@@ -145,16 +145,16 @@ export class CosignerCore {
       throw new Error(`chain ${chain.chainId} already signs with another key; its key changes only by a restart`);
     }
     this.#chains.set(chain.chainId, chain);
-    const { signer, coordinator, state, permission, announcements } = this.#components;
+    const { signer, coordinator, state, holds, announcements } = this.#components;
     if (before === undefined) {
       announcements.listChanged();
-      permission.sight.sightings.added(chain.chainId);
+      holds.sight.sightings.added(chain.chainId);
     }
     if (before?.next !== undefined && chain.next === undefined) state.verifyAgain(chain.chainId);
-    permission.loads.entry(chain, floor);
-    if (before === undefined) permission.notes.added(chain.chainId);
-    permission.sight.review(chain.chainId);
-    const isFree = permission.permits.of(chain.chainId) === undefined;
+    holds.loads.entry(chain, floor);
+    if (before === undefined) holds.notes.added(chain.chainId);
+    holds.sight.review(chain.chainId);
+    const isFree = holds.keeper.of(chain.chainId) === undefined;
     if (isFree && floor === undefined && before === undefined && chain.neverSigned === true)
       signer.addNeverSigned(chain.chainId);
     coordinator.refill.keepReady();
@@ -174,18 +174,18 @@ export class CosignerCore {
 
   /** Call it after each load. @param chainIds - of all entries of quorumsign.yaml, also of invalid ones */
   setListed(chainIds: readonly string[]): void {
-    this.#components.permission.loads.listed(chainIds);
+    this.#components.holds.loads.listed(chainIds);
     this.#step.end();
   }
 
   /** @returns why the gate refuses an entry with this floor; undefined: it does not */
   floorProblem(floor: MarkRecord): string | undefined {
-    return this.#components.permission.loads.floorProblem(floor);
+    return this.#components.holds.loads.floorProblem(floor);
   }
 
   /** @returns why the store has no room for this chain; undefined: it has */
   roomProblem(chainId: string): string | undefined {
-    return this.#components.permission.loads.roomProblem(chainId);
+    return this.#components.holds.loads.roomProblem(chainId);
   }
 
   /**
@@ -195,25 +195,25 @@ export class CosignerCore {
    */
   remember(signed: MarkRecord): boolean {
     if (!this.#components.signer.heights.canBeAt(signed)) return false;
-    this.#components.permission.permits.signed(signed);
+    this.#components.holds.keeper.signed(signed);
     this.#step.end();
     return true;
   }
 
   /** An operator pauses or resumes a chain, for the whole cluster. @param answer - called once */
   order(order: Order, answer: (outcome: OrderOutcome) => void): void {
-    this.#components.permission.order(order, answer);
+    this.#components.holds.order(order, answer);
     this.#step.end();
   }
 
   /** This core follows that of the epoch before. */
   inherit(before: CosignerCore): void {
-    this.#components.permission.sight.inherit(before.#components.permission.sight);
+    this.#components.holds.sight.inherit(before.#components.holds.sight);
   }
 
   /** This core gets no more input. Operators who wait for it are answered. */
   abandon(): void {
-    this.#components.permission.abandon();
+    this.#components.holds.abandon();
   }
 
   /**
@@ -234,16 +234,16 @@ export class CosignerCore {
    * @param durable - called when everything that it has changed is on disk
    */
   see<T>(input: (sight: SightInputs) => T, durable?: () => void): T {
-    const { permission, passing } = this.#components;
+    const { holds, passing } = this.#components;
     const result = input({
-      precommitSeen: (signBytes, signature) => permission.sight.precommitSeen(signBytes, signature),
+      precommitSeen: (signBytes, signature) => holds.sight.precommitSeen(signBytes, signature),
       witnessed: (chainId, testimony) => {
-        permission.sight.witnessed(chainId, testimony);
+        holds.sight.witnessed(chainId, testimony);
         this.#step.wake([chainId]);
-        permission.follow(chainId);
+        holds.follow(chainId);
         passing.missed(chainId, testimony.missed ?? [], this.#deps.monotonicMs());
       },
-      resume: (floor, stored = () => {}) => permission.resume(floor, stored),
+      resume: (floor, stored = () => {}) => holds.resume(floor, stored),
     });
     if (durable !== undefined) this.#components.batches.waiting.callbacks.push(durable);
     this.#step.end();
@@ -283,7 +283,7 @@ export class CosignerCore {
     signer.answers.retryEarly();
     requests.expire(now, ({ arrivedMs }) => leaderless.givesUpRequest(arrivedMs, now));
     coordinator.raw.expire(now);
-    this.#components.permission.commands.tick();
+    this.#components.holds.commands.tick();
     if (leaderless.observe(log.hasLeader, now)) {
       this.#deps.emit({
         kind: 'disconnect-nodes',
@@ -296,14 +296,14 @@ export class CosignerCore {
 
   /** Time until `tick` must be called if there is no other input before, ms. */
   get quietMs(): number {
-    const { coordinator, signer, log, state, permission, policy } = this.#components;
+    const { coordinator, signer, log, state, holds, policy } = this.#components;
     const now = this.#deps.monotonicMs();
     if (
       coordinator.raw.isBusy ||
       signer.answers.hasEarly ||
       state.hasEnd ||
       policy.isUrgent ||
-      permission.commands.isAwaited
+      holds.commands.isAwaited
     )
       return this.#tickedMs + this.#options.tickMs - now;
     const usualMs = Math.min(log.quietMs(now), this.#housekeeping.leftMs(now));
@@ -336,7 +336,7 @@ export class CosignerCore {
     outbox.drop(peer);
     view.disconnected(peer);
     this.#components.vitals.disconnected(peer);
-    this.#components.permission.notes.forget(peer);
+    this.#components.holds.notes.forget(peer);
     if (wasOutside) return;
     this.#connections.delete(peer);
     signer.connectionLost(peer);
@@ -493,7 +493,7 @@ export class CosignerCore {
     this.#connections.set(peer, connection);
     signer.reporter.forget(peer);
     log.peerReachable(peer);
-    this.#components.permission.notes.forget(peer);
+    this.#components.holds.notes.forget(peer);
     this.#components.announcements.admitted(peer);
     this.#step.flushNow();
     coordinator.refill.keepReady();

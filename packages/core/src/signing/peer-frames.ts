@@ -38,7 +38,7 @@ export interface PeerFramesDeps {
     | 'forwarding'
     | 'coordinator'
     | 'signer'
-    | 'permission'
+    | 'holds'
     | 'log'
     | 'outbox'
     | 'copies'
@@ -132,7 +132,7 @@ export class PeerFrames {
     const { marks } = frame;
     if (marks !== undefined && coordinator.reports.merge(peer, marks))
       this.#deps.marksReported(marks.complete ? undefined : marks.marks.map(({ chainId }) => chainId));
-    if (frame.pauses !== undefined) components.permission.heard(peer, frame.pauses.notes);
+    if (frame.pauses !== undefined) components.holds.heard(peer, frame.pauses.notes);
     signer.answers.retryEarly();
     for (const request of frame.shareRequests) signer.answers.asked(connection, request);
     for (const request of frame.rawShareRequests) signer.answers.askedRaw(connection, request);

@@ -10,7 +10,7 @@ import { CHAIN, markAt, positionOf } from './a-change.js';
 
 const CARRYING: Carrying = {
   threshold: 2,
-  liars: 0,
+  margin: 0,
   waitedMs: Infinity,
   own: undefined,
   signedHeight: 0n,
@@ -58,11 +58,11 @@ describe('a new member begins', () => {
   it('with the t lowest closings, so that one liar cannot push its mark up', () => {
     const lie = closing(1, markAt(900n));
     const honest = [2, 3, 4].map((each) => closing(each, markAt(7n)));
-    expect(begin([lie, ...honest], { threshold: 3, liars: 1 })).toMatchObject({ height: 7n });
+    expect(begin([lie, ...honest], { threshold: 3, margin: 1 })).toMatchObject({ height: 7n });
   });
 
   it('after it has waited for others if a mark is suspiciously high, and never with one that nobody can reach', () => {
-    const carrying = { threshold: 3, liars: 1 };
+    const carrying = { threshold: 3, margin: 1 };
     const honest = [2, 3].map((each) => closing(each, markAt(7n)));
     const far = closing(1, markAt(500n));
     expect(begin([far, ...honest], { ...carrying, waitedMs: 0 })).toBe('waits');
@@ -73,7 +73,7 @@ describe('a new member begins', () => {
   });
 
   describe('at a lone vote far above the others', () => {
-    const carrying = { threshold: 3, liars: 1 };
+    const carrying = { threshold: 3, margin: 1 };
     const FAR = 300_000n;
     const upTo = (closed, ceiling) => ({ ...closed, ceilings: new Map([[CHAIN, ceiling]]) });
     const closings = (mark, ...ceilings) => [
@@ -124,18 +124,18 @@ describe('a new member begins', () => {
       fc.property(drawn, ({ size: [n, t], seed, height, block }) => {
         const next = (bound: number) => (seed.next().value ?? 0) % bound;
         const shuffled = Array.from({ length: n }, (_, at) => at + 1).sort(() => next(3) - 1);
-        const liars = new Set(shuffled.slice(0, next(2 * t - n)));
+        const margin = new Set(shuffled.slice(0, next(2 * t - n)));
         const signers = new Set([...shuffled].sort(() => next(3) - 1).slice(0, t));
         const signed = markAt(height, block);
         const closings = shuffled.map((each) => {
           const some = markAt(BigInt(1 + next(6)), 1 + next(2));
           // An honest signer is exactly at the signature or above it. Liars say anything.
           const isAbove = compareHrs(some, signed) > 0;
-          const mark = liars.has(each) || !signers.has(each) || isAbove ? some : signed;
-          return closing(each, liars.has(each) && next(3) === 0 ? undefined : mark);
+          const mark = margin.has(each) || !signers.has(each) || isAbove ? some : signed;
+          return closing(each, margin.has(each) && next(3) === 0 ? undefined : mark);
         });
         const some = closings.slice(0, t + next(n - t + 1));
-        const mark = begin(some, { threshold: t, liars: 2 * t - n - 1 });
+        const mark = begin(some, { threshold: t, margin: 2 * t - n - 1 });
         if (mark === 'waits') throw new Error('t closings are enough');
         if (mark === undefined) throw new Error('a signature was forgotten');
         expect(compareHrs(mark, signed)).toBeGreaterThanOrEqual(0);
@@ -154,8 +154,8 @@ describe('the mark of a chain that the change does not pass on', () => {
   it('is not pushed up by one liar, also if the other members never signed for that chain', () => {
     const lie = closing(1, markAt(900n));
     const honest = [2, 3, 4].map((each) => closing(each, undefined));
-    expect(other([lie, ...honest], { threshold: 3, liars: 1 })).toBeUndefined();
-    expect(other([lie, closing(2, markAt(7n)), ...honest.slice(1)], { threshold: 3, liars: 1 })?.height).toBe(7n);
+    expect(other([lie, ...honest], { threshold: 3, margin: 1 })).toBeUndefined();
+    expect(other([lie, closing(2, markAt(7n)), ...honest.slice(1)], { threshold: 3, margin: 1 })?.height).toBe(7n);
   });
 
   it('is not pulled down by a member that came back on an older disk', () => {

@@ -27,7 +27,7 @@ describe('members that are all new', () => {
     const cluster = signing(THREE, 2, NEW);
     hold(cluster);
     replaceAll(cluster);
-    expect(cluster.pauses()).toEqual(all(cause));
+    expect(cluster.chainRecords()).toEqual(all(cause));
     cluster.release('d', 5n);
     cluster.own('e', 6n);
   });
@@ -153,17 +153,17 @@ it.each([
   ['nor a hold beside t members that sign', [FREE, FREE, record('standby', 2)], {}, FREE],
   ['a member that stays keeps its record', [FREE, PAUSED], { isNew: false, own: FREE }, FREE],
   ['unless fewer can sign from now on', [FREE, PAUSED], { isNew: false, own: FREE, lowersThreshold: true }, PAUSED],
-  ['a Byzantine member ends no hold', [record(undefined, 99), PAUSED, PAUSED], { threshold: 3, liars: 1 }, PAUSED],
+  ['a Byzantine member ends no hold', [record(undefined, 99), PAUSED, PAUSED], { threshold: 3, margin: 1 }, PAUSED],
   [
     'and its hold neither spreads nor lasts',
     [FREE, FREE, record('operator', 1e15)],
-    { threshold: 3, liars: 1 },
+    { threshold: 3, margin: 1 },
     record('standby', 100),
   ],
 ])('%s', (_title, records, more, { hold, number }) => {
   const carrying = {
     threshold: 2,
-    liars: 0,
+    margin: 0,
     isNew: true,
     lowersThreshold: false,
     own: undefined,

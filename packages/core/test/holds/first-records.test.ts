@@ -35,8 +35,8 @@ describe('a first store', () => {
   ])('%s', (_, [first = {}, second], record) => {
     const records = firstStoreRecords([{ chainId: 'other', floor: OTHER }, chain(first)]);
     if (second !== undefined) records.push(...firstChainRecords(chain(second), foldRecords(records)));
-    const { marks, pauses } = foldRecords(records);
-    expect(pauses?.get(chainId)).toEqual(record);
+    const { marks, chainRecords } = foldRecords(records);
+    expect(chainRecords?.get(chainId)).toEqual(record);
     expect(marks).toEqual([OTHER].concat(record.fileFloor ?? []));
   });
 

@@ -12,7 +12,7 @@ describe('standBy', () => {
     const cluster = signing();
     cluster.unlist(THREE);
     cluster.list(THREE, { standBy: true });
-    expect(cluster.pauses()).toEqual(all('standby'));
+    expect(cluster.chainRecords()).toEqual(all('standby'));
   });
 
   it('releases nothing when it gives way to a floor', () => {
@@ -20,14 +20,14 @@ describe('standBy', () => {
     cluster.standBy = false;
     cluster.restart();
     cluster.list(THREE, { floor: 5n });
-    expect(cluster.pauses()).toEqual(all('standby'));
+    expect(cluster.chainRecords()).toEqual(all('standby'));
   });
 
   it('only warns if it comes back on a chain that signs, also after an invalid entry', () => {
     const cluster = signing();
     cluster.unlist(THREE, { isInvalid: true });
     cluster.list(THREE, { standBy: true });
-    expect(cluster.pauses()).toEqual(all('-'));
+    expect(cluster.chainRecords()).toEqual(all('-'));
     expect(cluster.member('a').events).toContainEqual(expect.objectContaining({ kind: 'entry-ignored' }));
   });
 
@@ -39,7 +39,7 @@ describe('standBy', () => {
     for (const name of THREE) cluster.member(name).disk.push(livesRecord(CHAIN, lives));
     cluster.standBy = true;
     cluster.restart(THREE);
-    expect(cluster.pauses()).toEqual(all('-'));
+    expect(cluster.chainRecords()).toEqual(all('-'));
   });
 
   it('does not hold what an earlier release has signed', () => {
@@ -53,7 +53,7 @@ describe('standBy', () => {
     }
     cluster.standBy = true;
     cluster.restart(THREE);
-    expect(cluster.pauses()).toEqual(all('-'));
+    expect(cluster.chainRecords()).toEqual(all('-'));
   });
 
   it('on one machine does not stop the others, and resume needs no floor then', () => {
@@ -62,9 +62,9 @@ describe('standBy', () => {
     cluster.unlist(['c']);
     cluster.list(['c'], { standBy: true });
     cluster.own('c', 2n);
-    expect(cluster.pauses()).toEqual(['-', '-', 'standby']);
+    expect(cluster.chainRecords()).toEqual(['-', '-', 'standby']);
     expect(cluster.release('a', undefined)).toMatchObject({ wasHeld: false, missing: [] });
-    expect(cluster.pauses()).toEqual(all('-'));
+    expect(cluster.chainRecords()).toEqual(all('-'));
   });
 
   it('on a machine that gets the entry after the resume ends by itself', () => {
@@ -84,7 +84,7 @@ describe('an entry that comes back without standBy', () => {
     cluster.run(1000);
     cluster.list(THREE);
     cluster.show(foreign);
-    expect(cluster.pauses()).toEqual(all('second-signer'));
+    expect(cluster.chainRecords()).toEqual(all('second-signer'));
   });
 
   it('is paused too if the chain shows that only after a restart', () => {
@@ -96,7 +96,7 @@ describe('an entry that comes back without standBy', () => {
     cluster.restart();
     expect(cluster.core('a').status().chains[0].hasReturned).toBe(true);
     cluster.show(foreign);
-    expect(cluster.pauses()).toEqual(all('second-signer'));
+    expect(cluster.chainRecords()).toEqual(all('second-signer'));
   });
 
   it.each([
@@ -113,7 +113,7 @@ describe('an entry that comes back without standBy', () => {
     cluster.list(THREE);
     cluster.witness(5n);
     cluster.show(foreign);
-    expect(cluster.pauses()).toEqual(all(cause));
+    expect(cluster.chainRecords()).toEqual(all(cause));
   });
 
   it('is not paused by what the other members have signed', () => {
@@ -182,7 +182,7 @@ it('a share of another key is not used until resume names that key', () => {
   const cluster = standingBy();
   cluster.release('a', 10n);
   const key = cluster.swapKey();
-  expect(cluster.pauses()).toEqual(all('wrong-key'));
+  expect(cluster.chainRecords()).toEqual(all('wrong-key'));
   const chain = { chainId: CHAIN, limits: DEFAULT_LIMITS, rawBytes: { 'sign-bytes': ['not-a-vote'] } };
   for (const name of THREE) cluster.input(name, (core) => core.setChain(chain));
   const raw = () => {

@@ -114,11 +114,11 @@ describe('the look back', () => {
 });
 
 describe('a height that the chain has left behind', () => {
-  function leader(own: bigint[], peers: bigint[][] = [], liars = 0) {
+  function leader(own: bigint[], peers: bigint[][] = [], margin = 0) {
     const state = { nowMs: 0, tip: 2000n, wanted: [] as bigint[] };
     const rule = new LeftBehind({
       nowMs: () => state.nowMs,
-      liars,
+      margin,
       own: () => ({ unreadBelow: own, tip: own.length > 0 ? state.tip : undefined, hasSilent: false }),
       isUnvotedReset: () => false,
       peers: () => peers,
@@ -162,8 +162,8 @@ describe('a height that the chain has left behind', () => {
     [[[1999n], []], 0, 'refused'],
     [[[1999n], []], 1, 'free'],
     [[[1999n], [1999n]], 1, 'refused'],
-  ])('without an endpoint, takes the word of more peers than may lie (%#)', (peers, liars, verdict) => {
-    const { ask } = leader([], peers, liars);
+  ])('without an endpoint, takes the word of more peers than may lie (%#)', (peers, margin, verdict) => {
+    const { ask } = leader([], peers, margin);
     expect([ask(1000n), ask(1000n, 1500)]).toEqual(['waits', verdict]);
   });
 

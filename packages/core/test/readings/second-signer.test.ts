@@ -38,7 +38,7 @@ describe('a second signer', () => {
   it('pauses all cosigners, although only one has an endpoint', () => {
     const cluster = signing();
     cluster.show(cluster.foreign(2n), ['c']);
-    expect(cluster.pauses()).toEqual(all(PAUSED));
+    expect(cluster.chainRecords()).toEqual(all(PAUSED));
     expect(cluster.answer('b', cluster.precommit(3n))).toMatchObject({
       kind: 'denied',
       message: expect.stringMatching(/a second signer .* quorumsign resume chain-1/),
@@ -50,14 +50,14 @@ describe('a second signer', () => {
     cluster.own('a', 2n);
     cluster.own('a', 3n);
     cluster.show(cluster.foreign(2n));
-    expect(cluster.pauses()).toEqual(all(PAUSED));
+    expect(cluster.chainRecords()).toEqual(all(PAUSED));
   });
 
   it('keeps the chain paused over a restart of all, and over a snapshot', () => {
     const cluster = paused();
-    expect(foldRecords(cluster.core('a').dump()).pauses?.get(CHAIN)?.foreign?.message.height).toBe(2n);
+    expect(foldRecords(cluster.core('a').dump()).chainRecords?.get(CHAIN)?.foreign?.message.height).toBe(2n);
     cluster.restart();
-    expect(cluster.pauses()).toEqual(all(PAUSED));
+    expect(cluster.chainRecords()).toEqual(all(PAUSED));
   });
 
   it('pauses a cosigner that was away, and a new member', () => {
@@ -70,7 +70,7 @@ describe('a second signer', () => {
     cluster.authorise(cluster.change(FOUR, 3, THREE), FOUR);
     cluster.until(() => cluster.epochs().every((epoch) => epoch === 2));
     cluster.run(1000);
-    expect(cluster.pauses()).toEqual(all(PAUSED, 4));
+    expect(cluster.chainRecords()).toEqual(all(PAUSED, 4));
   });
 
   it('gets no share from a paused cosigner, even for a leader that is not paused', () => {
@@ -80,7 +80,7 @@ describe('a second signer', () => {
     cluster.member('a').disk.push(storedRecord(CHAIN, { ...NO_RECORD, hold: undefined, resumed }));
     cluster.restart(['a']);
     cluster.lead('a');
-    expect(cluster.pauses()).toEqual(['-', ...all(PAUSED)]);
+    expect(cluster.chainRecords()).toEqual(['-', ...all(PAUSED)]);
     expect(cluster.answer('a', cluster.precommit(6n)).kind).not.toBe('signed');
   });
 });
@@ -96,7 +96,7 @@ describe('no false alarm comes from', () => {
     cluster.kill('a');
     cluster.show(own);
     cluster.run(3000);
-    expect(cluster.pauses()).toEqual(all('-', 2));
+    expect(cluster.chainRecords()).toEqual(all('-', 2));
   });
 
   it('a restart of all, with a node whose clock is ahead', () => {
@@ -112,7 +112,7 @@ describe('no false alarm comes from', () => {
     for (const name of THREE) cluster.start(name);
     cluster.run(1000);
     cluster.show(own);
-    expect(cluster.pauses()).toEqual(all('-'));
+    expect(cluster.chainRecords()).toEqual(all('-'));
   });
 
   it('an endpoint that replays precommits which nobody remembers', () => {
@@ -120,7 +120,7 @@ describe('no false alarm comes from', () => {
     const old = cluster.own('a', 2n);
     for (let height = 3n; height < 4 + PRECOMMITS_KEPT; height++) cluster.own('a', height);
     cluster.show(old);
-    expect(cluster.pauses()).toEqual(all('-'));
+    expect(cluster.chainRecords()).toEqual(all('-'));
   });
 
   it('a change of epoch', () => {
@@ -131,7 +131,7 @@ describe('no false alarm comes from', () => {
     cluster.run(1000);
     cluster.show(own);
     cluster.show(cluster.own('a', 3n));
-    expect(cluster.pauses()).toEqual(all('-', 5));
+    expect(cluster.chainRecords()).toEqual(all('-', 5));
   });
 
   it('a recovery', () => {
@@ -141,7 +141,7 @@ describe('no false alarm comes from', () => {
     for (const name of ['a', 'b']) cluster.recover(name, 10n, ['c']);
     cluster.run(1000);
     cluster.show(own);
-    expect(cluster.pauses()).toEqual(all('-', 2));
+    expect(cluster.chainRecords()).toEqual(all('-', 2));
   });
 
   it('the old chain after a reset, and it raises no mark', () => {
@@ -153,7 +153,7 @@ describe('no false alarm comes from', () => {
     for (const name of THREE) cluster.start(name);
     cluster.run(1000);
     cluster.show(old);
-    expect(cluster.pauses()).toEqual(all('-'));
+    expect(cluster.chainRecords()).toEqual(all('-'));
     cluster.own('a', 1n);
   });
 
@@ -165,14 +165,14 @@ describe('no false alarm comes from', () => {
       const note = { pause: { chainId: CHAIN, foreign: shown }, suspects: [shown], holdsBack: true };
       cluster.deliver('d', name, noteFrame(note));
     }
-    expect(cluster.pauses()).toEqual(all('-', 4));
+    expect(cluster.chainRecords()).toEqual(all('-', 4));
   });
 
   it('a signature that does not verify', () => {
     const cluster = signing();
     const forged = { signBytes: cluster.precommit(2n), signature: new Uint8Array(64) };
     cluster.deliver('c', 'a', noteFrame({ pause: { chainId: CHAIN, foreign: forged }, suspects: [forged] }));
-    expect(cluster.pauses()).toEqual(all('-'));
+    expect(cluster.chainRecords()).toEqual(all('-'));
   });
 });
 
@@ -184,7 +184,7 @@ describe('resume', () => {
     cluster.restart(['a', 'b']);
     cluster.start('c');
     cluster.run(1000);
-    expect(cluster.pauses()).toEqual(all('-'));
+    expect(cluster.chainRecords()).toEqual(all('-'));
     expect(THREE.map((name) => cluster.core(name).status().chains[0]?.mark?.height)).toEqual([10n, 10n, 10n]);
     expect(cluster.answer('c', cluster.precommit(10n)).kind).toBe('denied');
     cluster.own('c', 11n);
@@ -197,7 +197,7 @@ describe('resume', () => {
       /shows a signature of this key at height 7 round 0 precommit, above the floor/,
     );
     expect(cluster.resume('a', 1_000_000n)).toMatch(/above where chain-1 can be/);
-    expect(cluster.pauses()).toEqual(all(PAUSED));
+    expect(cluster.chainRecords()).toEqual(all(PAUSED));
   });
 
   it('lets a node that is still below the floor go on at once, at any cosigner', () => {
@@ -237,22 +237,22 @@ describe('resume', () => {
     const old = cluster.foreign(9n);
     cluster.resume('a', 10n);
     cluster.show(old);
-    expect(cluster.pauses()).toEqual(all('-'));
+    expect(cluster.chainRecords()).toEqual(all('-'));
     cluster.show(cluster.foreign(11n));
-    expect(cluster.pauses()).toEqual(all(PAUSED));
+    expect(cluster.chainRecords()).toEqual(all(PAUSED));
   });
 
   it('of one cosigner in four counts only where the endpoints show the chain quiet', () => {
     const cluster = paused(FOUR, 3);
     cluster.resume('a', 5n);
-    expect(cluster.pauses()).toEqual(all(PAUSED, 4));
+    expect(cluster.chainRecords()).toEqual(all(PAUSED, 4));
     cluster.show(cluster.foreign(4n), ['b']);
     cluster.witness(5n, ['b']);
     cluster.witness(50n, ['c']);
-    expect(cluster.pauses()).toEqual(all(PAUSED, 4));
+    expect(cluster.chainRecords()).toEqual(all(PAUSED, 4));
     cluster.witness(5n, ['d']);
     cluster.run(50);
-    expect(cluster.pauses()).toEqual(all('-', 4));
+    expect(cluster.chainRecords()).toEqual(all('-', 4));
   });
 
   it('takes a floor that cannot be read for a bad frame', () => {
@@ -260,7 +260,7 @@ describe('resume', () => {
     const resumed = encodeMarkRecord(floorMark(10n, CHAIN, 0)).slice(0, 9);
     cluster.deliver('c', 'a', noteFrame({ pause: { chainId: CHAIN, resumed } }));
     expect(cluster.member('a').events.at(-1)).toMatchObject({ kind: 'bad-frame' });
-    expect(cluster.pauses()).toEqual(all(PAUSED));
+    expect(cluster.chainRecords()).toEqual(all(PAUSED));
   });
 });
 
@@ -270,7 +270,7 @@ describe('a cluster that stands by', () => {
     cluster.show(cluster.foreign(5000n, -60_000));
     cluster.show(cluster.foreign(5001n));
     cluster.restart();
-    expect(cluster.pauses()).toEqual(all('standby'));
+    expect(cluster.chainRecords()).toEqual(all('standby'));
     expect(cluster.answer('a', cluster.precommit(5002n))).toMatchObject({
       message: expect.stringMatching(/stands by/),
     });
@@ -278,7 +278,7 @@ describe('a cluster that stands by', () => {
     expect(cluster.resume('a', 5004n)).toBeUndefined();
     cluster.own('b', 5006n);
     cluster.restart();
-    expect(cluster.pauses()).toEqual(all('-'));
+    expect(cluster.chainRecords()).toEqual(all('-'));
   });
 });
 
@@ -286,7 +286,7 @@ describe('a new store', () => {
   it('raises its mark to a signature that the chain shows, and holds the chain', () => {
     const cluster = new SeeingCluster(THREE, 2).withNewStores(false);
     cluster.show(cluster.foreign(70n, -60_000));
-    expect(cluster.pauses()).toEqual(all(PAUSED));
+    expect(cluster.chainRecords()).toEqual(all(PAUSED));
     expect(THREE.map((name) => cluster.core(name).status().chains[0].mark.height)).toEqual([70n, 70n, 70n]);
   });
 
@@ -306,5 +306,5 @@ it('a signature from before its chain was added holds the chain', () => {
   cluster.run(1000);
   for (const name of THREE) cluster.input(name, (core) => core.setChain({ chainId: CHAIN, limits, rawBytes }));
   cluster.show(earlier);
-  expect(cluster.pauses()).toEqual(all(PAUSED));
+  expect(cluster.chainRecords()).toEqual(all(PAUSED));
 });

@@ -63,7 +63,7 @@ export class SeeingCluster extends EpochCluster {
   }
 
   /** For each cosigner that is up: why it holds back, or `-`. */
-  pauses(): string[] {
+  chainRecords(): string[] {
     return this.up.map((name) => this.core(name).status().chains[0]?.pause?.cause ?? '-');
   }
 

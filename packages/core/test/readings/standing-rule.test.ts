@@ -27,7 +27,7 @@ describe('a vote that was made while the cosigners were down', () => {
     const vote = outage(cluster);
     start(cluster, names);
     cluster.show(vote, ['c']);
-    expect(cluster.pauses()).toEqual(all(HELD, names.length));
+    expect(cluster.chainRecords()).toEqual(all(HELD, names.length));
     expect(cluster.answer('a', cluster.precommit(6n)).kind).toBe('denied');
     for (const name of ['a', 'b']) cluster.release(name, 7n);
     cluster.restart();
@@ -42,7 +42,7 @@ describe('a vote that was made while the cosigners were down', () => {
     cluster.show(vote);
     cluster.run(15_000);
     start(cluster, ['b']);
-    expect(cluster.pauses()).toEqual(all(HELD, 2));
+    expect(cluster.chainRecords()).toEqual(all(HELD, 2));
   });
 
   it('holds it although each cosigner has seen it alone, and no endpoint shows it after a restart', () => {
@@ -55,7 +55,7 @@ describe('a vote that was made while the cosigners were down', () => {
       cluster.kill(name);
     }
     start(cluster, THREE);
-    expect(cluster.pauses()).toEqual(all(HELD));
+    expect(cluster.chainRecords()).toEqual(all(HELD));
   });
 
   it('holds it after a recovery below that vote, if it was seen before the stores met', () => {
@@ -65,7 +65,7 @@ describe('a vote that was made while the cosigners were down', () => {
     cluster.show(vote);
     cluster.recover('b', 3n, ['c']);
     cluster.run(1000);
-    expect(cluster.pauses()).toEqual(all(HELD, 2));
+    expect(cluster.chainRecords()).toEqual(all(HELD, 2));
   });
 
   it('holds it beside a live endpoint that lags', () => {
@@ -74,7 +74,7 @@ describe('a vote that was made while the cosigners were down', () => {
     start(cluster, THREE);
     cluster.witness(1n);
     cluster.show(vote);
-    expect(cluster.pauses()).toEqual(all(HELD));
+    expect(cluster.chainRecords()).toEqual(all(HELD));
   });
 
   it.each([0, 1])('does not count far above the chain in life %i, also when the endpoints fail later', (life) => {
@@ -87,7 +87,7 @@ describe('a vote that was made while the cosigners were down', () => {
     cluster.witness(1n, ['a', 'b']);
     cluster.show(vote, ['c']);
     cluster.run(12_000);
-    expect(cluster.pauses()).toEqual(all('-'));
+    expect(cluster.chainRecords()).toEqual(all('-'));
   });
 
   it('holds a chain that was reset long ago', () => {
@@ -97,7 +97,7 @@ describe('a vote that was made while the cosigners were down', () => {
     for (const name of THREE) cluster.member(name).disk.push(livesRecord(CHAIN, lives));
     start(cluster, THREE);
     cluster.show(vote, ['c']);
-    expect(cluster.pauses()).toEqual(all(HELD));
+    expect(cluster.chainRecords()).toEqual(all(HELD));
   });
 
   it("does not count if it is dated long before the cluster's own lower vote", () => {
@@ -143,7 +143,7 @@ describe('a vote below a floor that is ahead of the chain', () => {
     cluster.run(100);
     cluster.restart();
     cluster.show(vote, ['b']);
-    expect(cluster.pauses()).toEqual(all(HELD));
+    expect(cluster.chainRecords()).toEqual(all(HELD));
   });
 
   it('holds it with a member that has followed the resume only after that vote', () => {
@@ -154,7 +154,7 @@ describe('a vote below a floor that is ahead of the chain', () => {
     votesLater(cluster, 10n);
     start(cluster, ['b']);
     cluster.run(1000);
-    expect(cluster.pauses()).toEqual(all(HELD, 2));
+    expect(cluster.chainRecords()).toEqual(all(HELD, 2));
   });
 
   it('holds it if that vote came while the resume was only an offer', () => {
@@ -164,7 +164,7 @@ describe('a vote below a floor that is ahead of the chain', () => {
     cluster.show(cluster.foreign(48n, -100));
     cluster.witness(50n);
     cluster.run(1500);
-    expect(cluster.pauses()).toEqual(all(HELD, 4));
+    expect(cluster.chainRecords()).toEqual(all(HELD, 4));
   });
 
   it('holds it although the command was repeated meanwhile', () => {
@@ -173,14 +173,14 @@ describe('a vote below a floor that is ahead of the chain', () => {
     cluster.release('a', 50n);
     cluster.kill('c');
     cluster.show(cluster.foreign(10n, -100));
-    expect(cluster.pauses()).toEqual(all(HELD, 2));
+    expect(cluster.chainRecords()).toEqual(all(HELD, 2));
   });
 
   it("holds it after the signer's clock was far ahead for one vote", () => {
     const cluster = waiting();
     cluster.show(cluster.foreign(9n, 3_600_000));
     votesLater(cluster, 10n);
-    expect(cluster.pauses()).toEqual(all(HELD));
+    expect(cluster.chainRecords()).toEqual(all(HELD));
   });
 
   it('is not released by a member that knows only the refuted resume', () => {
@@ -188,7 +188,7 @@ describe('a vote below a floor that is ahead of the chain', () => {
     cluster.kill('c');
     votesLater(cluster, 10n);
     start(cluster, ['c']);
-    expect(cluster.pauses()).toEqual(all(HELD));
+    expect(cluster.chainRecords()).toEqual(all(HELD));
   });
 
   it('is released by the same command again, also on a member that comes back held', () => {
@@ -199,9 +199,9 @@ describe('a vote below a floor that is ahead of the chain', () => {
     cluster.restart();
     start(cluster, ['c']);
     cluster.show(vote);
-    expect(cluster.pauses()).toEqual(all('-'));
+    expect(cluster.chainRecords()).toEqual(all('-'));
     votesLater(cluster, 20n);
-    expect(cluster.pauses()).toEqual(all(HELD));
+    expect(cluster.chainRecords()).toEqual(all(HELD));
   });
 
   it('holds new members too', () => {
@@ -218,7 +218,7 @@ describe('a vote below a floor that is ahead of the chain', () => {
     outage(cluster);
     for (const name of ['a', 'b']) cluster.recover(name, 50n, ['c']);
     votesLater(cluster, 10n);
-    expect(cluster.pauses()).toEqual(all(HELD, 2));
+    expect(cluster.chainRecords()).toEqual(all(HELD, 2));
   });
 
   it.each([0, 2500, 60_000])(
@@ -231,14 +231,14 @@ describe('a vote below a floor that is ahead of the chain', () => {
         cluster.show(vote);
         cluster.run(5000);
       }
-      expect(cluster.pauses()).toEqual(all('-'));
+      expect(cluster.chainRecords()).toEqual(all('-'));
     },
   );
 
   it('holds the chain if a signer whose clock is ahead goes on', () => {
     const cluster = waiting();
     for (let height = 10n; height < 20n; height++) votesLater(cluster, height, 60_000);
-    expect(cluster.pauses()).toEqual(all(HELD));
+    expect(cluster.chainRecords()).toEqual(all(HELD));
   });
 
   it("holds nothing if it is the cluster's own, with a date that was in the future", () => {
@@ -250,7 +250,7 @@ describe('a vote below a floor that is ahead of the chain', () => {
     cluster.restart();
     cluster.run(15_000);
     cluster.show(vote);
-    expect(cluster.pauses()).toEqual(all('-'));
+    expect(cluster.chainRecords()).toEqual(all('-'));
   });
 });
 
@@ -267,7 +267,7 @@ describe('a vote that only another member has seen', () => {
     cluster.unlist(['a', 'b'], { isInvalid: true });
     cluster.show(cluster.foreign(20n), ['c']);
     cluster.list(['a', 'b']);
-    expect(cluster.pauses()).toEqual(all(HELD));
+    expect(cluster.chainRecords()).toEqual(all(HELD));
   });
 
   it('holds the chain when that member comes back after the resume', () => {
@@ -278,6 +278,6 @@ describe('a vote that only another member has seen', () => {
     cluster.start('c');
     cluster.show(vote, ['c']);
     cluster.run(1000);
-    expect(cluster.pauses().slice(0, 2)).toEqual(all(HELD, 2));
+    expect(cluster.chainRecords().slice(0, 2)).toEqual(all(HELD, 2));
   });
 });

@@ -13,7 +13,7 @@ const SIGNING: ChainRecord = { ...NO_RECORD, hold: undefined, number: 50, entry:
 const RESET = { ...FIRST_LIFE, life: 2, resetMs: 5000, batches: 2, others: new Map([[1, markAt(900n)]]) };
 
 function storeWith(part: Partial<RestoredStore> = {}): RestoredStore {
-  return foldRecords(dumpRecords({ ...foldRecords([]), pauses: new Map([['one', SIGNING]]), ...part }));
+  return foldRecords(dumpRecords({ ...foldRecords([]), chainRecords: new Map([['one', SIGNING]]), ...part }));
 }
 
 function paused(store: RestoredStore, nowMs = NOW_MS): RestoredStore {
@@ -27,18 +27,18 @@ it('keeps the mark, what it covers, the height budget and the resets', () => {
     marks: [floorMark(80n, 'one', 1)],
     heights: new Map([['one', { height: 7n, timeMs: 9, pace: 3 }]]),
     lives: new Map([['one', RESET]]),
-    pauses: new Map([['one', { ...SIGNING, life: 2, covers: { mark: markAt(7n), floors: [] } }]]),
+    chainRecords: new Map([['one', { ...SIGNING, life: 2, covers: { mark: markAt(7n), floors: [] } }]]),
   });
   expect(pauseStopped(store, 'one', NOW_MS)).toMatchObject({ mark: { height: 80n }, life: 2 });
   expect(paused(store)).toEqual({
     ...store,
     lives: new Map([['one', { ...store.lives?.get('one'), batches: 3 }]]),
-    pauses: new Map([['one', { ...store.pauses?.get('one'), hold: 'operator', number: NOW_MS }]]),
+    chainRecords: new Map([['one', { ...store.chainRecords?.get('one'), hold: 'operator', number: NOW_MS }]]),
   });
 });
 
 it('is above the last hold and its correction, also with a clock that is behind', () => {
-  expect(paused(storeWith(), 3).pauses?.get('one')?.number).toBe(52);
+  expect(paused(storeWith(), 3).chainRecords?.get('one')?.number).toBe(52);
 });
 
 it('does not hide from the fence that a disk was put back', () => {
@@ -47,7 +47,7 @@ it('does not hide from the fence that a disk was put back', () => {
 });
 
 it('a store without chain records is still upgraded at its next start', () => {
-  expect(paused(storeWith({ pauses: undefined })).pauses?.get('one')).toMatchObject({ entry: 'unknown' });
+  expect(paused(storeWith({ chainRecords: undefined })).chainRecords?.get('one')).toMatchObject({ entry: 'unknown' });
 });
 
 it('a second recovery still finds the votes of a retired store', () => {

@@ -201,7 +201,7 @@ describe('the operator', () => {
 
   it('is told which disks must be destroyed if the answers leave a quorum outside', () => {
     expect(pooled([survivor('a'), backup('b')], { lost: ['b', 'c'] })).toMatchObject({
-      refusal: { kind: 'quorum-outside', outside: ['b', 'c'], threshold: 2, liars: 0, atLeast: 1 },
+      refusal: { kind: 'quorum-outside', outside: ['b', 'c'], threshold: 2, margin: 0, atLeast: 1 },
     });
   });
 
@@ -257,7 +257,7 @@ describe('a liar within the safety margin cannot make two epochs sign', () => {
 
   it('by helping machines that come back', () => {
     const homes = [survivor('a', {}, four), survivor('b', {}, four), backup('c', four)];
-    expect(pooled(homes, { lost: ['c', 'd'] })).toMatchObject({ refusal: { kind: 'quorum-outside', liars: 1 } });
+    expect(pooled(homes, { lost: ['c', 'd'] })).toMatchObject({ refusal: { kind: 'quorum-outside', margin: 1 } });
   });
 
   it('by a later epoch of its own', () => {

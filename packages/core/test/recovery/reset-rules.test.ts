@@ -20,7 +20,7 @@ const inLife = (life: number, more: Partial<ChainLives> = {}): Store => ({
 });
 const marksOf = (life: number, height: bigint) => ({ others: new Map([[life, floor(height)]]) });
 const recorded = (record: Partial<ChainRecord>, chainId = 'one'): Store => ({
-  pauses: new Map([[chainId, { ...NO_RECORD, hold: undefined, entry: 'listed', ...record }]]),
+  chainRecords: new Map([[chainId, { ...NO_RECORD, hold: undefined, entry: 'listed', ...record }]]),
 });
 const VOTED = { marks: [markAt(90n)] };
 const FLOORED = { marks: [floor(90n)] };
@@ -127,7 +127,7 @@ describe('a floor that may hide votes', () => {
     ['bars no higher number after a pooled recovery', [floored, pooled], { life: 2 }, PLAN],
     ['stays under the same number', [floored, RECOVERED], { life: 1 }, { mark: floor(90n) }],
     ['bars nothing once the cluster has signed', [FLOORED, RECOVERED, LOGGED], { life: 1 }, PLAN],
-    ['is not one of a store without records', [floored, { pauses: undefined }], { life: 0 }, PLAN],
+    ['is not one of a store without records', [floored, { chainRecords: undefined }], { life: 0 }, PLAN],
     ['is not one without a resume', [floored, recorded({ life: 1 })], { life: 0 }, PLAN],
     ['is not one with a resume in another life', [floored, recorded({ resumed })], { life: 0 }, PLAN],
   );
@@ -191,7 +191,10 @@ describe('the record at a reset', () => {
   const typed = recorded({ hold: 'operator', number: 4, covers: { mark: undefined, floors: [] } });
   const foreign = { message: markAt(3n).signBytes ?? expect.fail(), signature: new Uint8Array(64) };
   const mixed = {
-    pauses: new Map([...(recorded({}, 'two').pauses ?? []), ...(recorded({ entry: 'unknown' }, 'three').pauses ?? [])]),
+    chainRecords: new Map([
+      ...(recorded({}, 'two').chainRecords ?? []),
+      ...(recorded({ entry: 'unknown' }, 'three').chainRecords ?? []),
+    ]),
   };
   table(
     ['is not written for a chain that is signed', [VOTED, recorded({})], {}, { record: undefined }],

@@ -47,7 +47,7 @@ import {
 
 const chainId = 'one';
 const CHAIN = { chainId, key: KEY, nextKey: undefined, holders: [] };
-const CARRYING = { chainId, liars: 0, wallMs: NOW_MS };
+const CARRYING = { chainId, margin: 0, wallMs: NOW_MS };
 const PLAIN: ChainStanding = { chainId, life: 0, resetMs: 0, earlier: [], number: 0 };
 const floor = (height: bigint, timeMs = NOW_MS) => floorMark(height, chainId, timeMs);
 const bare = (height: bigint, timeMs = NOW_MS): MarkRecord => ({ ...floor(height, timeMs), round: 0 });
@@ -66,7 +66,7 @@ const says = (standing: Partial<ChainStanding> = {}, more: Partial<Witness> = {}
 const voted = (mark: MarkRecord, more: Partial<Witness> = {}) => knows({ signed: [{ mark }], ...more });
 
 describe('a recovered record', () => {
-  const liar = { liars: 1 };
+  const liar = { margin: 1 };
   const granted = { grant: { kind: 'granted', floor: floor(77n), withdrawn: [], warnings: [] } } as const;
   const paused = says({ hold: 'operator', number: 3 });
   const unclaimed = says({ hold: 'new' });

@@ -45,9 +45,9 @@ const RESET = {
 
 const storeOf = (outcome: RecoveryOutcome): RestoredStore =>
   foldRecords(recoveredRecords(planOf(outcome), 'a')?.records ?? []);
-const recordOf = (...homes: HomeContents[]) => storeOf(pooled(homes, GONE)).pauses?.get('one');
+const recordOf = (...homes: HomeContents[]) => storeOf(pooled(homes, GONE)).chainRecords?.get('one');
 const recorded = (part: Partial<ChainRecord>): Partial<RestoredStore> => ({
-  pauses: new Map([['one', { ...NO_RECORD, hold: undefined, entry: 'listed', keys: [KEY], ...part }]]),
+  chainRecords: new Map([['one', { ...NO_RECORD, hold: undefined, entry: 'listed', keys: [KEY], ...part }]]),
 });
 const backupOf = (name: string, state: Partial<RestoredStore>): HomeContents => ({
   ...backup(name),
@@ -140,16 +140,16 @@ it('a recorded key stays beside the shares of another one', () => {
 });
 
 it('a recovery holds a chain that got no height', () => {
-  const { pauses } = storeOf(pooled([survivor('a'), survivor('b', manyMarks('side', 1))]));
-  expect([...(pauses ?? [])].map(([chainId, { hold }]) => [chainId, hold])).toEqual([
+  const { chainRecords } = storeOf(pooled([survivor('a'), survivor('b', manyMarks('side', 1))]));
+  expect([...(chainRecords ?? [])].map(([chainId, { hold }]) => [chainId, hold])).toEqual([
     ['one', undefined],
     ['side-0', 'recovery'],
   ]);
 });
 
 it('a recovery carries 512 chains', () => {
-  const { marks, pauses } = storeOf(pooled([survivor('a'), survivor('b', manyMarks('side', CHAIN_RECORDS_MAX))]));
-  expect([marks.length, pauses?.size]).toEqual([512, 512]);
+  const { marks, chainRecords } = storeOf(pooled([survivor('a'), survivor('b', manyMarks('side', CHAIN_RECORDS_MAX))]));
+  expect([marks.length, chainRecords?.size]).toEqual([512, 512]);
 });
 
 it('one Byzantine home crowds no chain out', () => {

@@ -7,7 +7,7 @@ import { Ledger, speakers } from './ledger.js';
 import type { News } from './news.js';
 import { ProblemLog } from './problem-log.js';
 import type { Asked } from './questions.js';
-import { type Finding, isUsable, type Reading, unreadOf } from './reading.js';
+import { type CommitReading, isUsable, type Reading, unreadOf } from './reading.js';
 import { Recent } from './recent.js';
 import { Source, type SourceDeps } from './source.js';
 import { ValidatorKeys } from './validator-keys.js';
@@ -152,7 +152,7 @@ export class ChainReader {
     return isProven ? { ...reading, state: 'failing', height: undefined, problem } : { ...reading, problem };
   }
 
-  #found(finding: Finding, endpoint: string): void {
+  #found(finding: CommitReading, endpoint: string): void {
     for (const { publicKey, signBytes, signature } of finding.precommits) {
       const id = Buffer.from(signature).toString('latin1');
       if (this.#told.has(id)) continue;

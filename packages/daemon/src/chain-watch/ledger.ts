@@ -14,8 +14,8 @@ import {
   CATCH_UP_MAX,
   type ClaimedAbsence,
   type Clocks,
+  type CommitReading,
   ceiling,
-  type Finding,
   highest,
   isUsable,
   lowerMedian,
@@ -72,7 +72,7 @@ export class Ledger {
     return Math.max(0, Number((this.#middle?.height ?? 0n) - height));
   }
 
-  take({ height, isCanonical, precommits }: Finding): void {
+  take({ height, isCanonical, precommits }: CommitReading): void {
     const [first] = precommits;
     if (first === undefined) return;
     const timeMs = Math.min(first.timeMs, this.#deps.wallMs());

@@ -36,7 +36,7 @@ export interface VerifiedPrecommit extends Precommit {
 export type Absence = 'missed' | 'outside';
 
 /** What one commit says of the validator. */
-export interface Finding {
+export interface CommitReading {
   readonly height: bigint;
   /** The chain counts this commit. Otherwise it is one node's seen commit, and gives no verdict. */
   readonly isCanonical: boolean;
@@ -48,7 +48,7 @@ export interface Finding {
 }
 
 /** An endpoint's word that a commit lacks the validator. */
-export interface ClaimedAbsence extends Pick<Finding, 'lacksMany'> {
+export interface ClaimedAbsence extends Pick<CommitReading, 'lacksMany'> {
   readonly absence: Absence;
   readonly atMs: number;
 }

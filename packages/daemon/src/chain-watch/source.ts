@@ -3,7 +3,7 @@
 import type { Endpoint } from '@quorumsign/net/http';
 import { Pace } from './polling/pace.js';
 import { Poller } from './polling/poller.js';
-import { type ClaimedAbsence, type Clocks, type Finding, type Reading, unknownReading } from './reading.js';
+import { type ClaimedAbsence, type Clocks, type CommitReading, type Reading, unknownReading } from './reading.js';
 import { Recent } from './recent.js';
 import { EndpointReader } from './rpc/endpoint-reader.js';
 import { PacedClient } from './rpc/paced-client.js';
@@ -14,7 +14,7 @@ const ABSENCES_MAX = 256;
 
 export interface SourceDeps extends Clocks {
   connect(endpoint: Endpoint): RpcClient;
-  found(finding: Finding, endpoint: string): void;
+  found(finding: CommitReading, endpoint: string): void;
   changed(): void;
 }
 
@@ -55,7 +55,7 @@ export class Source {
 
   #startPoller(): Poller {
     const { clock, wallMs, changed } = this.#deps;
-    const found = (finding: Finding): void => this.#found(finding);
+    const found = (finding: CommitReading): void => this.#found(finding);
     let firstTip: bigint | undefined;
     const read = (reading: Reading, hasMore: boolean): void => {
       this.reading = reading;
@@ -67,7 +67,7 @@ export class Source {
     return new Poller(this.reading, { clock, wallMs, reader: this.reader, pace: this.#pace, found, read });
   }
 
-  #found(finding: Finding): void {
+  #found(finding: CommitReading): void {
     const { height, absence, lacksMany } = finding;
     if (absence !== undefined) this.absences.set(height, { absence, lacksMany, atMs: this.#deps.clock.nowMs() });
     this.#deps.found(finding, this.endpoint.name);

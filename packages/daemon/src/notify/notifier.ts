@@ -5,10 +5,10 @@ import { Channel } from './channel.js';
 import type { Origin } from './incidents.js';
 import type { Report } from './report.js';
 import type { SenderDeps } from './sender.js';
-import { type Finding, Sightings } from './sightings.js';
+import { type Notice, Sightings } from './sightings.js';
 
 export interface Look {
-  readonly findings: readonly Finding[];
+  readonly findings: readonly Notice[];
   /** The chains of low priority. */
   readonly low: ReadonlySet<string>;
   readonly canSign: boolean;

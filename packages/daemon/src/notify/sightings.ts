@@ -10,7 +10,7 @@ const FORGET_MS = 30_000;
 const STEP_MS_MAX = 10_000;
 
 /** As in a status. */
-export interface Finding {
+export interface Notice {
   readonly code: string;
   readonly severity: string;
   readonly chainId?: string | undefined;
@@ -25,7 +25,7 @@ export interface Finding {
 }
 
 export interface Sighting extends Pick<Incident, 'topic' | 'severity' | 'wakes'> {
-  readonly finding: Finding;
+  readonly finding: Notice;
   /** Empty without a chain. */
   readonly chainId: string;
   readonly hasLasted: boolean;
@@ -35,11 +35,11 @@ export class Sightings {
   /** The findings that nothing hides, those that wake first. */
   shown: readonly Sighting[] = [];
   readonly #times = new Map<string, { readonly shownMs: number; readonly atMs: number }>();
-  #byChain = new Map<string, Finding[]>();
+  #byChain = new Map<string, Notice[]>();
   #lookedMs: number | undefined;
 
   /** @param low - the chains of low priority */
-  look(findings: readonly Finding[], low: ReadonlySet<string>, nowMs: number): void {
+  look(findings: readonly Notice[], low: ReadonlySet<string>, nowMs: number): void {
     const shown = new Map<string, Sighting>();
     this.#byChain = new Map();
     for (const each of findings.filter(({ severity }) => severity !== 'note'))
@@ -77,11 +77,11 @@ export class Sightings {
 
   /** The table cannot know all that follows from an outage: a node without its signer is a stuck RPC endpoint too. */
   #hasOutage(chainId: string): boolean {
-    const isCause = (each: Finding): boolean => isOutage(each) && each.hiddenBy === undefined;
+    const isCause = (each: Notice): boolean => isOutage(each) && each.hiddenBy === undefined;
     return chainId !== '' && [...this.#of(chainId), ...this.#of('')].some(isCause);
   }
 
-  #of(chainId: string): readonly Finding[] {
+  #of(chainId: string): readonly Notice[] {
     return this.#byChain.get(chainId) ?? [];
   }
 }
@@ -91,12 +91,12 @@ export function urgencyOf({ severity, wakes }: Pick<Incident, 'severity' | 'wake
 }
 
 /** Whatever keeps votes out of the blocks hides the miss rate. One cosigner's bad entry is critical, but does not. */
-function isOutage({ severity, hides }: Finding): boolean {
+function isOutage({ severity, hides }: Notice): boolean {
   return severity === 'critical' && hides.includes('miss-rate');
 }
 
 /** A cosigner and its peers have different codes for its one trouble. So the subject counts there. */
-function topicOf({ code, chainId, subject, apart }: Finding): string {
+function topicOf({ code, chainId, subject, apart }: Notice): string {
   if (apart !== undefined) return `${code} ${apart}`;
   return chainId === undefined && subject !== undefined ? `about ${subject}` : code;
 }

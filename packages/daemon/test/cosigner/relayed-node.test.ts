@@ -12,8 +12,8 @@ const relayAt = (host: string): string => `tcp://${'a'.repeat(40)}@${host}:1`;
 const NAMES = ['alpha', 'beta', 'gamma'];
 
 describe('a relay is one node for the height limits', () => {
-  function beside(sentries: readonly bigint[], toleratesLiars = false): Judge {
-    const judge = new Judge({ toleratesLiars });
+  function beside(sentries: readonly bigint[], hasMargin = false): Judge {
+    const judge = new Judge({ hasMargin });
     judge.run(2000, 6000, { lags: sentries });
     return judge;
   }
@@ -27,16 +27,16 @@ describe('a relay is one node for the height limits', () => {
     }
   });
 
-  it.each([false, true])('its distrust follows it to another cosigner, unless one may lie: %s', (toleratesLiars) => {
-    const judge = beside([0n], toleratesLiars);
+  it.each([false, true])('its distrust follows it to another cosigner, unless one may lie: %s', (hasMargin) => {
+    const judge = beside([0n], hasMargin);
     const { height } = judge;
     judge.witnesses.hear(CHAIN, { readings: [{ height, ageMs: 0 }], blockMs: 6000 });
     expect(judge.ask(height + 50n, relayAt('a'), 'beta')).toBe(false);
-    expect(judge.ask(height + 1n, relayAt('b'), 'gamma')).toBe(toleratesLiars);
+    expect(judge.ask(height + 1n, relayAt('b'), 'gamma')).toBe(hasMargin);
   });
 
   it('the cosigners that it has asked once are not taken for nodes that lag', () => {
-    const judge = new Judge({ toleratesLiars: true });
+    const judge = new Judge({ hasMargin: true });
     for (let height = 1n; height < 200n; height++) {
       for (const cosigner of height === 10n ? NAMES : ['alpha']) judge.ask(height, relayAt('a'), cosigner);
       judge.wait(1000);

@@ -6,14 +6,14 @@ import type { Answer } from '../../src/notify/http.js';
 import type { Message } from '../../src/notify/message.js';
 import { Notifier } from '../../src/notify/notifier.js';
 import { type Report, reportSchema } from '../../src/notify/report.js';
-import type { Finding } from '../../src/notify/sightings.js';
+import type { Notice } from '../../src/notify/sightings.js';
 
 export const NAMES = ['alpha', 'beta', 'gamma'];
 export const WEBHOOK: Receiver = { service: 'webhook', secret: 'http://127.0.0.1/webhook' };
 export const answer = (status: number, headers = {}, body = ''): Answer => ({ status, headers, body });
 export const hang = (): Promise<Answer> => new Promise(() => {});
 
-export function finding(code: string, more: Partial<Finding> = {}): Finding {
+export function finding(code: string, more: Partial<Notice> = {}): Notice {
   return { code, severity: 'critical', cause: `the cause of ${code}`, next: 'Fix it', hides: [], ...more };
 }
 
@@ -57,7 +57,7 @@ export class World {
     this.cosigners.set(name, notifier);
   }
 
-  async pass(seconds: number, seen: Finding[] | ((name: string) => Finding[]) = []): Promise<void> {
+  async pass(seconds: number, seen: Notice[] | ((name: string) => Notice[]) = []): Promise<void> {
     for (const end = this.second + seconds; this.second < end; this.second++) {
       const looking = [...this.cosigners].filter(([name]) => this.phases[NAMES.indexOf(name)] === this.second % 3);
       if (looking.length === 0) continue;

@@ -72,8 +72,8 @@ export function refusalText(refusal: RecoveryRefusal): string {
 }
 
 function outsideText(refusal: Extract<RecoveryRefusal, { kind: 'quorum-outside' }>): string {
-  const { outside, bystanders, threshold, members, liars, atLeast } = refusal;
-  const helped = liars === 0 ? '' : `, and ${liars} may be Byzantine`;
+  const { outside, bystanders, threshold, members, margin, atLeast } = refusal;
+  const helped = margin === 0 ? '' : `, and ${margin} may be Byzantine`;
   const here =
     bystanders.length === 0
       ? ''

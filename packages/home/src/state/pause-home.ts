@@ -36,7 +36,7 @@ export async function pauseHome(
   return await editHomeStore(home, config, async (restored, append) => {
     // A chain that has left the file may come back.
     const known = new Set([...config.chains, ...restored.marks].map((each) => each.chainId));
-    for (const recorded of restored.pauses?.keys() ?? []) known.add(recorded);
+    for (const recorded of restored.chainRecords?.keys() ?? []) known.add(recorded);
     if (!known.has(chainId)) throw usageError(`there is no chain ${chainId}; this home has ${[...known].join(', ')}`);
     const verdict = pauseStopped(restored, chainId, context.now().getTime());
     if (verdict.kind === 'refused') throw refused(verdict.code);

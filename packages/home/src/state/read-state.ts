@@ -26,7 +26,7 @@ export async function readState(home: string): Promise<StoredState> {
   await assertHome(home);
   const store = await readStore(homePaths(home).store);
   const restored = foldRecords(store.records);
-  const holds = [...(restored.pauses ?? [])].flatMap(([chainId, { hold, entry }]) =>
+  const holds = [...(restored.chainRecords ?? [])].flatMap(([chainId, { hold, entry }]) =>
     hold === undefined || entry === 'gone' ? [] : { chainId, cause: hold },
   );
   const marks = restored.marks.map(({ chainId, height, round, step }) => ({

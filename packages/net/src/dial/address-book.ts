@@ -26,7 +26,7 @@ export const NAMES_MAX = 1024;
 /** The most addresses of one name that are used. */
 export const ADDRESSES_MAX = 64;
 
-export type Finding =
+export type SearchStep =
   /** The current addresses. This ends the search. */
   | { readonly kind: 'answer'; readonly addresses: readonly string[] }
   /** DNS is slow or fails, and gave these addresses earlier. */
@@ -43,7 +43,7 @@ export interface AddressBook {
    *
    * @returns a function that ends the search, and leaves no timer
    */
-  find(host: string, report: (finding: Finding) => void): () => void;
+  find(host: string, report: (finding: SearchStep) => void): () => void;
   /** What is wrong with DNS for this host, as a part of a sentence. Undefined if nothing is. */
   troubleOf(host: string): string | undefined;
 }
@@ -77,7 +77,7 @@ class Name {
   readonly #host: string;
   readonly #deps: Required<AddressBookDeps>;
   /** The searches that wait for the running lookup. */
-  readonly #waiting = new Set<(finding: Finding) => void>();
+  readonly #waiting = new Set<(finding: SearchStep) => void>();
   #addresses: readonly string[] = [];
   #answeredMs = Number.NEGATIVE_INFINITY;
   /** When the running lookup began. */
@@ -91,11 +91,11 @@ class Name {
     this.#deps = { clock, lookup, logger };
   }
 
-  find(report: (finding: Finding) => void): () => void {
+  find(report: (finding: SearchStep) => void): () => void {
     const { clock } = this.#deps;
     if (clock.nowMs() - this.#answeredMs < FRESH_MS)
       return reportSoon({ kind: 'answer', addresses: this.#addresses }, report);
-    const listen = (finding: Finding): void => {
+    const listen = (finding: SearchStep): void => {
       cancelTimer();
       if (finding.kind !== 'answer') cancelTimer = clock.setTimer(ASK_AGAIN_MS, () => this.#ask(listen));
       report(finding);
@@ -120,7 +120,7 @@ class Name {
     return `DNS is slow or does not answer for ${this.#host}`;
   }
 
-  #ask(listen: (finding: Finding) => void): void {
+  #ask(listen: (finding: SearchStep) => void): void {
     this.#waiting.add(listen);
     if (this.#askedMs !== undefined) return;
     const askedMs = this.#deps.clock.nowMs();
@@ -132,7 +132,7 @@ class Name {
     );
   }
 
-  #answered(addresses: readonly string[], askedMs: number): Finding {
+  #answered(addresses: readonly string[], askedMs: number): SearchStep {
     const nowMs = this.#deps.clock.nowMs();
     this.#lastTrouble = nowMs - askedMs >= SLOW_MS ? this.#slow : undefined;
     this.#addresses = [...new Set(addresses)].slice(0, ADDRESSES_MAX);
@@ -141,12 +141,12 @@ class Name {
     return { kind: 'answer', addresses: this.#addresses };
   }
 
-  #failed(code: string | undefined): Finding {
+  #failed(code: string | undefined): SearchStep {
     this.#lastTrouble = `the DNS lookup of ${this.#host} fails (${code ?? 'no code'})`;
     return this.#addresses.length > 0 ? { kind: 'last-known', addresses: this.#addresses } : { kind: 'failed' };
   }
 
-  #ended(finding: Finding): void {
+  #ended(finding: SearchStep): void {
     this.#askedMs = undefined;
     // Without a waiting search the caller may have stopped, and expects no more lines.
     if (this.#waiting.size > 0 && this.#addresses.length > 0) this.#logChange();
@@ -166,7 +166,7 @@ class Name {
   }
 }
 
-function reportSoon(finding: Finding, report: (finding: Finding) => void): () => void {
+function reportSoon(finding: SearchStep, report: (finding: SearchStep) => void): () => void {
   let isWanted = true;
   queueMicrotask(() => {
     if (isWanted) report(finding);

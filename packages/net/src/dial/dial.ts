@@ -8,7 +8,7 @@
 
 import { connect, type Socket, type TcpNetConnectOpts } from 'node:net';
 import type { Clock } from '@quorumsign/base';
-import type { AddressBook, Finding } from './address-book.js';
+import type { AddressBook, SearchStep } from './address-book.js';
 import { Attempts } from './attempts.js';
 import { type DialFailure, noAddress, noConnection, notFound } from './dial-failure.js';
 
@@ -79,7 +79,7 @@ export function dial(options: DialOptions, deps: DialDeps, events: DialEvents): 
     },
     failed: (all) => fail(noConnection(all, options, isAnswered ? undefined : addressBook.troubleOf(host))),
   });
-  const found = (finding: Finding): void => {
+  const found = (finding: SearchStep): void => {
     if (connectedTo !== undefined) {
       // A name without an address does not end a connection that works: a pod that is not ready
       // has none.

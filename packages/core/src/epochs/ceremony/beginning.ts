@@ -73,29 +73,29 @@ export class Beginning {
   }
 
   /** The marks and records to begin with, and the lives of the chains that were reset. */
-  #carried(): Pick<NextEpoch, 'marks' | 'lives' | 'pauses' | 'wasRecovered'> | 'waits' {
+  #carried(): Pick<NextEpoch, 'marks' | 'lives' | 'chainRecords' | 'wasRecovered'> | 'waits' {
     const { named, closings } = this.#context;
     const { fromThreshold, fromMembers, chains } = named.change;
     const nowMs = this.#deps.monotonicMs();
     this.#closedSinceMs ??= nowMs;
     const waitedMs = closings.size < fromMembers.length ? nowMs - this.#closedSinceMs : Infinity;
-    const liars = safetyMargin(fromThreshold, fromMembers.length);
-    const carrying = { threshold: fromThreshold, liars, wallMs: this.#deps.wallMs() };
+    const margin = safetyMargin(fromThreshold, fromMembers.length);
+    const carrying = { threshold: fromThreshold, margin, wallMs: this.#deps.wallMs() };
     const store = { marks: this.#deps.marks(), lives: this.#deps.lives() };
     const { verified } = closings;
     const isNew = this.#deps.shareSet() === undefined;
     const lowersThreshold = named.change.threshold < fromThreshold;
     const stored = this.#deps.records();
-    const pauses = new Map<string, ChainRecord>();
+    const chainRecords = new Map<string, ChainRecord>();
     const marks: MarkRecord[] = [];
     const lives = new Map<string, ChainLives>();
     const known = [
       ...chains.map((each) => chainOfKeyId(each.chainId)),
       ...store.marks.map(({ chainId }) => chainId),
-      ...(stored.pauses?.keys() ?? []),
+      ...(stored.chainRecords?.keys() ?? []),
       ...(store.lives?.keys() ?? []),
     ];
-    for (const chainId of chainsToCarry(known, verified, liars)) {
+    for (const chainId of chainsToCarry(known, verified, margin)) {
       const before = store.lives?.get(chainId);
       const own = marksByLife(store, chainId);
       const last = own.get(before?.life ?? 0);
@@ -116,18 +116,18 @@ export class Beginning {
       const mark = this.#markOf(chain, { ...carrying, waitedMs, own: own.get(life) });
       if (mark === 'waits') return mark;
       if (mark !== undefined) marks.push(mark);
-      const beginner = { ...carrying, own: stored.pauses?.get(chainId), life, isNew, lowersThreshold };
+      const beginner = { ...carrying, own: stored.chainRecords?.get(chainId), life, isNew, lowersThreshold };
       const record = recordToBegin(chainId, verified, beginner);
       const mine = recordInLife(beginner.own ?? NO_RECORD, life);
       const covers = coversToBegin(chain, { mark, own: { mark: own.get(life), covers: mine.covers } }, carrying);
-      if (record !== undefined) pauses.set(chainId, record.life === life ? { ...record, covers } : record);
+      if (record !== undefined) chainRecords.set(chainId, record.life === life ? { ...record, covers } : record);
       const others = otherLives({ chainId, life }, own, verified, carrying);
       // From now on the floor of a reset may hide votes of the others, so nobody lowers it.
       if (before !== undefined || life > 0 || others.size > 0)
         lives.set(chainId, { ...(before ?? FIRST_LIFE), life, others, floor: 0n });
     }
     const wasRecovered = [stored, ...verified].some((each) => each.wasRecovered) || undefined;
-    return { marks, lives, pauses, wasRecovered };
+    return { marks, lives, chainRecords, wasRecovered };
   }
 
   #markOf(chain: ClosedChain, carrying: Omit<Carrying, 'signedHeight'>): MarkRecord | undefined | 'waits' {
@@ -136,7 +136,7 @@ export class Beginning {
     if (passedOn === undefined) return markOfOther(chainId, ofLife, carrying);
     // A signature only clears a mark that is suspicious, so it is not verified for the others.
     const heights = ofLife.map(({ marks }) => marks.get(chainId)?.height ?? 0n);
-    const isDoubtful = carrying.liars > 0 && heights.some((a) => heights.some((b) => a - b > SUSPICIOUS_AHEAD));
+    const isDoubtful = carrying.margin > 0 && heights.some((a) => heights.some((b) => a - b > SUSPICIOUS_AHEAD));
     const signedHeight = isDoubtful ? this.#highestSigned(chainId, life) : 0n;
     const believed = withoutFileFloors(chain, { ...carrying, signedHeight });
     this.#warnOfHighMarks(chainId, believed, { ...carrying, signedHeight });

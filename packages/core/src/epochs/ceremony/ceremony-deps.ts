@@ -32,7 +32,7 @@ export interface CeremonyDeps extends SealedSeeds {
   /** The highest height of a chain that this cosigner would sign now; undefined: not known. */
   readonly ceiling: (chainId: string) => bigint | undefined;
   lives(): Lives | undefined;
-  records(): Pick<RestoredCore, 'pauses' | 'wasRecovered'>;
+  records(): Pick<RestoredCore, 'chainRecords' | 'wasRecovered'>;
   readonly results: () => readonly Result[];
   /** Where this cosigner's store stands; undefined while the cosigner takes no part. */
   position(): StorePosition | undefined;
@@ -69,7 +69,7 @@ export interface CeremonyDeps extends SealedSeeds {
 }
 
 /** With what the next epoch begins. */
-export interface NextEpoch extends Pick<RestoredCore, 'pauses' | 'wasRecovered'> {
+export interface NextEpoch extends Pick<RestoredCore, 'chainRecords' | 'wasRecovered'> {
   readonly shareSet: KeyShareSet;
   readonly start: EpochStart;
   readonly record: ChangeRecord;

@@ -119,7 +119,7 @@ export class Closer {
     const position = this.#deps.position();
     if (share === undefined || position === undefined) return;
     const { marks, ceiling, results, peerStores } = this.#deps;
-    const { pauses, wasRecovered } = this.#deps.records();
+    const { chainRecords, wasRecovered } = this.#deps.records();
     const closing = makeClosing(
       named,
       {
@@ -129,7 +129,7 @@ export class Closer {
         marks: marks(),
         ceiling,
         lives: this.#deps.lives(),
-        pauses,
+        chainRecords,
         wasRecovered,
         results: results(),
         share,

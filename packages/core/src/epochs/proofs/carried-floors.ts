@@ -39,7 +39,7 @@ export function withoutFileFloors(chain: ClosedChain, carrying: Carrying): Verif
 export function coversToBegin(
   chain: ClosedChain,
   { mark, own }: { readonly mark: MarkRecord | undefined; readonly own: MemberMark },
-  carrying: Pick<Carrying, 'threshold' | 'liars' | 'wallMs'>,
+  carrying: Pick<Carrying, 'threshold' | 'margin' | 'wallMs'>,
 ): ChainRecord['covers'] {
   const { chainId, closings } = chain;
   const markOf = (closing: VerifiedClosing): MemberMark => ({

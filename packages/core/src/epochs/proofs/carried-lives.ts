@@ -14,7 +14,7 @@ import { isNear, LIVES_APART_MAX } from '../../signing/resets/chain-lives.js';
 import { type Carrying, markOfOther } from './carried-marks.js';
 import type { VerifiedClosing } from './closings.js';
 
-export interface Beginner extends Pick<Carrying, 'threshold' | 'liars'> {
+export interface Beginner extends Pick<Carrying, 'threshold' | 'margin'> {
   /** Its life of the chain so far. */
   readonly own: number;
   /** It is no member of the epoch that ends. */
@@ -29,7 +29,7 @@ export interface Beginner extends Pick<Carrying, 'threshold' | 'liars'> {
 export function lifeToBegin(
   chainId: string,
   closings: readonly VerifiedClosing[],
-  { own, isNew, lowersThreshold, hasVoted, threshold, liars }: Beginner,
+  { own, isNew, lowersThreshold, hasVoted, threshold, margin }: Beginner,
 ): number {
   const all = closings.flatMap(({ lives }) => lives?.get(chainId) ?? []).sort((a, b) => b.life - a.life);
   // An honest member has a vote as its mark only if t members were in its life.
@@ -41,7 +41,7 @@ export function lifeToBegin(
   const isSigned = hasVoted || voters.some(({ life }) => life >= own);
   // Not below the lives whose marks the store has kept.
   const kept = lowersThreshold && !isSigned && own > reached ? Math.max(reached, own - LIVES_APART_MAX) : own;
-  return Math.max(kept, voters[liars]?.life ?? 0, isNew ? reached : 0);
+  return Math.max(kept, voters[margin]?.life ?? 0, isNew ? reached : 0);
 }
 
 /** A closing with the mark that it has for one life of a chain. */
@@ -61,7 +61,7 @@ export function otherLives(
   { chainId, life }: { readonly chainId: string; readonly life: number },
   own: ReadonlyMap<number, MarkRecord>,
   closings: readonly VerifiedClosing[],
-  carrying: Pick<Carrying, 'threshold' | 'liars' | 'wallMs'>,
+  carrying: Pick<Carrying, 'threshold' | 'margin' | 'wallMs'>,
 ): Map<number, MarkRecord> {
   const named = closings.flatMap(({ lives }) => [...(lives?.get(chainId)?.marks.keys() ?? [])]);
   const marks = new Map<number, MarkRecord>();

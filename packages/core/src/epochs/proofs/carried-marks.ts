@@ -25,7 +25,7 @@ export interface Carrying {
   /** Threshold of the old epoch. */
   readonly threshold: number;
   /** How many liars the old epoch tolerates. */
-  readonly liars: number;
+  readonly margin: number;
   /** For how long there have been t closings; infinite: no further one is awaited. */
   readonly waitedMs: number;
   /** The new member's own mark of the chain. */
@@ -45,11 +45,11 @@ export function markToBegin(
   closings: readonly VerifiedClosing[],
   carrying: Carrying,
 ): MarkRecord | undefined | 'waits' {
-  const { threshold, liars, waitedMs, own, wallMs } = carrying;
+  const { threshold, margin, waitedMs, own, wallMs } = carrying;
   const doubted = tooHigh(chainId, closings, carrying);
   const believed = closings.filter((each) => {
     const accusers = closings.filter((other) => !remembersRightly(other, each)).length;
-    return accusers <= liars && !doubted.includes(each);
+    return accusers <= margin && !doubted.includes(each);
   });
   // Any t closings are enough. With the lowest ones, a liar cannot push the mark up.
   const chosen = firstWithoutContradiction(
@@ -59,13 +59,13 @@ export function markToBegin(
   if (chosen === undefined) return 'waits';
   const ahead = chosen.map((each) => aheadOf(chainId, each, chosen, carrying)).reduce(max);
   const patienceMs = ahead > BELIEVED_AHEAD_MAX ? FAR_MS : SUSPICIOUS_MS;
-  if (liars > 0 && ahead > SUSPICIOUS_AHEAD && waitedMs < patienceMs) return 'waits';
+  if (margin > 0 && ahead > SUSPICIOUS_AHEAD && waitedMs < patienceMs) return 'waits';
   return highestMark([...chosen.flatMap(({ marks }) => marks.get(chainId) ?? []), ...(own ? [own] : [])], wallMs);
 }
 
 /** The closings with a mark that nobody believes. If no liar is tolerated, every mark counts. */
 export function tooHigh(chainId: string, closings: readonly VerifiedClosing[], carrying: Carrying): VerifiedClosing[] {
-  if (carrying.liars === 0) return [];
+  if (carrying.margin === 0) return [];
   return closings.filter(
     (each) =>
       aheadOf(chainId, each, closings, carrying) > BELIEVED_AHEAD_MAX &&

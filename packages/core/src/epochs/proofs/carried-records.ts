@@ -15,7 +15,7 @@ import type { VerifiedClosing } from './closings.js';
 /** A member may be the only one that knows a chain. A Byzantine one must not fill the others' stores. */
 export const LONE_CHAINS_MAX = 16;
 
-export interface RecordCarrying extends Pick<Beginner, 'threshold' | 'liars' | 'isNew' | 'lowersThreshold'> {
+export interface RecordCarrying extends Pick<Beginner, 'threshold' | 'margin' | 'isNew' | 'lowersThreshold'> {
   readonly own: ChainRecord | undefined;
   /** In which the member begins. */
   readonly life: number;
@@ -26,12 +26,12 @@ export interface RecordCarrying extends Pick<Beginner, 'threshold' | 'liars' | '
 export function chainsToCarry(
   known: readonly string[],
   closings: readonly VerifiedClosing[],
-  liars: number,
+  margin: number,
 ): Set<string> {
   const named = closings.map(
     ({ marks, lives, records }) => new Set([...marks.keys(), ...(lives?.keys() ?? []), ...(records?.keys() ?? [])]),
   );
-  const shared = named.flatMap((ids) => [...ids].filter((id) => named.filter((each) => each.has(id)).length > liars));
+  const shared = named.flatMap((ids) => [...ids].filter((id) => named.filter((each) => each.has(id)).length > margin));
   const sure = new Set([...known, ...shared]);
   const lone = named.flatMap((ids) => [...ids].filter((id) => !sure.has(id)).slice(0, LONE_CHAINS_MAX));
   return new Set([...sure, ...lone]);
@@ -61,22 +61,22 @@ export function recordToBegin(
   return { ...mine, hold, number, foreign: mine.foreign ?? theirs.foreign };
 }
 
-function agreedRecord(all: readonly ChainRecord[], { threshold, liars, life, wallMs }: RecordCarrying): ChainRecord {
+function agreedRecord(all: readonly ChainRecord[], { threshold, margin, life, wallMs }: RecordCarrying): ChainRecord {
   const free = all.filter(({ hold }) => hold === undefined);
-  const ended = believed(free, liars)?.number;
+  const ended = believed(free, margin)?.number;
   const resumed = highestReachedBy(
-    liars + 1,
+    margin + 1,
     all.map((each) => each.resumed),
   );
   const proofs = all.filter((each) => each.foreign && !endsSecondSigner({ number: ended ?? 0, resumed }, each));
-  const { foreign, isEveryKey } = proofs[liars] ?? NO_RECORD;
+  const { foreign, isEveryKey } = proofs[margin] ?? NO_RECORD;
   const withdrawn = believedWithdrawn(
     all.map((each) => each.withdrawn),
-    liars,
+    margin,
   );
   const record = { ...NO_RECORD, life, resumed, foreign, isEveryKey, withdrawn };
   const held = free.length >= threshold ? [] : all.filter(({ hold, number }) => hold && number > (ended ?? 0));
-  const [last, sure] = [believed(held, 0), believed(held, liars)];
+  const [last, sure] = [believed(held, 0), believed(held, margin)];
   if (last === undefined) return ended === undefined ? record : { ...record, hold: undefined, number: ended };
   // The word of too few holds only this member, and only until the next resume.
   const number = Math.max(sure?.number ?? (ended ?? 0) + 1, Math.min(last.number, Math.floor(wallMs)));

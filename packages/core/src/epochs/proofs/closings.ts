@@ -46,7 +46,7 @@ export interface ClosingMember {
   readonly marks: readonly MarkRecord[];
   readonly ceiling?: (chainId: string) => bigint | undefined;
   readonly lives?: Lives | undefined;
-  readonly pauses?: ChainRecords | undefined;
+  readonly chainRecords?: ChainRecords | undefined;
   readonly wasRecovered?: boolean | undefined;
   readonly results: readonly Result[];
   /** Its share of the change's first chain in the old epoch. */
@@ -134,7 +134,7 @@ function contentOf(
     others: others.flatMap((chainId) => firstMark(chainId, false) ?? []),
     lives: closedLives(member, [...change.chains.map(({ chainId }) => chainId), ...others]),
     records: {
-      chains: [...(member.pauses ?? [])].map(([chainId, record]) => {
+      chains: [...(member.chainRecords ?? [])].map(([chainId, record]) => {
         const resumed = record.resumed && bareUnless(false, record.resumed);
         const covers = record.covers && {
           ...record.covers,

@@ -12,7 +12,7 @@ import type { Outbox } from '../wire/outbox.js';
 
 const REMINDER_MS = 1000;
 
-/** The notes of `permission/`, which decides what they say and who believes them. */
+/** The notes of `holds/`, which decides what they say and who believes them. */
 export interface ChainNotes {
   tell(chainId: string, peers: Iterable<string>): void;
   /** The chain is held, or a command or a suspect precommit is open. */

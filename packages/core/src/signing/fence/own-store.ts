@@ -177,10 +177,10 @@ export class OwnStore {
    */
   #isBelieved({ chainId, height }: MarkRecord): boolean {
     const { others, threshold, hasChain, mark } = this.#deps;
-    const liars = safetyMargin(threshold, others.length + 1);
+    const margin = safetyMargin(threshold, others.length + 1);
     // A chain that is left out for a bad entry has its floor here, and may come back.
     const isOurs = hasChain(chainId) || mark(chainId) !== undefined;
-    return isOurs && (liars === 0 || height <= (mark(chainId)?.height ?? 0n) + BELIEVED_AHEAD_MAX);
+    return isOurs && (margin === 0 || height <= (mark(chainId)?.height ?? 0n) + BELIEVED_AHEAD_MAX);
   }
 
   #end(reason: string): void {

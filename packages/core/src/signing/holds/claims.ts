@@ -45,7 +45,7 @@ export interface Evidence {
   readonly own?: MemberMark | undefined;
   readonly peers?: readonly MemberMark[] | undefined;
   /** How many of the peers may be Byzantine. */
-  readonly liars?: number | undefined;
+  readonly margin?: number | undefined;
   /** The highest message that the key is known to have signed since the last reset. */
   readonly signed?: Hrs | undefined;
   readonly chain?: ChainEvidence | undefined;

@@ -12,7 +12,7 @@ import { keysOf } from '../keys/chain-keys.js';
 import { FAR_HEIGHTS_MIN } from '../readings/witnesses.js';
 import type { ChainRecord } from '../storage/chain-record.js';
 import type { Evidence, MemberMark } from './claims.js';
-import { highestSigned, ownEvidence, type PermissionContext } from './context.js';
+import { type HoldContext, highestSigned, ownEvidence } from './context.js';
 import { typedFloors, withoutFloors } from './floors.js';
 import { isSameKey, lacksClaim } from './following.js';
 import { askGate } from './gate.js';
@@ -57,13 +57,13 @@ interface Command extends Asking {
 }
 
 export class Commands {
-  readonly #context: PermissionContext;
+  readonly #context: HoldContext;
   readonly #notes: Notes;
   readonly #numbers: HoldNumbers;
   /** By chain. A later command takes the place of an earlier one. */
   readonly #commands = new Map<string, Command>();
 
-  constructor(context: PermissionContext, notes: Notes) {
+  constructor(context: HoldContext, notes: Notes) {
     this.#context = context;
     this.#notes = notes;
     this.#numbers = new HoldNumbers(context, notes);
@@ -111,7 +111,7 @@ export class Commands {
     const command = this.#commands.get(chainId);
     if (command === undefined) return;
     const ageMs = this.#context.deps.monotonicMs() - command.begunMs;
-    const isOver = !this.#serves(chainId) || ageMs >= (command.offer ? offerMs(this.#context.liars) : COMMAND_MS);
+    const isOver = !this.#serves(chainId) || ageMs >= (command.offer ? offerMs(this.#context.margin) : COMMAND_MS);
     if (isOver || ageMs >= COMMAND_MS) this.#fail(command);
     const outcome = isOver ? undefined : (this.#decide(command) ?? this.#confirm(command));
     if (outcome !== undefined) {
@@ -125,17 +125,17 @@ export class Commands {
 
   /** Holds a resume against what this cosigner and these peers know. It changes nothing. */
   judge(order: ResumeOrder, answers: readonly Note[]): Resume | OrderRefused {
-    const { permits, chains } = this.#context;
+    const { keeper, chains } = this.#context;
     const { chainId, claim, hold = this.#numbers.last(chainId, answers) } = order;
     const chain = chains.get(chainId);
     if (chain === undefined) return notServed(chainId);
-    const own = permits.record(chainId);
+    const own = keeper.record(chainId);
     const isSigning = this.#isSigning(chainId, answers);
-    const keys = permits.hasWrongKey(chainId) ? keysOf(chain) : undefined;
+    const keys = keeper.hasWrongKey(chainId) ? keysOf(chain) : undefined;
     if (keys !== undefined && !isSameKey(order.key, keys[0]))
       return refused('WRONG_KEY', holdText(chainId, 'wrong-key'));
     const later = answers.filter((note) => note.hold !== undefined && note.number > hold);
-    if (own.number > hold || later.length > this.#context.liars || (claim === undefined && !isSigning))
+    if (own.number > hold || later.length > this.#context.margin || (claim === undefined && !isSigning))
       return heldAgain(chainId);
     const joinsSigningCluster = isSigning && [own, ...answers].some((record) => record.hold !== undefined);
     const replaces = claim?.replaces;
@@ -148,7 +148,7 @@ export class Commands {
       {
         ...evidence,
         isSigning,
-        own: withoutOtherTypos(permits.mark(chainId), claim, evidence),
+        own: withoutOtherTypos(keeper.mark(chainId), claim, evidence),
         peers: answers.map((note) => withoutOtherTypos(note, claim, evidence)),
         signed: highestSigned(this.#context, chainId),
         chain: { ...order.chain, ...evidence.chain },
@@ -158,7 +158,7 @@ export class Commands {
     // A member has that floor as a mark that no correction lowers. So the correction would change nothing.
     if (replaces !== undefined && verdict.floor?.height === replaces && isAbove(verdict.floor, claim?.floor))
       return refused('NOT_CORRECTABLE', refusalText(chainId, { code: 'NOT_CORRECTABLE', height: replaces }));
-    const isCovered = [permits.mark(chainId), ...answers]
+    const isCovered = [keeper.mark(chainId), ...answers]
       .flatMap(typedFloors)
       .some((each) => each.height !== replaces && isAbove(each, floor));
     const followsRefuted = [own, ...answers].some(isRefutedBelowFloor);
@@ -169,7 +169,7 @@ export class Commands {
   /** The highest floor above which an honest peer signs. */
   #floorOfPeers(answers: readonly Note[]): MarkRecord | undefined {
     const floors = answers.filter(vouches).map(({ resumed, fileFloor }) => highestOf([resumed, fileFloor]));
-    return highestReachedBy(this.#context.liars + 1, floors);
+    return highestReachedBy(this.#context.margin + 1, floors);
   }
 
   #decide(command: Command): OrderRefused | undefined {
@@ -188,18 +188,18 @@ export class Commands {
     const resume = this.judge(order, answers);
     if ('code' in resume) return resume;
     command.decided = { number: resume.number, wasHeld, atMs, resume };
-    command.offer = afterResume(this.#context.permits.record(chainId), resume);
+    command.offer = afterResume(this.#context.keeper.record(chainId), resume);
     this.#notes.tell(chainId);
     return undefined;
   }
 
   #confirm(command: Command): OrderOutcome | undefined {
-    const { permits, sight, options } = this.#context;
+    const { keeper, sight, options } = this.#context;
     const { order, decided } = command;
     const { chainId } = order;
     if (decided === undefined) return undefined;
     const { number, wasHeld, resume } = decided;
-    const own = permits.record(chainId);
+    const own = keeper.record(chainId);
     const isOvertaken = resume ? own.number > number && own.hold !== undefined : order.kind === 'pause' && !own.hold;
     if (isOvertaken) return this.#failure(command);
     const agreed = this.#agreed(command);
@@ -209,7 +209,7 @@ export class Commands {
     }
     const stored = order.kind === 'survey' ? agreed : agreed.filter(({ isOffer }) => !isOffer);
     if (order.kind !== 'survey' && !this.#areEnough(stored, decided.atMs)) return undefined;
-    if (resume !== undefined && permits.of(chainId) !== undefined) return this.#failure(command);
+    if (resume !== undefined && keeper.of(chainId) !== undefined) return this.#failure(command);
     const missing = this.#missing(stored);
     // Each answer has brought that member's highest sighting.
     const seen = [sight.sightings.precommit(chainId), ...[own, ...stored].map(({ foreign }) => foreign)];
@@ -218,7 +218,7 @@ export class Commands {
       hold: number,
       wasHeld,
       mark: handedOver(
-        [permits.mark(chainId).mark, ...stored.map(({ mark }) => mark)],
+        [keeper.mark(chainId).mark, ...stored.map(({ mark }) => mark)],
         order.kind === 'pause' ? seen : [],
       ),
       missing,
@@ -248,7 +248,7 @@ export class Commands {
   }
 
   #isSigning(chainId: string, answers: readonly Note[]): boolean {
-    const pause = this.#context.permits.of(chainId);
+    const pause = this.#context.keeper.of(chainId);
     const signing =
       answers.filter(({ serves, holdsBack }) => serves && !holdsBack).length + Number(pause === undefined);
     return signing >= this.#context.options.threshold && pause?.cause !== 'second-signer';
@@ -276,8 +276,8 @@ export class Commands {
 
   #failure(command: Command): OrderRefused {
     const { order, decided } = command;
-    const { options, liars } = this.#context;
-    const counts = { missing: this.#missing(this.#agreed(command)), threshold: options.threshold, liars };
+    const { options, margin } = this.#context;
+    const counts = { missing: this.#missing(this.#agreed(command)), threshold: options.threshold, margin };
     return tooFew(order, counts, order.kind === 'pause' || decided !== undefined);
   }
 

@@ -10,9 +10,9 @@ import type { Batches } from '../storage/batches.js';
 import type { Connection, CoreChain, CoreDeps, CoreOptions } from '../types.js';
 import type { Outbox } from '../wire/outbox.js';
 import type { Evidence } from './claims.js';
-import type { Permits } from './permits.js';
+import type { RecordKeeper } from './record-keeper.js';
 
-export interface PermissionContext {
+export interface HoldContext {
   readonly options: CoreOptions;
   readonly deps: CoreDeps;
   readonly batches: Batches;
@@ -21,38 +21,38 @@ export interface PermissionContext {
   readonly signer: Signer;
   readonly state: ReplicatedState;
   readonly sight: Sight;
-  readonly permits: Permits;
+  readonly keeper: RecordKeeper;
   readonly chains: ReadonlyMap<string, CoreChain>;
   readonly connections: ReadonlyMap<string, Connection>;
   /** The safety margin. */
-  readonly liars: number;
+  readonly margin: number;
   verify(chainId: string, message: Uint8Array, signature: Uint8Array): boolean;
 }
 
 /** Without the peers, and without signatures. */
-export function ownEvidence(context: PermissionContext, chainId: string): Evidence {
-  const { permits, sight, signer, lives, liars, verify } = context;
+export function ownEvidence(context: HoldContext, chainId: string): Evidence {
+  const { keeper, sight, signer, lives, margin, verify } = context;
   const { life = 0, resetMs = 0, others = [] } = lives.all?.get(chainId) ?? {};
   const earlier = [...others].flatMap(([of, mark]) => (of < life ? mark : []));
   const height = earlier.reduce((max, mark) => (mark.height > max ? mark.height : max), 0n);
   // This machine's clock may be behind. A vote from before the reset is dated by the same clocks as a state.
   const atMs = Math.max(resetMs, ...earlier.map(({ signBytes }) => (signBytes ? signedMs(signBytes) : 0)));
   return {
-    own: permits.mark(chainId),
-    liars,
+    own: keeper.mark(chainId),
+    margin,
     chain: sight.witnesses.evidence(chainId),
     reset: life === 0 ? undefined : { atMs, height },
-    withdrawn: permits.record(chainId).withdrawn,
+    withdrawn: keeper.record(chainId).withdrawn,
     isOfKey: (signBytes, signature) => verify(chainId, signBytes, signature),
     canBeAt: (floor) => signer.heights.canBeAt(floor),
   };
 }
 
 /** The highest verified signature that this cosigner knows of, whoever made it. */
-export function highestSigned({ sight, permits, state }: PermissionContext, chainId: string): Hrs | undefined {
+export function highestSigned({ sight, keeper, state }: HoldContext, chainId: string): Hrs | undefined {
   return [
     sight.sightings.highest(chainId),
-    permits.record(chainId).foreign?.message,
+    keeper.record(chainId).foreign?.message,
     state.highestResult(chainId)?.message,
   ]
     .filter((each) => each !== undefined)
@@ -61,6 +61,6 @@ export function highestSigned({ sight, permits, state }: PermissionContext, chai
 }
 
 /** A file has released the chain, and the cluster is not known to have signed it since. */
-export function isUntried({ permits, state }: Pick<PermissionContext, 'permits' | 'state'>, chainId: string): boolean {
-  return permits.record(chainId).isUntried && state.highestResult(chainId) === undefined;
+export function isUntried({ keeper, state }: Pick<HoldContext, 'keeper' | 'state'>, chainId: string): boolean {
+  return keeper.record(chainId).isUntried && state.highestResult(chainId) === undefined;
 }

@@ -25,14 +25,14 @@ export function firstStoreRecords(chains: readonly FirstChain[]): CoreRecord[] {
 /** Also raises the floor of a store that has never taken part. A hold of that store stays. */
 export function firstChainRecords(
   { chainId, floor, standBy }: FirstChain,
-  store: Pick<RestoredCore, 'marks' | 'pauses'>,
+  store: Pick<RestoredCore, 'marks' | 'chainRecords'>,
 ): CoreRecord[] {
   if (standBy) return [storedRecord(chainId, { ...NO_RECORD, hold: 'standby', number: 1, entry: 'standby' })];
   const own = { mark: store.marks.find((each) => each.chainId === chainId) };
   const verdict = askGate({ chainId, by: 'operator', floor }, { own });
   if (verdict.kind === 'refused') throw new ImpossibleError(`the first floor of ${chainId}: ${verdict.refusal.code}`);
   const mark = verdict.floor;
-  const before: ChainRecord = store.pauses?.get(chainId) ?? { ...NO_RECORD, entry: 'listed' };
+  const before: ChainRecord = store.chainRecords?.get(chainId) ?? { ...NO_RECORD, entry: 'listed' };
   const { covers } = (mark && isFloor(mark) ? withFloor : withVote)({ ...own, covers: before.covers }, mark);
   const record = { ...released(before, verdict, 0), fileFloor: mark, covers, isUntried: before.number === 0 };
   return [...(mark === undefined ? [] : [markRecord(mark)]), storedRecord(chainId, record)];

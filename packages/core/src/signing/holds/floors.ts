@@ -49,7 +49,7 @@ export function withoutFloors(member: MemberMark, isWrong: (height: bigint) => b
 }
 
 /** The corrected heights that more members name than may be Byzantine. */
-export function believedWithdrawn(lists: readonly (readonly bigint[])[], liars: number): bigint[] {
-  const isBelieved = (height: bigint): boolean => lists.filter((each) => each.includes(height)).length > liars;
+export function believedWithdrawn(lists: readonly (readonly bigint[])[], margin: number): bigint[] {
+  const isBelieved = (height: bigint): boolean => lists.filter((each) => each.includes(height)).length > margin;
   return [...new Set(lists.flat())].filter(isBelieved).slice(-FLOORS_MAX);
 }

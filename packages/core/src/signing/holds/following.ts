@@ -11,14 +11,14 @@ import { keysOf } from '../keys/chain-keys.js';
 import { QUIET_BLOCKS } from '../readings/quiet.js';
 import type { ChainRecord } from '../storage/chain-record.js';
 import type { MemberMark } from './claims.js';
-import { isUntried, ownEvidence, type PermissionContext } from './context.js';
+import { type HoldContext, isUntried, ownEvidence } from './context.js';
 import { believedWithdrawn, hasFloor, sureMark } from './floors.js';
 import { askGate } from './gate.js';
 import { highestOf, highestReachedBy } from './highest-of.js';
 import { type Note, vouches } from './notes.js';
 import { endsSecondSigner, storeResume } from './resuming.js';
 
-export function follow(context: PermissionContext, chainId: string, notes: readonly Note[]): void {
+export function follow(context: HoldContext, chainId: string, notes: readonly Note[]): void {
   if (notes.length === 0) return;
   followHold(context, chainId, notes);
   followResume(context, chainId, notes);
@@ -28,38 +28,38 @@ export function follow(context: PermissionContext, chainId: string, notes: reado
 }
 
 /** The one with the highest number that an honest member has reached. */
-export function believed<T extends { readonly number: number }>(all: readonly T[], liars: number): T | undefined {
-  return all.toSorted((a, b) => b.number - a.number)[liars];
+export function believed<T extends { readonly number: number }>(all: readonly T[], margin: number): T | undefined {
+  return all.toSorted((a, b) => b.number - a.number)[margin];
 }
 
 /** One machine's old file must not stop a cluster that signs. So only `pause` spreads to a chain in use. */
-function followHold(context: PermissionContext, chainId: string, notes: readonly Note[]): void {
-  const own = context.permits.record(chainId);
+function followHold(context: HoldContext, chainId: string, notes: readonly Note[]): void {
+  const own = context.keeper.record(chainId);
   const takesAny = own.number === 0 && (own.hold === 'new' || isUntried(context, chainId));
   const later = notes.filter(({ hold, number, serves }) => {
     return number > own.number && (hold === 'operator' || (takesAny && serves && hold !== undefined));
   });
-  const note = believed(later, context.liars);
-  if (note?.hold !== undefined) context.permits.hold(chainId, note.hold, note.number);
+  const note = believed(later, context.margin);
+  if (note?.hold !== undefined) context.keeper.hold(chainId, note.hold, note.number);
 }
 
-function followResume(context: PermissionContext, chainId: string, notes: readonly Note[]): void {
-  const { permits, liars, chains } = context;
-  const own = permits.record(chainId);
-  const pause = permits.of(chainId);
+function followResume(context: HoldContext, chainId: string, notes: readonly Note[]): void {
+  const { keeper, margin, chains } = context;
+  const own = keeper.record(chainId);
+  const pause = keeper.of(chainId);
   const chain = chains.get(chainId);
   const keys = pause?.cause === 'wrong-key' && chain !== undefined ? keysOf(chain) : undefined;
   const vouchers = notes.filter((note) => {
-    if (!vouches(note) || note.number < own.number || isLoneCorrection(note, notes, liars)) return false;
+    if (!vouches(note) || note.number < own.number || isLoneCorrection(note, notes, margin)) return false;
     if (keys !== undefined) return note.number > own.number && isSameKey(note.keys[0], keys[0]);
     return pause?.cause !== 'second-signer' || endsSecondSigner(note, own);
   });
   const endpointsCanConfirm = pause !== undefined && keys === undefined;
-  const word = wordOfMany(vouchers, liars) ?? (endpointsCanConfirm ? wordOfOne(context, vouchers, own) : undefined);
+  const word = wordOfMany(vouchers, margin) ?? (endpointsCanConfirm ? wordOfOne(context, vouchers, own) : undefined);
   if (word === undefined) return;
   const { number, agreed, needed } = word;
   // A corrected floor can be given again. A peer may have missed that, so only a later resume corrects one here.
-  const theirs = believedWithdrawn(number > own.number ? agreed.map((each) => each.withdrawn) : [], liars);
+  const theirs = believedWithdrawn(number > own.number ? agreed.map((each) => each.withdrawn) : [], margin);
   const floors = agreed
     // A member whose number is ahead of all others follows none of their corrections.
     .filter((each) => each.number <= number || !theirs.some((height) => height === each.resumed?.height))
@@ -74,7 +74,7 @@ function followResume(context: PermissionContext, chainId: string, notes: readon
     { chainId, by: 'peer', floor, withdrawn },
     {
       peers: floors.map((mark) => ({ mark })),
-      liars,
+      margin,
       canBeAt: (each) => !isAbove(each, mine?.mark) || canBeAt?.(each) === true,
     },
   );
@@ -94,14 +94,14 @@ interface Word {
 }
 
 /** More peers vouch for it than may be Byzantine, so an honest one is among them. */
-function wordOfMany(vouchers: readonly Note[], liars: number): Word | undefined {
-  const number = believed(vouchers, liars)?.number;
+function wordOfMany(vouchers: readonly Note[], margin: number): Word | undefined {
+  const number = believed(vouchers, margin)?.number;
   if (number === undefined) return undefined;
-  return { number, agreed: vouchers.filter((each) => each.number >= number), needed: liars + 1 };
+  return { number, agreed: vouchers.filter((each) => each.number >= number), needed: margin + 1 };
 }
 
 /** This cosigner's own endpoints agree with one peer's floor. That peer may lie, so its number does not count. */
-function wordOfOne(context: PermissionContext, vouchers: readonly Note[], own: ChainRecord): Word | undefined {
+function wordOfOne(context: HoldContext, vouchers: readonly Note[], own: ChainRecord): Word | undefined {
   const note = vouchers.find(({ resumed }) => isQuietAt(context, resumed));
   return note && { number: own.number, agreed: [note], needed: 1 };
 }
@@ -120,10 +120,10 @@ function timeOfClaim({ agreed, needed }: Word, floor: MarkRecord | undefined): n
 export function isLoneCorrection(
   { isOffer, isRenumbered, withdrawn }: Note,
   notes: readonly Note[],
-  liars: number,
+  margin: number,
 ): boolean {
   const height = isOffer && isRenumbered ? withdrawn.at(-1) : undefined;
-  return height !== undefined && notes.filter((each) => each.withdrawn.includes(height)).length <= liars;
+  return height !== undefined && notes.filter((each) => each.withdrawn.includes(height)).length <= margin;
 }
 
 export function lacksClaim(member: MemberMark & Pick<Note, 'withdrawn'>, floor: MarkRecord | undefined): boolean {
@@ -131,27 +131,27 @@ export function lacksClaim(member: MemberMark & Pick<Note, 'withdrawn'>, floor: 
 }
 
 /** It changes nothing now, but no later correction of the floor above it may go lower. */
-function keepCoveredClaim({ permits }: PermissionContext, chainId: string, floor: MarkRecord | undefined): void {
-  const [own, record] = [permits.mark(chainId), permits.record(chainId)];
+function keepCoveredClaim({ keeper }: HoldContext, chainId: string, floor: MarkRecord | undefined): void {
+  const [own, record] = [keeper.mark(chainId), keeper.record(chainId)];
   if (!lacksClaim({ ...record, ...own }, floor) || isAbove(floor, own.mark)) return;
   const verdict = askGate({ chainId, by: 'peer', floor }, {});
-  if (verdict.kind === 'granted') permits.setFloor(chainId, verdict, record);
+  if (verdict.kind === 'granted') keeper.setFloor(chainId, verdict, record);
 }
 
 /** Whether something has happened since that resume which the peers that vouch for it may not know. */
-function isOvertaken(context: PermissionContext, chainId: string, notes: readonly Note[], number: number): boolean {
-  const { sight, permits, state, options, liars } = context;
+function isOvertaken(context: HoldContext, chainId: string, notes: readonly Note[], number: number): boolean {
+  const { sight, keeper, state, options, margin } = context;
   // They sign without this cosigner anyway.
   if (notes.filter((note) => vouches(note) && !note.isOffer).length >= options.threshold) return false;
-  if (notes.filter((note) => note.hold !== undefined && note.number > number).length > liars) return true;
+  if (notes.filter((note) => note.hold !== undefined && note.number > number).length > margin) return true;
   const seen = sight.sightings.highest(chainId);
   const theirs = notes.flatMap((note) => [(note.unsharedAbove ?? note).mark, note.resumed, note.fileFloor]);
-  const ours = highestOf([permits.mark(chainId).mark, ...theirs]);
+  const ours = highestOf([keeper.mark(chainId).mark, ...theirs]);
   return isAbove(seen, ours) && isAbove(seen, state.highestResult(chainId)?.message);
 }
 
 /** An old floor says nothing of the blocks since. */
-function isQuietAt({ sight }: PermissionContext, floor: MarkRecord | undefined): boolean {
+function isQuietAt({ sight }: HoldContext, floor: MarkRecord | undefined): boolean {
   const now = floor && sight.witnesses.of(floor.chainId);
   if (floor === undefined || now === undefined) return false;
   const signed = sight.sightings.highest(floor.chainId)?.height ?? 0n;
@@ -160,39 +160,35 @@ function isQuietAt({ sight }: PermissionContext, floor: MarkRecord | undefined):
   );
 }
 
-function followSecondSigner(
-  { permits, sight, liars }: PermissionContext,
-  chainId: string,
-  notes: readonly Note[],
-): void {
-  const { resumed } = permits.record(chainId);
+function followSecondSigner({ keeper, sight, margin }: HoldContext, chainId: string, notes: readonly Note[]): void {
+  const { resumed } = keeper.record(chainId);
   const proofs = notes
     .flatMap(({ foreign }) => foreign ?? [])
     .filter(({ message }) => isAbove(message, resumed) || sight.secondSigner.isAfterClaim(message))
     .filter(({ message }) => !sight.secondSigner.mayBeOurs(message))
-    .filter((proof) => permits.keyOf(proof) !== undefined && !permits.holdsKeyOf(proof))
+    .filter((proof) => keeper.keyOf(proof) !== undefined && !keeper.holdsKeyOf(proof))
     .sort((a, b) => compareHrs(a.message, b.message));
   // The lowest, because a Byzantine peer could name one that no floor can pass.
-  if (proofs.length > liars && proofs[0] !== undefined) permits.secondSigner(proofs[0]);
+  if (proofs.length > margin && proofs[0] !== undefined) keeper.secondSigner(proofs[0]);
 }
 
 /** The file that has released the chain here may be older than what the others know. */
-function followMarks(context: PermissionContext, chainId: string, notes: readonly Note[]): void {
-  const { permits } = context;
+function followMarks(context: HoldContext, chainId: string, notes: readonly Note[]): void {
+  const { keeper } = context;
   takeVotes(context, chainId, notes);
-  const record = permits.record(chainId);
+  const record = keeper.record(chainId);
   const peers = notes.map(({ fileFloor }) => ({ mark: fileFloor }));
   const verdict = askGate({ chainId, by: 'peer', floor: undefined }, { ...ownEvidence(context, chainId), peers });
-  if (verdict.kind === 'granted' && isAbove(verdict.floor, permits.mark(chainId).mark))
-    permits.setFloor(chainId, verdict, { ...record, fileFloor: verdict.floor });
+  if (verdict.kind === 'granted' && isAbove(verdict.floor, keeper.mark(chainId).mark))
+    keeper.setFloor(chainId, verdict, { ...record, fileFloor: verdict.floor });
 }
 
-function takeVotes({ permits, liars, signer, deps }: PermissionContext, chainId: string, notes: readonly Note[]): void {
+function takeVotes({ keeper, margin, signer, deps }: HoldContext, chainId: string, notes: readonly Note[]): void {
   const peers = notes.map((note) => ({ mark: sureMark(note) }));
   const canBeAt = (floor: MarkRecord): boolean => signer.heights.canBeAt(floor);
-  const verdict = askGate({ chainId, by: 'peer', floor: undefined }, { peers, liars, canBeAt });
+  const verdict = askGate({ chainId, by: 'peer', floor: undefined }, { peers, margin, canBeAt });
   if (verdict.kind === 'granted' && verdict.floor !== undefined)
-    permits.signedElsewhere({ ...verdict.floor, timeMs: deps.wallMs() });
+    keeper.signedElsewhere({ ...verdict.floor, timeMs: deps.wallMs() });
 }
 
 export function isSameKey(a: Uint8Array | undefined, b: Uint8Array | undefined): boolean {

@@ -40,10 +40,10 @@ export function released(record: ChainRecord, { floor }: Grant, number: number):
 }
 
 /** The highest mark of the members. A Byzantine one cannot push it far above everything else. */
-function knownMark(claim: Claim, { own, peers = [], liars = 0 }: Evidence): MarkRecord | undefined {
+function knownMark(claim: Claim, { own, peers = [], margin = 0 }: Evidence): MarkRecord | undefined {
   const mine = own && markOf(own, claim);
   const theirs = peers.flatMap((each) => markOf(each, claim) ?? []).sort((a, b) => compareHrs(b, a));
-  const sure = highestOf([claim.floor, mine, theirs[liars]])?.height ?? 0n;
+  const sure = highestOf([claim.floor, mine, theirs[margin]])?.height ?? 0n;
   return highestOf([mine, ...theirs.filter(({ height }) => height <= sure + BELIEVED_AHEAD_MAX)]);
 }
 

@@ -18,6 +18,6 @@ export function handedOver(
 }
 
 export function storedHandOver(store: RestoredStore, chainId: string): MarkRecord | undefined {
-  const { foreign, suspect } = recordInLife(store.pauses?.get(chainId) ?? NO_RECORD, lifeOf(store, chainId));
+  const { foreign, suspect } = recordInLife(store.chainRecords?.get(chainId) ?? NO_RECORD, lifeOf(store, chainId));
   return handedOver([store.marks.find((each) => each.chainId === chainId)], [foreign, suspect]);
 }

@@ -1,7 +1,7 @@
 /** Finds the number that a resume has to name, and gives a pause one that no earlier resume can end. */
 
 import { CLOCK_SLACK_MS } from '../readings/signer-clocks.js';
-import type { PermissionContext } from './context.js';
+import type { HoldContext } from './context.js';
 import { typedFloors } from './floors.js';
 import { believed, isLoneCorrection } from './following.js';
 import { type Note, type Notes, offerMs } from './notes.js';
@@ -16,30 +16,30 @@ export function pauseNumber(last: number, wallMs: number): number {
 }
 
 export class HoldNumbers {
-  readonly #context: PermissionContext;
+  readonly #context: HoldContext;
   readonly #notes: Notes;
   /** By chain: when the operator has paused it on this machine. */
   readonly #pausedMs = new Map<string, number>();
 
-  constructor(context: PermissionContext, notes: Notes) {
+  constructor(context: HoldContext, notes: Notes) {
     this.#context = context;
     this.#notes = notes;
   }
 
   /** The number of the last hold. */
   last(chainId: string, answers: readonly Note[]): number {
-    const { permits, liars } = this.#context;
-    const own = permits.record(chainId);
+    const { keeper, margin } = this.#context;
+    const own = keeper.record(chainId);
     const holds = answers.filter(namesHold);
     // The same correction, given on a second machine, must name the same hold.
-    const reached = answers.map((note) => ({ number: note.number - Number(isLoneCorrection(note, answers, liars)) }));
-    return Math.max(own.number, believed(reached, liars)?.number ?? 0, this.#highest(holds));
+    const reached = answers.map((note) => ({ number: note.number - Number(isLoneCorrection(note, answers, margin)) }));
+    return Math.max(own.number, believed(reached, margin)?.number ?? 0, this.#highest(holds));
   }
 
   pause(chainId: string, answers: readonly Note[]): number {
-    const { permits, deps } = this.#context;
+    const { keeper, deps } = this.#context;
     const number = pauseNumber(this.last(chainId, answers), deps.wallMs());
-    permits.hold(chainId, 'operator', number);
+    keeper.hold(chainId, 'operator', number);
     this.#pausedMs.set(chainId, deps.monotonicMs());
     return number;
   }
@@ -50,13 +50,13 @@ export class HoldNumbers {
    * adopts a peer's higher one. It stops after a while, or a Byzantine member could outbid every resume.
    */
   second(chainId: string): void {
-    const { permits, deps, liars } = this.#context;
+    const { keeper, deps, margin } = this.#context;
     const pausedMs = this.#pausedMs.get(chainId);
     if (pausedMs === undefined) return;
-    const own = permits.record(chainId);
+    const own = keeper.record(chainId);
     const number = this.#highest(this.#notes.of(chainId).filter(({ hold }) => hold === 'operator'));
-    if (own.hold !== 'operator' || deps.monotonicMs() - pausedMs >= offerMs(liars)) this.withdraw(chainId);
-    else if (number > own.number) permits.hold(chainId, 'operator', number);
+    if (own.hold !== 'operator' || deps.monotonicMs() - pausedMs >= offerMs(margin)) this.withdraw(chainId);
+    else if (number > own.number) keeper.hold(chainId, 'operator', number);
   }
 
   /**
@@ -64,12 +64,12 @@ export class HoldNumbers {
    * number that a fast clock has given this member's own hold. It is then enough that the peer signs.
    */
   counts(chainId: string, note: Note, resume: Resume): boolean {
-    const { permits, liars } = this.#context;
+    const { keeper, margin } = this.#context;
     const uncorrected = typedFloors(note).filter(({ height }) => resume.grant.withdrawn.includes(height));
     // A high number may come from a fast clock, and then says nothing about this correction.
     if (note.number >= resume.number) return uncorrected.every(({ height }) => note.withdrawn.includes(height));
     const hold = resume.number - Number(needsNumber(resume));
-    const isOnlyHere = liars > 0 && note.number < hold && hold <= permits.record(chainId).number;
+    const isOnlyHere = margin > 0 && note.number < hold && hold <= keeper.record(chainId).number;
     return isOnlyHere && !note.isOffer && uncorrected.length === 0 && resume.keys === undefined;
   }
 

@@ -7,7 +7,7 @@ import { keysOf } from '../keys/chain-keys.js';
 import { type ChainRecord, storedRecord } from '../storage/chain-record.js';
 import type { CoreChain } from '../types.js';
 import type { GateRefusal, GateVerdict } from './claims.js';
-import { isUntried, ownEvidence, type PermissionContext } from './context.js';
+import { type HoldContext, isUntried, ownEvidence } from './context.js';
 import { judgeEntry } from './entries.js';
 import { hasFloor, sureMark } from './floors.js';
 import { askGate, released } from './gate.js';
@@ -18,28 +18,28 @@ import { highestOf } from './highest-of.js';
 const LEFT_OVER: readonly GateRefusal['code'][] = ['BEFORE_RESET', 'WITHDRAWN'];
 
 export class Loads {
-  readonly #context: PermissionContext;
+  readonly #context: HoldContext;
   readonly #wasRecovered: boolean;
 
-  constructor(context: PermissionContext, wasRecovered: boolean) {
+  constructor(context: HoldContext, wasRecovered: boolean) {
     this.#context = context;
     this.#wasRecovered = wasRecovered;
   }
 
   /** The entries with which the core begins. Their floors follow. */
   start(): void {
-    const { permits, chains, sight } = this.#context;
-    const isUpgrade = [...permits.all.values()].every(({ entry }) => entry === 'unknown');
+    const { keeper, chains, sight } = this.#context;
+    const isUpgrade = [...keeper.all.values()].every(({ entry }) => entry === 'unknown');
     for (const chain of chains.values()) this.entry(chain, undefined, isUpgrade);
     for (const chainId of chains.keys()) sight.review(chainId);
   }
 
   entry(chain: CoreChain, floor: MarkRecord | undefined, isUpgrade = false): void {
-    const { permits, state } = this.#context;
+    const { keeper, state } = this.#context;
     const { chainId } = chain;
-    const before = { ...permits.record(chainId), isUntried: isUntried(this.#context, chainId) };
+    const before = { ...keeper.record(chainId), isUntried: isUntried(this.#context, chainId) };
     const { record, claimedBy } = judgeEntry(
-      permits.all.has(chainId) ? before : undefined,
+      keeper.all.has(chainId) ? before : undefined,
       {
         standBy: chain.standBy === true,
         keys: keysOf(chain),
@@ -49,7 +49,7 @@ export class Loads {
       },
       {
         life: before.life,
-        hasSigned: (permits.mark(chainId).mark ?? state.highestResult(chainId)) !== undefined,
+        hasSigned: (keeper.mark(chainId).mark ?? state.highestResult(chainId)) !== undefined,
         isUpgrade,
         wasRecovered: this.#wasRecovered,
       },
@@ -63,31 +63,31 @@ export class Loads {
     if (verdict.kind === 'refused') this.#warn(chainId, refusalText(chainId, verdict.refusal));
     const isReleased = verdict.kind === 'granted' && claimedBy !== undefined;
     const isBack = before.entry === 'gone' && record.hold === undefined;
-    const unsharedAbove = record.unsharedAbove ?? (isBack ? { mark: sureMark(permits.mark(chainId)) } : undefined);
+    const unsharedAbove = record.unsharedAbove ?? (isBack ? { mark: sureMark(keeper.mark(chainId)) } : undefined);
     const next = isReleased
       ? { ...released(record, verdict, 0), isUntried: claimedBy === 'file' }
       : { ...record, unsharedAbove };
     if (verdict.kind === 'granted' && verdict.floor !== undefined)
-      permits.setFloor(chainId, verdict, { ...next, fileFloor: highestOf([next.fileFloor, floor]) });
+      keeper.setFloor(chainId, verdict, { ...next, fileFloor: highestOf([next.fileFloor, floor]) });
     else if (isSame(chainId, before, next)) return;
-    else if (claimedBy === 'store' || (isUpgrade && next.hold === before.hold)) permits.derive(chainId, next);
-    else permits.write(chainId, next);
+    else if (claimedBy === 'store' || (isUpgrade && next.hold === before.hold)) keeper.derive(chainId, next);
+    else keeper.write(chainId, next);
   }
 
   /** @param chainIds - of all entries, also of invalid ones: those have not disappeared */
   listed(chainIds: readonly string[]): void {
-    const { permits, signer, chains } = this.#context;
-    for (const chainId of permits.all.keys()) {
-      const record = permits.record(chainId);
-      if (record.entry !== 'gone' && !chainIds.includes(chainId)) permits.write(chainId, { ...record, entry: 'gone' });
+    const { keeper, signer, chains } = this.#context;
+    for (const chainId of keeper.all.keys()) {
+      const record = keeper.record(chainId);
+      if (record.entry !== 'gone' && !chainIds.includes(chainId)) keeper.write(chainId, { ...record, entry: 'gone' });
     }
     for (const chainId of chainIds) {
-      const isUnrecorded = !chains.has(chainId) && !permits.all.has(chainId);
+      const isUnrecorded = !chains.has(chainId) && !keeper.all.has(chainId);
       if (isUnrecorded && signer.marks.latest(chainId) !== undefined)
-        permits.derive(chainId, { ...permits.record(chainId), entry: 'unknown' });
+        keeper.derive(chainId, { ...keeper.record(chainId), entry: 'unknown' });
     }
     for (const { chainId } of signer.marks.all())
-      if (!permits.all.has(chainId)) permits.derive(chainId, permits.record(chainId));
+      if (!keeper.all.has(chainId)) keeper.derive(chainId, keeper.record(chainId));
   }
 
   /** @returns why an entry with this floor cannot be loaded */
@@ -102,14 +102,14 @@ export class Loads {
 
   /** @returns why the store cannot take a further chain */
   roomProblem(chainId: string): string | undefined {
-    const { all } = this.#context.permits;
+    const { all } = this.#context.keeper;
     if (all.has(chainId) || all.size < CHAIN_RECORDS_MAX) return undefined;
     return `this cluster has known ${CHAIN_RECORDS_MAX} chains, and never forgets one. Give ${chainId} to another cluster`;
   }
 
   /** No signature is shown to the gate: one above the floor holds the chain (`second-signer.ts`). */
   #ask(chainId: string, floor: MarkRecord | undefined): GateVerdict {
-    return floor !== undefined && !hasFloor(this.#context.permits.mark(chainId), floor)
+    return floor !== undefined && !hasFloor(this.#context.keeper.mark(chainId), floor)
       ? askGate({ chainId, by: 'file', floor }, ownEvidence(this.#context, chainId))
       : askGate({ chainId, by: 'file', floor: undefined }, {});
   }

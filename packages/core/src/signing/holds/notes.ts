@@ -10,7 +10,7 @@ import { isMarkError, readFromPeer } from '../errors.js';
 import { SUSPECTS_MAX } from '../readings/second-signer.js';
 import { type ChainRecord, type Precommit, readRecord, sentPrecommit, sentRecord } from '../storage/chain-record.js';
 import { markFromPeer, reportedMark } from '../wire/reported-mark.js';
-import { isUntried, type PermissionContext } from './context.js';
+import { type HoldContext, isUntried } from './context.js';
 import { needsNumber, type Resume } from './resuming.js';
 
 /** Asks for an answer that no command waits for. */
@@ -26,8 +26,8 @@ const PRECOMMIT_BYTES_MAX = 1024;
 /** One for each endpoint that a chain can have, and one for a halt. */
 const UNREAD_MAX = 9;
 
-export function offerMs(liars: number): number {
-  return liars === 0 ? COMMAND_MS : NEXT_MACHINE_MS;
+export function offerMs(margin: number): number {
+  return margin === 0 ? COMMAND_MS : NEXT_MACHINE_MS;
 }
 
 /** What a peer has said last of a chain, on its current connection. */
@@ -68,21 +68,21 @@ interface Heard {
 }
 
 export class Notes {
-  readonly #context: PermissionContext;
+  readonly #context: HoldContext;
   readonly #asking: (chainId: string) => Asking | undefined;
   /** By peer, then by chain. */
   readonly #heard = new Map<string, Map<string, Heard>>();
 
-  constructor(context: PermissionContext, asking: (chainId: string) => Asking | undefined) {
+  constructor(context: HoldContext, asking: (chainId: string) => Asking | undefined) {
     this.#context = context;
     this.#asking = asking;
   }
 
   of(chainId: string): Note[] {
-    const { deps, liars } = this.#context;
+    const { deps, margin } = this.#context;
     return [...this.#heard.values()].flatMap((ofPeer) => {
       const heard = ofPeer.get(chainId);
-      const hasExpired = heard?.note.isOffer && deps.monotonicMs() - heard.askedMs >= offerMs(liars);
+      const hasExpired = heard?.note.isOffer && deps.monotonicMs() - heard.askedMs >= offerMs(margin);
       return heard === undefined || hasExpired ? [] : heard.note;
     });
   }
@@ -103,14 +103,14 @@ export class Notes {
 
   /** The note of such a chain is repeated. A peer that knows better answers. */
   isUnsettled(chainId: string): boolean {
-    const { permits, sight } = this.#context;
-    return (permits.of(chainId) ?? this.#asking(chainId) ?? sight.secondSigner.suspects(chainId)[0]) !== undefined;
+    const { keeper, sight } = this.#context;
+    return (keeper.of(chainId) ?? this.#asking(chainId) ?? sight.secondSigner.suspects(chainId)[0]) !== undefined;
   }
 
   /** Whether a peer may have missed a command while it was away, or what the endpoints show. */
   hasHistory(chainId: string): boolean {
-    const { permits, sight } = this.#context;
-    const { number, hold, foreign, resumed, isUntried } = permits.record(chainId);
+    const { keeper, sight } = this.#context;
+    const { number, hold, foreign, resumed, isUntried } = keeper.record(chainId);
     return (
       sight.witnesses.coverage(chainId).unreadBelow.length > 0 ||
       number > 0 ||
@@ -124,9 +124,9 @@ export class Notes {
    * @throws PeerInputError `FRAME_MALFORMED`, `MARK_REFUSED`
    */
   heard(peer: string, notes: readonly PauseNote[], follow: (chainId: string) => void): void {
-    const { chains, permits, sight, deps } = this.#context;
+    const { chains, keeper, sight, deps } = this.#context;
     for (const [chainId, sent] of new Map(notes.map((each) => [each.pause?.chainId ?? '', each]))) {
-      const note = permits.all.has(chainId) ? this.#read(peer, sent) : undefined;
+      const note = keeper.all.has(chainId) ? this.#read(peer, sent) : undefined;
       if (note === undefined) continue;
       const ofPeer = this.#heard.get(peer) ?? new Map<string, Heard>();
       const { question = 0 } = sent;
@@ -144,7 +144,7 @@ export class Notes {
       this.#see(peer, chainId);
       if (chains.has(chainId)) follow(chainId);
       if (wanted !== undefined) sight.lookBack(chainId, wanted);
-      if (question > 0 || (note.holdsBack && permits.of(chainId) === undefined)) this.#send(peer, chainId, 0);
+      if (question > 0 || (note.holdsBack && keeper.of(chainId) === undefined)) this.#send(peer, chainId, 0);
     }
   }
 
@@ -161,12 +161,12 @@ export class Notes {
   }
 
   #send(peer: string, chainId: string, question: number): void {
-    const { permits, sight, chains, signer, batches, outbox, connections, deps } = this.#context;
+    const { keeper, sight, chains, signer, batches, outbox, connections, deps } = this.#context;
     const [asking, heard] = [this.#asking(chainId), this.#heard.get(peer)?.get(chainId)];
     // A peer that hangs could read an offer long after the command has failed.
     const offer = heard !== undefined && hasAnswered(heard.note, asking) ? asking?.offer : undefined;
-    const record = offer ?? permits.record(chainId);
-    const { mark, covers } = permits.mark(chainId);
+    const record = offer ?? keeper.record(chainId);
+    const { mark, covers } = keeper.mark(chainId);
     // Peers take this floor as the word to sign above it, so a held or removed chain names none.
     const resumed = record.hold === undefined && chains.has(chainId) ? record.resumed : undefined;
     const resume = asking?.decided?.resume;
@@ -181,7 +181,7 @@ export class Notes {
         wanted: sight.leftBehind.wanted(chainId),
       },
       claimAgeMs: claimedMs === undefined ? undefined : BigInt(Math.max(0, Math.floor(deps.wallMs() - claimedMs))),
-      holdsBack: permits.of(chainId) !== undefined,
+      holdsBack: keeper.of(chainId) !== undefined,
       serves: chains.has(chainId) && !signer.closing.isClosed,
       isOffer: offer !== undefined,
       isRenumbered: resume && needsNumber(resume),
@@ -237,12 +237,12 @@ export class Notes {
   }
 
   #verified(chainId: string, { signBytes, signature }: SignedPrecommit): Precommit | undefined {
-    const { sight, permits } = this.#context;
+    const { sight, keeper } = this.#context;
     // The notes of a held chain come every second, mostly with the same precommits.
     const known = [sight.sightings.precommit(chainId), ...sight.secondSigner.suspects(chainId)].find(
       (each) => each && equalBytes(each.signature, signature) && equalBytes(each.message.bytes, signBytes),
     );
-    if (known !== undefined) return permits.keyOf(known) && known;
+    if (known !== undefined) return keeper.keyOf(known) && known;
     const message = tryParseSignBytes(Uint8Array.from(signBytes));
     if (message?.chainId !== chainId || message.step !== 'precommit') return undefined;
     return this.#context.verify(chainId, signBytes, signature)

@@ -61,8 +61,8 @@ export function tooFew(
   {
     missing,
     threshold,
-    liars,
-  }: { readonly missing: readonly string[]; readonly threshold: number; readonly liars: number },
+    margin,
+  }: { readonly missing: readonly string[]; readonly threshold: number; readonly margin: number },
   isBegun: boolean,
 ): OrderRefused {
   const names = missing.join(' and ') || 'the others';
@@ -70,9 +70,9 @@ export function tooFew(
   const check = 'They must run this release, with the entry and the reset number of this cosigner';
   if (!isBegun) return refused('NO_QUORUM', `${needs} did not answer. ${check}. Run this again when they do`);
   const again =
-    liars === 0
+    margin === 0
       ? `${check}. Run this again`
-      : `With its safety margin this cluster takes the word of ${liars + 1} cosigners: run the same command on the next one now`;
+      : `With its safety margin this cluster takes the word of ${margin + 1} cosigners: run the same command on the next one now`;
   return refused(
     'UNCONFIRMED',
     kind === 'pause'

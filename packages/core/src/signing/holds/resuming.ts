@@ -4,7 +4,7 @@ import type { MarkRecord } from '@quorumsign/sign-state';
 import { isAbove } from '../is-above.js';
 import { type ChainRecord, FLOORS_MAX } from '../storage/chain-record.js';
 import type { Grant } from './claims.js';
-import type { PermissionContext } from './context.js';
+import type { HoldContext } from './context.js';
 import { released } from './gate.js';
 import { highestOf } from './highest-of.js';
 
@@ -55,14 +55,10 @@ export function afterResume(record: ChainRecord, { grant, number, keys = record.
   };
 }
 
-export function storeResume(
-  { permits, sight, signer, deps }: PermissionContext,
-  chainId: string,
-  resume: Resume,
-): void {
-  const wasHeld = permits.of(chainId) !== undefined;
-  permits.setFloor(chainId, resume.grant, afterResume(permits.record(chainId), resume), resume.claimedMs);
-  const height = permits.mark(chainId).mark?.height ?? 0n;
+export function storeResume({ keeper, sight, signer, deps }: HoldContext, chainId: string, resume: Resume): void {
+  const wasHeld = keeper.of(chainId) !== undefined;
+  keeper.setFloor(chainId, resume.grant, afterResume(keeper.record(chainId), resume), resume.claimedMs);
+  const height = keeper.mark(chainId).mark?.height ?? 0n;
   const seen = sight.witnesses.of(chainId);
   // A new store would leave out one more height, because it cannot know where the chain is.
   if (seen !== undefined && seen.highest <= height + signer.heights.jump(chainId) && height <= seen.reach)

@@ -19,7 +19,7 @@ const PACE_MS = 60_000;
 export interface LeftBehindDeps {
   nowMs(): number;
   /** The safety margin. */
-  readonly liars: number;
+  readonly margin: number;
   own(chainId: string): Coverage;
   /** {@link Coverage.unreadBelow} of each peer. */
   peers(chainId: string): readonly (readonly bigint[])[];
@@ -101,11 +101,11 @@ export class LeftBehind {
   /** Whether every live endpoint has passed the height, and none has cleared it. */
   isBehind(message: ChainHeight): boolean {
     const { chainId, height } = message;
-    const { own, peers, liars } = this.#deps;
+    const { own, peers, margin } = this.#deps;
     if (this.#isAtTip(message)) return false;
     const havePassed = (all: readonly bigint[]): boolean => all.length > 0 && all.every((below) => height < below);
     const { unreadBelow, tip } = own(chainId);
-    if (unreadBelow.length === 0) return peers(chainId).filter(havePassed).length > liars;
+    if (unreadBelow.length === 0) return peers(chainId).filter(havePassed).length > margin;
     return tip !== undefined && havePassed(unreadBelow);
   }
 

@@ -23,7 +23,7 @@ const SUSPECT_MS = 10_000;
 export interface SecondSignerDeps {
   readonly options: Pick<CoreOptions, 'name' | 'threshold'>;
   readonly deps: Pick<CoreDeps, 'wallMs' | 'monotonicMs'>;
-  readonly permits: {
+  readonly keeper: {
     record(chainId: string): ChainRecord;
     mark(chainId: string): { readonly mark: MarkRecord | undefined; readonly covers?: ChainRecord['covers'] };
     holdsKeyOf(precommit: Precommit): boolean;
@@ -68,38 +68,38 @@ export class SecondSigner {
 
   /** Whether it was signed below the floor that the cluster waits for, after the signer was said to have stopped. */
   isAfterClaim(message: ParsedSignBytes): boolean {
-    const { permits, begunMs } = this.#deps;
+    const { keeper, begunMs } = this.#deps;
     const { chainId } = message;
-    const { mark, covers } = permits.mark(chainId);
+    const { mark, covers } = keeper.mark(chainId);
     if (mark === undefined || !isFloor(mark) || !isAbove(message, covers?.mark)) return false;
-    const { claimedMs = mark.timeMs, isUntried } = permits.record(chainId);
+    const { claimedMs = mark.timeMs, isUntried } = keeper.record(chainId);
     // A file may be written days before the start, and speaks of the start.
     return this.#clocks.isAfter(message, isUntried ? Math.max(claimedMs, begunMs(chainId)) : claimedMs);
   }
 
   /** @param disownedBy - a peer that disowns it */
   judge(precommit: Precommit, disownedBy?: string): void {
-    const { permits } = this.#deps;
+    const { keeper } = this.#deps;
     const { message } = precommit;
     if (this.mayBeOurs(message)) return;
     this.#clocks.shown(message);
-    if (permits.holdsKeyOf(precommit)) this.#keep(precommit);
+    if (keeper.holdsKeyOf(precommit)) this.#keep(precommit);
     else if (!this.#isAccountedFor(message)) this.#disown(precommit, disownedBy);
   }
 
   /** The state that a stopped home hands out has to cover it. It is worth no write of its own. */
   #keep(suspect: Precommit): void {
-    const { permits } = this.#deps;
+    const { keeper } = this.#deps;
     const { chainId } = suspect.message;
-    const record = permits.record(chainId);
-    if (isAbove(suspect.message, record.suspect?.message) && isAbove(suspect.message, permits.mark(chainId).mark))
-      permits.derive(chainId, { ...record, suspect });
+    const record = keeper.record(chainId);
+    if (isAbove(suspect.message, record.suspect?.message) && isAbove(suspect.message, keeper.mark(chainId).mark))
+      keeper.derive(chainId, { ...record, suspect });
   }
 
   #isAccountedFor(message: ParsedSignBytes): boolean {
-    const { permits, precommits } = this.#deps;
-    const { resumed, fileFloor } = permits.record(message.chainId);
-    const { mark } = permits.mark(message.chainId);
+    const { keeper, precommits } = this.#deps;
+    const { resumed, fileFloor } = keeper.record(message.chainId);
+    const { mark } = keeper.mark(message.chainId);
     // A change of epoch can drop a file's far floor from the mark, and leave it in the record.
     const isClaimed = !isAbove(message, resumed) || !(isAbove(message, fileFloor) || isAbove(fileFloor, mark));
     const isUnexplained = precommits.hadPartIn(message) === 'no' && !isClaimed;
@@ -107,20 +107,20 @@ export class SecondSigner {
   }
 
   #disown(precommit: Precommit, peer: string | undefined): void {
-    const { options, deps, permits } = this.#deps;
+    const { options, deps, keeper } = this.#deps;
     const { chainId, bytes } = precommit.message;
     const suspects = this.#current(chainId);
     const known = suspects.find(({ message }) => equalBytes(message.bytes, bytes));
     const untilMs = deps.monotonicMs() + SUSPECT_MS;
     const suspect = known ?? { ...precommit, disownedBy: new Set([options.name]), untilMs };
     if (peer !== undefined) suspect.disownedBy.add(peer);
-    if (suspect.disownedBy.size >= options.threshold) permits.secondSigner(precommit);
+    if (suspect.disownedBy.size >= options.threshold) keeper.secondSigner(precommit);
     if (known !== undefined) return;
     const kept = [...suspects, suspect].sort((a, b) => compareHrs(b.message, a.message)).slice(0, SUSPECTS_MAX);
     this.#suspects.set(chainId, kept);
-    const record = permits.record(chainId);
+    const record = keeper.record(chainId);
     // After a restart, no endpoint may be there to show it again.
-    if (isAbove(precommit.message, record.suspect?.message)) permits.write(chainId, { ...record, suspect: precommit });
+    if (isAbove(precommit.message, record.suspect?.message)) keeper.write(chainId, { ...record, suspect: precommit });
     else if (kept.includes(suspect)) this.#deps.changed(chainId);
   }
 

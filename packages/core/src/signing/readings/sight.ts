@@ -17,10 +17,10 @@ import { type Testimony, Witnesses } from './witnesses.js';
 
 export interface SightDeps
   extends Pick<SecondSignerDeps, 'options' | 'state' | 'changed'>,
-    Pick<LeftBehindDeps, 'liars' | 'peers'> {
+    Pick<LeftBehindDeps, 'margin' | 'peers'> {
   readonly deps: CoreDeps;
   readonly signer: Signer;
-  readonly permits: SecondSignerDeps['permits'] & {
+  readonly keeper: SecondSignerDeps['keeper'] & {
     keyOf(precommit: Precommit): Uint8Array | undefined;
     signedElsewhere(proven: MarkRecord): void;
   };
@@ -62,7 +62,7 @@ export class Sight {
       lives,
       mark: (chainId) => signer.marks.latest(chainId),
       hasVoted: (chainId) => given.state.highestResult(chainId) !== undefined,
-      tip: (chainId) => this.witnesses.coverage(chainId).tip ?? reachedBy(given.peers(chainId), given.liars),
+      tip: (chainId) => this.witnesses.coverage(chainId).tip ?? reachedBy(given.peers(chainId), given.margin),
     });
   }
 
@@ -111,30 +111,30 @@ export class Sight {
 
   /** Judges again what is known of a chain. Call it whenever this cosigner may begin to sign. */
   review(chainId: string): void {
-    const { permits } = this.#deps;
-    for (const precommit of [permits.record(chainId).suspect, this.sightings.precommit(chainId)])
-      if (precommit !== undefined && permits.keyOf(precommit) !== undefined) this.seen(precommit);
+    const { keeper } = this.#deps;
+    for (const precommit of [keeper.record(chainId).suspect, this.sightings.precommit(chainId)])
+      if (precommit !== undefined && keeper.keyOf(precommit) !== undefined) this.seen(precommit);
   }
 
   /** This cosigner gives no share at that height, even before the members know who has signed it. */
   #raiseMark(precommit: Precommit): void {
-    const { signer, permits, lives, deps } = this.#deps;
+    const { signer, keeper, lives, deps } = this.#deps;
     const { message } = precommit;
     const { chainId, height, round, step } = message;
     // A mark never falls again, so any sign of an old chain keeps it where it is.
     const mayBeOld = lives.own(chainId) > 0 || height > (this.witnesses.of(chainId)?.reach ?? height);
     if (mayBeOld || !this.sightings.isEarlier(message)) return;
     if (!isAbove(message, signer.marks.latest(chainId)) || !signer.heights.canBeAt(message)) return;
-    if (permits.holdsKeyOf(precommit) || this.secondSigner.mayBeOurs(message)) return;
+    if (keeper.holdsKeyOf(precommit) || this.secondSigner.mayBeOurs(message)) return;
     const timeMs = Math.max(0, Math.floor(signedMs(message)));
     signer.heights.mayHaveGoneOn(chainId);
-    permits.signedElsewhere({ chainId, height, round, step, signBytes: message, timeMs });
+    keeper.signedElsewhere({ chainId, height, round, step, signBytes: message, timeMs });
     deps.emit({ kind: 'event', event: { kind: 'signed-before', chainId, height } });
   }
 }
 
 /** The height that all endpoints of some honest peer have reached. */
-function reachedBy(peers: readonly (readonly bigint[])[], liars: number): bigint | undefined {
+function reachedBy(peers: readonly (readonly bigint[])[], margin: number): bigint | undefined {
   const descending = (a: bigint, b: bigint): number => Number(b - a);
-  return peers.flatMap((each) => each.toSorted(descending).slice(-1)).sort(descending)[liars];
+  return peers.flatMap((each) => each.toSorted(descending).slice(-1)).sort(descending)[margin];
 }

@@ -5,7 +5,7 @@ import type { LeaderPolicy } from '../cluster/leader-policy.js';
 import type { Vitals } from '../cluster/vitals.js';
 import type { Coordinator } from '../coordinator/coordinator.js';
 import type { OwnStore } from '../fence/own-store.js';
-import type { Permission } from '../holds/permission.js';
+import type { Holds } from '../holds/holds.js';
 import type { ReplicatedState } from '../replication/replicated-state.js';
 import type { SignStateReplicator } from '../replication/sign-state-replicator.js';
 import type { OwnLives } from '../resets/own-lives.js';
@@ -27,7 +27,7 @@ interface CreateRequestsDeps {
   readonly self: CoreMember;
   readonly coordinator: Pick<Coordinator, 'reports' | 'votes' | 'sessions'>;
   readonly heights: ChainHeights;
-  readonly permission: Pick<Permission, 'sight' | 'refusal'>;
+  readonly holds: Pick<Holds, 'sight' | 'refusal'>;
   readonly state: ReplicatedState;
   readonly log: SignStateReplicator;
   readonly ownStore: Pick<OwnStore, 'releases'>;
@@ -61,8 +61,8 @@ export function createRequests(given: CreateRequestsDeps): RequestComponents {
     connectedPeers: () => connections.size,
     cpuMs: () => given.vitals.of(options.name)?.cpuMs ?? 0,
   });
-  const toleratesLiars = safetyMargin(options.threshold, options.members.length) > 0;
-  const signs = new HeightSigns(heights, toleratesLiars, given.permission.sight.witnesses);
+  const hasMargin = safetyMargin(options.threshold, options.members.length) > 0;
+  const signs = new HeightSigns(heights, hasMargin, given.holds.sight.witnesses);
   const requests: Requests = new Requests({
     options,
     deps,
@@ -73,8 +73,8 @@ export function createRequests(given: CreateRequestsDeps): RequestComponents {
     view: given.view,
     isHearing: () => given.ownStore.releases(deps.monotonicMs()) === 'soon',
     votes: coordinator.votes,
-    whyPaused: (message, key) => given.permission.refusal(message, key),
-    leftBehind: given.permission.sight.leftBehind,
+    whyPaused: (message, key) => given.holds.refusal(message, key),
+    leftBehind: given.holds.sight.leftBehind,
     chain,
     isLeader,
     roundTripMs: () => coordinator.sessions.roundTripMs(),

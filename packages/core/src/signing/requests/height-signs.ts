@@ -46,17 +46,17 @@ const DISTRUST_MS = 60_000;
 
 export class HeightSigns {
   readonly #heights: ChainHeights;
-  readonly #toleratesLiars: boolean;
+  readonly #hasMargin: boolean;
   readonly #witnesses: Pick<Witnesses, 'of'> | undefined;
   readonly #nodes = new Map<string, Map<string, Node>>();
   /** By chain: the sign that every look has found since a time. */
   readonly #found = new Map<string, { readonly alarm: HeightAlarm; readonly sinceMs: number }>();
 
   /** @param toleratesLiars - whether a cosigner may lie, and so invent nodes */
-  constructor(heights: ChainHeights, toleratesLiars: boolean, witnesses?: Pick<Witnesses, 'of'>) {
+  constructor(heights: ChainHeights, hasMargin: boolean, witnesses?: Pick<Witnesses, 'of'>) {
     this.#witnesses = witnesses;
     this.#heights = heights;
-    this.#toleratesLiars = toleratesLiars;
+    this.#hasMargin = hasMargin;
   }
 
   /** Records what a node asks for. @returns whether the height or round is new for this node */
@@ -136,7 +136,7 @@ export class HeightSigns {
   /** A relay cannot escape by asking another cosigner. But a Byzantine cosigner must not speak for it. */
   #isDistrusted(chainId: string, node: Node): boolean {
     const nowMs = this.#heights.nowMs();
-    const id = this.#toleratesLiars ? undefined : pinnedIdOf(node.node);
+    const id = this.#hasMargin ? undefined : pinnedIdOf(node.node);
     if (id === undefined) return nowMs < node.distrustedUntilMs;
     return [...(this.#nodes.get(chainId)?.values() ?? [])].some(
       (each) => nowMs < each.distrustedUntilMs && identityOf(each) === id,
@@ -198,7 +198,7 @@ export class HeightSigns {
       const there = new Set(nodes.filter((node) => node.height >= height).map(voter));
       return 2 * there.size < all.size;
     };
-    return by(identityOf) || (this.#toleratesLiars && by(({ cosigner }) => cosigner));
+    return by(identityOf) || (this.#hasMargin && by(({ cosigner }) => cosigner));
   }
 }
 

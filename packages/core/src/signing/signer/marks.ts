@@ -7,7 +7,7 @@
  * there.
  *
  * A mark only rises. Moving a mark down is an impossible state, and stops the process. Only a
- * mistyped floor can be taken back, and never below the mark that it covers (`holds/permits.ts`).
+ * mistyped floor can be taken back, and never below the mark that it covers (`holds/record-keeper.ts`).
  */
 
 import { compareHrs, equalBytes, type MarkRecord, type ParsedSignBytes } from '@quorumsign/sign-state';

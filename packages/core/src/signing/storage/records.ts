@@ -93,7 +93,7 @@ export interface RestoredCore {
   /** Of the chains that were reset. `marks` and `heights` are those of their current lives. */
   readonly lives?: Lives | undefined;
   /** The record of each chain. */
-  readonly pauses?: ChainRecords | undefined;
+  readonly chainRecords?: ChainRecords | undefined;
   /** The cluster was recovered once, so it may have signed chains that it does not know. */
   readonly wasRecovered?: boolean | undefined;
 }
@@ -230,7 +230,7 @@ export function dumpRecords(state: RestoredStore): CoreRecord[] {
     ...(closedFor === '' ? [] : [closingRecord(closedFor)]),
     ...livesRecords(state.lives),
     ...marks.map(markRecord),
-    ...storedRecords(state.pauses),
+    ...storedRecords(state.chainRecords),
     ...[...heights].map(([chainId, budget]) => heightBudgetRecord(chainId, budget)),
     ...(changes === NO_CHANGES ? [] : [changeRecord(changes)]),
   ];

@@ -112,7 +112,7 @@ export function foldRecords(records: readonly CoreRecord[]): RestoredStore {
   const marks = new Map<string, MarkRecord>();
   const heights = new Map<string, HeightBudget>();
   const lives = new Map<string, ChainLives>();
-  const pauses = new Map<string, ChainRecord>();
+  const chainRecords = new Map<string, ChainRecord>();
   let wasRecovered = false;
   let now = beginEpoch(FIRST_EPOCH, 0);
   let changes = NO_CHANGES;
@@ -149,8 +149,8 @@ export function foldRecords(records: readonly CoreRecord[]): RestoredStore {
         const known = marks.get(mark.chainId);
         if (known !== undefined && compareHrs(mark, known) < 0) throw damaged('marks that rise', 'one that falls');
         marks.set(mark.chainId, mark);
-        const record = pauses.get(mark.chainId);
-        if (record !== undefined) pauses.set(mark.chainId, afterMark(record));
+        const record = chainRecords.get(mark.chainId);
+        if (record !== undefined) chainRecords.set(mark.chainId, afterMark(record));
         break;
       }
       case RECORD_PEER_STORE: {
@@ -192,7 +192,7 @@ export function foldRecords(records: readonly CoreRecord[]): RestoredStore {
       }
       case RECORD_PAUSE: {
         const record = PauseRecord.decode(payload);
-        pauses.set(record.chainId, readRecord(record));
+        chainRecords.set(record.chainId, readRecord(record));
         if (!record.voidsMark) break;
         // The same check as in `Marks.lower`.
         if (marks.get(record.chainId)?.signBytes !== undefined) throw damaged('a floor to correct', 'a signed message');
@@ -207,7 +207,7 @@ export function foldRecords(records: readonly CoreRecord[]): RestoredStore {
   const raft = { hardState, entries, snapshot };
   const rare = {
     ...(lives.size === 0 ? {} : { lives }),
-    ...(pauses.size === 0 ? {} : { pauses }),
+    ...(chainRecords.size === 0 ? {} : { chainRecords }),
     ...(wasRecovered ? { wasRecovered } : {}),
   };
   return { raft, marks: [...marks.values()], heights, changes, ...state, ...rare };

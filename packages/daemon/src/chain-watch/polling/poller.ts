@@ -7,7 +7,7 @@
 
 import type { EndpointState } from '../chain-watch.js';
 import { asEndpointError, EndpointError, type Problem } from '../problem.js';
-import { type Clocks, ceiling, type Finding, type Reading, recentMs, staleMs } from '../reading.js';
+import { type Clocks, type CommitReading, ceiling, type Reading, recentMs, staleMs } from '../reading.js';
 import type { Commit, EndpointReader } from '../rpc/endpoint-reader.js';
 import { Backlog } from './backlog.js';
 import type { Pace } from './pace.js';
@@ -30,7 +30,7 @@ const JUMP_MS_MAX = 600_000;
 export interface PollerDeps extends Clocks {
   readonly reader: EndpointReader;
   readonly pace: Pace;
-  found(finding: Finding): void;
+  found(finding: CommitReading): void;
   /** @param hasMore - commits below the tip are still to come */
   read(reading: Reading, hasMore: boolean): void;
 }

@@ -2,7 +2,7 @@
 
 import type { Endpoint } from '@quorumsign/net/http';
 import { EndpointError } from '../problem.js';
-import type { Absence, Finding } from '../reading.js';
+import type { Absence, CommitReading } from '../reading.js';
 import { Recent } from '../recent.js';
 import type { ValidatorKeys } from '../validator-keys.js';
 import { askAgain } from './ask-again.js';
@@ -21,7 +21,7 @@ export interface NodeStatus {
   readonly isCatchingUp: boolean;
 }
 
-export interface Commit extends Finding {
+export interface Commit extends CommitReading {
   readonly headerMs: number;
   /** The header's time, but not later than now. */
   readonly timeMs: number;

@@ -1,7 +1,7 @@
 /** What passes between the thread that signs and the thread that reads. */
 
 import type { LogLevel } from '@quorumsign/base';
-import type { Finding } from '@quorumsign/net/dial';
+import type { SearchStep } from '@quorumsign/net/dial';
 import type { RpcParams, WatchedChain } from '../chain-watch.js';
 import type { News } from '../news.js';
 
@@ -19,7 +19,7 @@ export type Call =
 export type ToThread =
   | { readonly kind: 'set'; readonly chains: readonly WatchedChain[]; readonly serial: number }
   | { readonly kind: 'call'; readonly id: number; readonly call: Call }
-  | { readonly kind: 'found'; readonly id: number; readonly finding: Finding; readonly trouble: string | undefined };
+  | { readonly kind: 'found'; readonly id: number; readonly finding: SearchStep; readonly trouble: string | undefined };
 
 export type FromThread =
   /** `sentNs` is of `process.hrtime`, which all threads share. */

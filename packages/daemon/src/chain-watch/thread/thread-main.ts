@@ -2,7 +2,7 @@
 
 import { parentPort } from 'node:worker_threads';
 import { systemClock as clock, type Logger, type LogLevel } from '@quorumsign/base';
-import type { AddressBook, Finding } from '@quorumsign/net/dial';
+import type { AddressBook, SearchStep } from '@quorumsign/net/dial';
 import type { News } from '../news.js';
 import { HttpRpcClient } from '../rpc/rpc-client.js';
 import { Watcher } from '../watcher.js';
@@ -11,7 +11,7 @@ import type { Call, FromThread, ToThread } from './messages.js';
 const port = parentPort;
 if (port === null) throw new Error('expected to run in a thread');
 const post = (message: FromThread): void => port.postMessage(message);
-const searches = new Map<number, (finding: Finding, trouble: string | undefined) => void>();
+const searches = new Map<number, (finding: SearchStep, trouble: string | undefined) => void>();
 const troubles = new Map<string, string | undefined>();
 let lastId = 0;
 let unsent: News[] = [];

@@ -23,7 +23,7 @@ export function withTestimony(
   { warnings }: Findings,
 ): Flags {
   const { wanted, testimonies } = survey;
-  const liars = safetyMargin(wanted.threshold, wanted.cosigners.length);
+  const margin = safetyMargin(wanted.threshold, wanted.cosigners.length);
   const unread = testimonies.filter((each) => each.standings === undefined && mayKnowMore(survey, flags, each));
   for (const { file, cosigner } of unread)
     warnings.push(
@@ -42,7 +42,7 @@ export function withTestimony(
       all.filter((each) => each.chainId === chainId);
     const known = homes.flatMap(({ standings }) => ofChain(standings));
     const said = testimonies.flatMap(({ file, standings }) => ofChain(standings).map((each) => ({ ...each, file })));
-    const hold = said.find((each) => isNewHold(each, known, liars));
+    const hold = said.find((each) => isNewHold(each, known, margin));
     if (hold !== undefined) warnings.push(`${chainId} STAYS HELD: ${hold.file} knows of a pause that the homes lack`);
     if (hold !== undefined || unread.length > 0) held.add(chainId);
     const life = Math.max(answersOf(flags).resetNumbers?.get(chainId) ?? 0, ...known.map((each) => each.life));
@@ -59,13 +59,13 @@ export function withTestimony(
 function isNewHold(
   { hold, number, life, foreign }: ChainStanding,
   known: readonly ChainStanding[],
-  liars: number,
+  margin: number,
 ): boolean {
   if (foreign !== undefined && known.every((each) => each.foreign === undefined && each.life <= life)) return true;
   const isPause = (each: ChainStanding['hold']): boolean => each === 'operator' || each === 'standby';
   if (!isPause(hold)) return false;
   const later = known.filter((each) => each.number >= number);
-  return !later.some((each) => isPause(each.hold)) && later.filter((each) => each.hold === undefined).length <= liars;
+  return !later.some((each) => isPause(each.hold)) && later.filter((each) => each.hold === undefined).length <= margin;
 }
 
 /** A confirmed pause is on t disks, and so on one of any t originals. */

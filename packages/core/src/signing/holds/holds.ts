@@ -1,5 +1,5 @@
 /**
- * Permission to sign (ADR 35): connects the chain records with the three sources of claims, which are
+ * Holds (ADR 35): connects the chain records with the three sources of claims, which are
  * the configuration (`loads.ts`), the operator (`commands.ts`) and the peers (`following.ts`).
  */
 
@@ -9,31 +9,31 @@ import { Sight } from '../readings/sight.js';
 import { safetyMargin } from '../safety-margin.js';
 import type { RestoredCore } from '../storage/records.js';
 import { Commands } from './commands.js';
-import type { PermissionContext } from './context.js';
+import type { HoldContext } from './context.js';
 import { follow } from './following.js';
 import { Loads } from './loads.js';
 import { Notes } from './notes.js';
 import { notServed, type Order, type OrderOutcome, refused } from './orders.js';
-import { Permits } from './permits.js';
+import { RecordKeeper } from './record-keeper.js';
 
-export interface PermissionDeps extends Omit<PermissionContext, 'sight' | 'permits' | 'liars'> {
+export interface HoldsDeps extends Omit<HoldContext, 'sight' | 'keeper' | 'margin'> {
   /** Whether the others have admitted this cosigner's store. */
   isAdmitted(): boolean;
   /** The peers have to hear of a chain. */
   changed(chainId: string): void;
 }
 
-export class Permission {
-  readonly permits: Permits;
+export class Holds {
+  readonly keeper: RecordKeeper;
   readonly sight: Sight;
   readonly loads: Loads;
   readonly notes: Notes;
   readonly commands: Commands;
-  readonly #context: PermissionContext;
+  readonly #context: HoldContext;
   /** Answers that wait for this cosigner's own disk. */
   readonly #unsynced = new Map<(outcome: OrderOutcome) => void, string>();
 
-  constructor(given: PermissionDeps, restored: Pick<RestoredCore, 'pauses' | 'wasRecovered'>) {
+  constructor(given: HoldsDeps, restored: Pick<RestoredCore, 'chainRecords' | 'wasRecovered'>) {
     const { options, chains, lives, signer, state, changed } = given;
     const height = (chainId: string): bigint =>
       [
@@ -41,14 +41,14 @@ export class Permission {
         state.highestResult(chainId)?.message.height,
         this.sight.witnesses.of(chainId)?.highest,
       ].reduce<bigint>((max, each = 0n) => (each > max ? each : max), 0n);
-    const permits = new Permits(
+    const keeper = new RecordKeeper(
       { ...given, chain: (chainId) => chains.get(chainId), life: (chainId) => lives.own(chainId), height, changed },
-      restored.pauses,
+      restored.chainRecords,
     );
-    this.permits = permits;
-    const liars = safetyMargin(options.threshold, options.members.length);
-    this.sight = new Sight({ ...given, permits, liars, peers: (chainId) => this.notes.unreadBelow(chainId) });
-    this.#context = { ...given, permits, sight: this.sight, liars };
+    this.keeper = keeper;
+    const margin = safetyMargin(options.threshold, options.members.length);
+    this.sight = new Sight({ ...given, keeper, margin, peers: (chainId) => this.notes.unreadBelow(chainId) });
+    this.#context = { ...given, keeper, sight: this.sight, margin };
     this.notes = new Notes(this.#context, (chainId) => this.commands.asking(chainId));
     this.commands = new Commands(this.#context, this.notes);
     this.loads = new Loads(this.#context, restored.wasRecovered === true);
@@ -56,7 +56,7 @@ export class Permission {
 
   /** @returns why a message gets no share; undefined: the chain's record and its endpoints allow it */
   refusal(message: ParsedSignBytes, key: Uint8Array): string | undefined {
-    return this.permits.refusal(message, key) ?? this.sight.resetCheck.refusal(message);
+    return this.keeper.refusal(message, key) ?? this.sight.resetCheck.refusal(message);
   }
 
   /** @throws PeerInputError */
@@ -89,7 +89,7 @@ export class Permission {
    */
   resume(floor: MarkRecord, stored: () => void): string | undefined {
     const { chainId } = floor;
-    if (this.permits.of(chainId) === undefined) return `${chainId} is not paused, and does not stand by`;
+    if (this.keeper.of(chainId) === undefined) return `${chainId} is not paused, and does not stand by`;
     const order = { kind: 'resume', chainId, hold: undefined, claim: { floor } } as const;
     const judged = this.commands.judge(order, []);
     if ('code' in judged) return judged.text;

@@ -33,7 +33,7 @@ import type { Grant, MemberMark } from './claims.js';
 import { sureMark, withFloor, withoutFloors, withVote } from './floors.js';
 import { holdText, secondSignerText } from './gate-words.js';
 
-export interface PermitsDeps {
+export interface RecordKeeperDeps {
   readonly deps: Pick<CoreDeps, 'emit' | 'verify' | 'wallMs'>;
   readonly batches: Batches;
   readonly signer: Pick<Signer, 'marks' | 'precommits' | 'raise' | 'lower'>;
@@ -45,13 +45,13 @@ export interface PermitsDeps {
   changed(chainId: string): void;
 }
 
-export class Permits {
-  readonly #deps: PermitsDeps;
+export class RecordKeeper {
+  readonly #deps: RecordKeeperDeps;
   readonly #records: Map<string, ChainRecord>;
   /** The key that made a precommit; undefined: the chain does not have that key any more. */
   readonly #signers = new WeakMap<Precommit, { readonly chain: CoreChain; readonly key: Uint8Array | undefined }>();
 
-  constructor(deps: PermitsDeps, restored: ChainRecords | undefined) {
+  constructor(deps: RecordKeeperDeps, restored: ChainRecords | undefined) {
     this.#deps = deps;
     this.#records = new Map(restored);
     for (const chainId of this.#records.keys()) {
