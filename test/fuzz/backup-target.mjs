@@ -3,13 +3,12 @@
 
 import assert from 'node:assert/strict';
 import { createRequire } from 'node:module';
-import { NewerFormatError } from '@quorumsign/base';
+import { NewerFormatError, Problem } from '@quorumsign/base';
 import { loadFrost } from '@quorumsign/frost';
 import { packArchive, unpackArchive } from '../../packages/home/dist/backup/archive.js';
 import { BackupError } from '../../packages/home/dist/backup/errors.js';
 import { checkShares } from '../../packages/home/dist/backup/open.js';
 import { takeSnapshot } from '../../packages/home/dist/backup/snapshot.js';
-import { HomeError } from '../../packages/home/dist/errors.js';
 import { CANARY } from './cluster.mjs';
 import { mutateBytes } from './mutate.mjs';
 import { mutateJson } from './mutate-json.mjs';
@@ -43,7 +42,7 @@ export async function runBackup(target, cluster, goesOn) {
   const entries = (await unpackTar(honest)).filter(({ header }) => header.type === 'file');
   const frost = await loadFrost();
   while (goesOn()) {
-    await target.read([BackupError, HomeError, NewerFormatError], async (random) => {
+    await target.read([BackupError, Problem, NewerFormatError], async (random) => {
       const bytes = random.chance(0.2) ? mutateBytes(random, honest) : await altered(random, entries);
       const archive = await unpackArchive('the archive', bytes);
       for (const path of archive.files.keys()) assert.doesNotMatch(path, FORBIDDEN);

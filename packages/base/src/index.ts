@@ -13,6 +13,7 @@ export {
 export { type HostPort, parseHostPort, pinnedIdOf } from './host-port.js';
 export { readInput } from './input-file.js';
 export { type Logger, type LogLevel, silentLogger } from './logger.js';
+export { messageOf, Problem, type ProblemDetail, refused, refusedUnchanged, usageError } from './problem.js';
 export { asUtf8, savedAs } from './saved-text.js';
 export { shellWord } from './shell-word.js';
 export { KINDS_MAX, Throttle, ThrottledLog } from './throttled-log.js';

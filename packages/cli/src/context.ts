@@ -45,7 +45,7 @@ export interface CommandContext {
   /**
    * Without it nothing is checked: a program that calls `run` chooses its own options of Node.
    *
-   * @throws CliError if others could read the memory of this process
+   * @throws Problem if others could read the memory of this process
    */
   assertUnexposed?(): void;
   /** For a process that makes little garbage. */
@@ -72,7 +72,7 @@ export interface TextSink {
 /** The flags that every command has, with their final values. */
 export interface GlobalOptions {
   /**
-   * The home of the cosigner. Reading this property throws CliError `USAGE` if no home was given
+   * The home of the cosigner. Reading this property throws Problem `USAGE` if no home was given
    * and the system knows no default. Some commands need no home.
    */
   readonly home: string;

@@ -1,14 +1,9 @@
-/**
- * The errors of the command line itself. This is also the only place that maps the errors of all
- * other packages to exit codes. Each message says what was expected, what was found, and what to
- * do. No message contains a passphrase or key material.
- */
+/** The only place that maps errors to exit codes. */
 
-import type { Format, NewerFormatError } from '@quorumsign/base';
+import type { Format, NewerFormatError, Problem, ProblemDetail } from '@quorumsign/base';
 import type { StoreContentError } from '@quorumsign/core';
-import type { DaemonError } from '@quorumsign/daemon';
 import type { FrostError } from '@quorumsign/frost';
-import { type BackupError, describeHomeError, type HomeError, type HomeErrorDetail } from '@quorumsign/home';
+import type { BackupError } from '@quorumsign/home';
 import type { KeystoreError } from '@quorumsign/home/keystore';
 import type { StoreError } from '@quorumsign/home/store';
 import type { ConsoleError } from '@quorumsign/net/http';
@@ -16,43 +11,6 @@ import type { PkiError } from '@quorumsign/net/pki';
 import type { PrivvalError } from '@quorumsign/privval';
 import type { MarkRecordError, SignBytesError } from '@quorumsign/sign-state';
 import { EXIT_FAILED, EXIT_LOCKED, EXIT_SAFETY, EXIT_UNREACHABLE, EXIT_USAGE, type ExitCode } from './exit-code.js';
-
-export type CliErrorDetail =
-  /** Commands meet the same problems with files of their own. */
-  | HomeErrorDetail
-  /** Node's debugger was already open before anything secret was read. */
-  | { readonly code: 'DEBUGGER_OPEN'; readonly url: string }
-  /** `config check` or `certs check` found errors, and has already printed them. */
-  | { readonly code: 'CHECK_FAILED'; readonly errors: number };
-
-export class CliError extends Error {
-  override readonly name = 'CliError';
-  readonly detail: CliErrorDetail;
-
-  constructor(detail: CliErrorDetail, options?: ErrorOptions) {
-    super(describe(detail), options);
-    this.detail = detail;
-  }
-}
-
-/** An error about what the operator typed. */
-export function usageError(problem: string): CliError {
-  return new CliError({ code: 'USAGE', problem });
-}
-
-function describe(detail: CliErrorDetail): string {
-  switch (detail.code) {
-    case 'DEBUGGER_OPEN':
-      return (
-        `DEBUGGER_OPEN: others could read this process through Node's debugger at ${detail.url}, which SIGUSR1 opens; nothing ` +
-        'secret was read yet. Start again, with the command `quorumsign` instead of node and a file'
-      );
-    case 'CHECK_FAILED':
-      return `CHECK_FAILED: ${detail.errors} error${detail.errors === 1 ? '' : 's'} found; see above what to do about each`;
-    default:
-      return describeHomeError(detail);
-  }
-}
 
 /** An error as data. Its code is the most exact one that it has, such as `UNCONFIRMED`. */
 export function refusalOf(error: unknown): { readonly code: string; readonly message: string } {
@@ -62,9 +20,7 @@ export function refusalOf(error: unknown): { readonly code: string; readonly mes
 }
 
 type KnownError =
-  | CliError
-  | HomeError
-  | DaemonError
+  | Problem
   | NewerFormatError
   | StoreError
   | ConsoleError
@@ -82,10 +38,8 @@ export function exitCodeOf(thrown: unknown): ExitCode {
   if (!(thrown instanceof Error)) return EXIT_FAILED;
   const error = thrown as KnownError;
   switch (error.name) {
-    case 'CliError':
-    case 'HomeError':
-    case 'DaemonError':
-      return cliExitCode(error.detail.code);
+    case 'Problem':
+      return problemExitCode(error.detail.code);
     case 'NewerFormatError':
       return newerExitCode(error.format);
     case 'StoreError':
@@ -132,7 +86,7 @@ function newerExitCode(format: Format): ExitCode {
   return ['storeRecord', 'mark', 'reset', 'pause', 'logSnapshot'].includes(format) ? EXIT_SAFETY : EXIT_USAGE;
 }
 
-function cliExitCode(code: CliErrorDetail['code']): ExitCode {
+function problemExitCode(code: ProblemDetail['code']): ExitCode {
   switch (code) {
     case 'FLOOR_MISSING':
     case 'CHAIN_FLOOR_MISSING':

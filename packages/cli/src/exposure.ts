@@ -9,7 +9,7 @@
  */
 
 import { writeFileSync } from 'node:fs';
-import { CliError, usageError } from './errors.js';
+import { Problem, usageError } from '@quorumsign/base';
 
 const DEBUGGER = 'lets every user of this machine read the key through a debugger';
 const FILES = 'writes what this process holds to disk';
@@ -32,7 +32,7 @@ export interface ProcessSettings {
 }
 
 /**
- * @throws CliError `USAGE` for an option, `DEBUGGER_OPEN` if a signal came before the launcher
+ * @throws Problem `USAGE` for an option, `DEBUGGER_OPEN` if a signal came before the launcher
  *   could prevent it
  */
 export function assertUnexposed({ execArgv, environment, debuggerUrl }: ProcessSettings): void {
@@ -41,7 +41,7 @@ export function assertUnexposed({ execArgv, environment, debuggerUrl }: ProcessS
   refuseOptions(splitNodeOptions(NODE_OPTIONS), 'NODE_OPTIONS');
   // Its value `stream` prints everything that is read, even a passphrase.
   if (NODE_DEBUG !== '') throw usageError(`NODE_DEBUG is set to ${NODE_DEBUG}: it ${FILES}; unset it`);
-  if (debuggerUrl !== undefined) throw new CliError({ code: 'DEBUGGER_OPEN', url: debuggerUrl });
+  if (debuggerUrl !== undefined) throw new Problem({ code: 'DEBUGGER_OPEN', url: debuggerUrl });
 }
 
 function refuseOptions(options: readonly string[], where: string): void {

@@ -4,6 +4,7 @@
  */
 
 import { join } from 'node:path';
+import { messageOf, usageError } from '@quorumsign/base';
 import { LOG_FORMATS, LOG_LEVELS } from '@quorumsign/home';
 import { Argument, Command, CommanderError, type CommandOptions } from 'commander';
 import { addBackup } from './commands/backup/define.js';
@@ -25,7 +26,7 @@ import type { ResetFlags } from './commands/state-reset.js';
 import { refuseUnreadVariables, withVariable } from './commands/variables.js';
 import { type CommandContext, type GlobalOptions, warnOn, withoutControls } from './context.js';
 import type { CreateFlags } from './create/create-options.js';
-import { exitCodeOf, usageError } from './errors.js';
+import { exitCodeOf } from './errors.js';
 import { EXIT_OK, EXIT_USAGE, type ExitCode } from './exit-code.js';
 import { onDemand } from './on-demand.js';
 import { VERSION } from './version.js';
@@ -64,7 +65,7 @@ export async function run(args: readonly string[], context: CommandContext): Pro
     return exitCode;
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? exitCode : EXIT_USAGE;
-    context.stderr.write(`quorumsign: ${withoutControls(error instanceof Error ? error.message : String(error))}\n`);
+    context.stderr.write(`quorumsign: ${withoutControls(messageOf(error))}\n`);
     return exitCodeOf(error);
   }
 }

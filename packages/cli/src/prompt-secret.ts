@@ -2,12 +2,12 @@
 
 import { createInterface } from 'node:readline';
 import type { ReadStream } from 'node:tty';
-import { usageError } from './errors.js';
+import { usageError } from '@quorumsign/base';
 
 /**
  * Asks a question and reads up to Enter. Ctrl-C cancels, and so does Ctrl-D on an empty line.
  *
- * @throws CliError `USAGE` if cancelled
+ * @throws Problem `USAGE` if cancelled
  */
 export async function promptSecret(
   question: string,

@@ -4,9 +4,9 @@
  */
 
 import { homedir } from 'node:os';
+import { usageError } from '@quorumsign/base';
 import { logOutput, withoutBlocking } from '@quorumsign/daemon';
 import type { CommandContext } from './context.js';
-import { usageError } from './errors.js';
 import { EXIT_FAILED, EXIT_UNREACHABLE, type ExitCode } from './exit-code.js';
 import { assertUnexposed } from './exposure.js';
 import { keepHeapSmall } from './heap.js';

@@ -1,7 +1,7 @@
 import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { HomeError } from '@quorumsign/home';
+import { Problem } from '@quorumsign/base';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parseConfig, run } from '../src/index.js';
 import { testContext } from './context.js';
@@ -211,7 +211,7 @@ describe('the configuration', async () => {
       expect(cosigners.map(({ name }) => name)).toContain(cosigner);
       return 'read';
     } catch (error) {
-      if (!(error instanceof HomeError)) throw error;
+      if (!(error instanceof Problem)) throw error;
       expect(error.message).toContain(file);
       return 'refused';
     }

@@ -10,7 +10,6 @@ export { runningFacts } from './checks/running/facts.js';
 export { CHECKS } from './checks/table.js';
 export { type Cluster, clusterSchema, type Reported, reportedSchema } from './cluster/reported.js';
 export { ValidatorReader } from './cosmos-sdk/validator-reader.js';
-export { DaemonError } from './errors.js';
 export { explanationOf, type HeightReports, reportsOfStopped } from './explain/explanation.js';
 export { wordsOf } from './explain/story.js';
 export { type Height, heightReportSchema, heightSchema } from './history/questions.js';

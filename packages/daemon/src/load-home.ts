@@ -15,7 +15,7 @@ interface LoadHomeOptions {
   readonly now: Date;
 }
 
-/** Without the shares (`load-shares.ts`). @throws PkiError, KeystoreError; HomeError `FILE` */
+/** Without the shares (`load-shares.ts`). @throws PkiError, KeystoreError; Problem `FILE` */
 export async function loadHome({
   home,
   config,

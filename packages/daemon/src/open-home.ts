@@ -4,6 +4,7 @@
  * time. A service manager may repeat a failing start again and again.
  */
 
+import { Problem, usageError } from '@quorumsign/base';
 import {
   assertKnownRecords,
   changeThatRemoved,
@@ -29,7 +30,6 @@ import {
   finishReplacing,
   forChain,
   type HomeContext,
-  HomeError,
   homePaths,
   keptText,
   type LoadedShares,
@@ -41,7 +41,6 @@ import {
   restoredText,
   staleFileWarnings,
   type UndoIfLocked,
-  usageError,
   waitingText,
 } from '@quorumsign/home';
 import {
@@ -80,7 +79,7 @@ export interface OpenHome {
 }
 
 /**
- * @throws HomeError, KeystoreError, PkiError, StoreError, FrostError; PeerError, ConsoleError,
+ * @throws Problem, KeystoreError, PkiError, StoreError, FrostError; PeerError, ConsoleError,
  *   PrivvalError if a port is in use
  */
 export async function openHome(options: OpenHomeOptions, context: HomeContext): Promise<OpenHome> {
@@ -104,7 +103,7 @@ export async function openHome(options: OpenHomeOptions, context: HomeContext): 
       // The process may have ended before it had destroyed them.
       const passedOn = keysPassedOn(changeThatRemoved(store.recovered.records)).map(addressOf);
       const kept = (await removeSpentShares(homePaths(home).shares, passedOn)).map(keptText);
-      throw new HomeError({ code: 'REMOVED', cosigner, epoch: changes.left, kept });
+      throw new Problem({ code: 'REMOVED', cosigner, epoch: changes.left, kept });
     }
     if (from !== undefined && epoch.number > 0) undoAdded = await copyAddedShares({ from, home, config }, epoch, bad);
     await checkPorts(good(config), bad);
@@ -153,7 +152,7 @@ export async function openHome(options: OpenHomeOptions, context: HomeContext): 
   }
 }
 
-/** A chain that was signed for has a key, whatever is left of its files. @throws HomeError `HOME` */
+/** A chain that was signed for has a key, whatever is left of its files. @throws Problem `HOME` */
 async function assertKeyless(
   chainId: string,
   marks: readonly MarkRecord[],
@@ -163,13 +162,13 @@ async function assertKeyless(
   if (!marks.some((mark) => mark.chainId === chainId)) return;
   await assertNotLeftBehind(folder, chainId);
   const problem = `${cosigner} has signed for ${chainId}, and its share is gone; copy it into shares/ from the backup of this home. No other key is made`;
-  throw new HomeError({ code: 'HOME', problem });
+  throw new Problem({ code: 'HOME', problem });
 }
 
 /**
  * The next share would be written in the clear, because this home has no key to encrypt it with.
  *
- * @throws HomeError `HOME` if the operator gives a passphrase all the same
+ * @throws Problem `HOME` if the operator gives a passphrase all the same
  */
 async function assertClear({ home, config, passphraseFile }: OpenHomeOptions, context: HomeContext): Promise<void> {
   if ((await listAllShares(homePaths(home).shares)).length > 0) return;
@@ -177,7 +176,7 @@ async function assertClear({ home, config, passphraseFile }: OpenHomeOptions, co
   if (given === undefined && config.keys.passphraseCommand === undefined) return;
   const problem =
     'shares/home.key is missing, with which new shares are encrypted; copy shares/ of this home again, as cluster create made it. Without a passphrase, new shares are stored in the clear';
-  throw new HomeError({ code: 'HOME', problem });
+  throw new Problem({ code: 'HOME', problem });
 }
 
 /** @returns undefined if no share is encrypted */

@@ -4,7 +4,7 @@
  */
 
 import { closeSync, openSync, writeSync } from 'node:fs';
-import { DaemonError } from './errors.js';
+import { messageOf, Problem } from '@quorumsign/base';
 
 export interface RaftTrace {
   /** Never throws, because Raft calls it in the middle of a change. */
@@ -20,15 +20,15 @@ export interface RaftTrace {
  *
  * @param ended - called once, if a line cannot be written. The trace ends there, and signing goes
  *   on
- * @throws DaemonError `FILE`
+ * @throws Problem `FILE`
  */
 export function openRaftTrace(path: string, ended: (reason: string) => void): RaftTrace {
   let file: number;
   try {
     file = openSync(path, 'a', 0o600);
   } catch (cause) {
-    const problem = `Raft's trace cannot be appended here (${reasonOf(cause)}); check --raft-trace`;
-    throw new DaemonError({ code: 'FILE', path, problem }, { cause });
+    const problem = `Raft's trace cannot be appended here (${messageOf(cause)}); check --raft-trace`;
+    throw new Problem({ code: 'FILE', path, problem }, { cause });
   }
   let hasEnded = false;
   const write = (line: string): void => {
@@ -37,7 +37,7 @@ export function openRaftTrace(path: string, ended: (reason: string) => void): Ra
       writeSync(file, `{"at":"${process.hrtime.bigint()}",${line.slice(1)}\n`);
     } catch (error) {
       hasEnded = true;
-      ended(reasonOf(error));
+      ended(messageOf(error));
     }
   };
   const close = (): void => {
@@ -45,8 +45,4 @@ export function openRaftTrace(path: string, ended: (reason: string) => void): Ra
     closeSync(file);
   };
   return { write, close };
-}
-
-function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -2,7 +2,7 @@
 
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { HomeError } from './errors.js';
+import { Problem } from '@quorumsign/base';
 import { homePaths } from './home-paths.js';
 
 /** The most entries of a folder that are searched for homes. */
@@ -12,7 +12,7 @@ const ENTRIES_MAX = 64;
  * Refuses a folder that is no home. This is for commands that do not need the configuration. They
  * report all other problems themselves.
  *
- * @throws HomeError `FILE` as `loadConfig` does, if quorumsign.yaml is missing
+ * @throws Problem `FILE` as `loadConfig` does, if quorumsign.yaml is missing
  */
 export async function assertHome(home: string): Promise<void> {
   await stat(homePaths(home).config).catch(async (error: unknown) => {
@@ -22,7 +22,7 @@ export async function assertHome(home: string): Promise<void> {
 
 /** For an error in reading quorumsign.yaml. */
 export async function rethrow(error: unknown, home: string): Promise<never> {
-  if (error instanceof HomeError && isMissing(error.cause)) throw await noHome(home, error);
+  if (error instanceof Problem && isMissing(error.cause)) throw await noHome(home, error);
   throw error;
 }
 
@@ -34,14 +34,14 @@ function isMissing(error: unknown): boolean {
  * The error for a typical beginner's mistake: the wrong folder, or the folder that `cluster create`
  * made around the homes.
  */
-async function noHome(home: string, cause: unknown): Promise<HomeError> {
+async function noHome(home: string, cause: unknown): Promise<Problem> {
   const homes = await homesIn(home);
   const remedy =
     homes.length === 0
       ? 'give a directory that cluster create made for one cosigner'
       : `use one of the homes in it: ${homes.map((each) => `--home ${each}`).join(', ')}`;
   const problem = `${home} is no home of a cosigner: it has no quorumsign.yaml; ${remedy} (--home DIR or QUORUMSIGN_HOME)`;
-  return new HomeError({ code: 'FILE', path: homePaths(home).config, problem }, { cause });
+  return new Problem({ code: 'FILE', path: homePaths(home).config, problem }, { cause });
 }
 
 async function homesIn(folder: string): Promise<string[]> {

@@ -4,11 +4,11 @@
  * no good entry is left, the problem is thrown like any other.
  */
 
+import { Problem } from '@quorumsign/base';
 import { FrostError } from '@quorumsign/frost';
 import { PkiError } from '@quorumsign/net/pki';
 import { PrivvalError } from '@quorumsign/privval';
 import { chainOfKeyId } from '@quorumsign/sign-state';
-import { HomeError } from './errors.js';
 import { KeystoreError } from './keystore/errors.js';
 
 export interface BadChain {
@@ -79,9 +79,7 @@ export async function forChain<T>(
   try {
     return await work();
   } catch (error) {
-    const isKnown = [HomeError, KeystoreError, PkiError, FrostError, PrivvalError].some(
-      (kind) => error instanceof kind,
-    );
+    const isKnown = [Problem, KeystoreError, PkiError, FrostError, PrivvalError].some((kind) => error instanceof kind);
     if (bad === undefined || !isKnown) throw error;
     bad.add(keyId, error);
     return undefined;

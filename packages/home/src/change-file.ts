@@ -5,11 +5,10 @@
  * does.
  */
 
-import { assertKnownVersion, FORMATS, NewerFormatError, versionKey } from '@quorumsign/base';
+import { assertKnownVersion, FORMATS, NewerFormatError, Problem, versionKey } from '@quorumsign/base';
 import { CHANGE_BYTES_MAX, changeId, EpochChange, problemOf } from '@quorumsign/core';
 import { z } from 'zod';
 import { CONFIG_BYTES_MAX } from './config/parse-config.js';
-import { HomeError } from './errors.js';
 import { hashes } from './hashes.js';
 import { homePaths } from './home-paths.js';
 import { readTextFile } from './text-file.js';
@@ -58,13 +57,13 @@ export function checksumOf(text: string): string {
   return Buffer.from(hashes.sha256(Buffer.from(text))).toString('hex');
 }
 
-/** @throws HomeError `FILE`; NewerFormatError */
+/** @throws Problem `FILE`; NewerFormatError */
 export async function readChangeFile(path: string): Promise<ChangeFile & { readonly checksum: string }> {
   const text = await readTextFile(path, FILE_BYTES_MAX, 'give the file that quorumsign members change --out wrote');
   return parseChangeFile(text, path);
 }
 
-/** @param path - for messages. @throws HomeError `FILE`; NewerFormatError */
+/** @param path - for messages. @throws Problem `FILE`; NewerFormatError */
 export function parseChangeFile(text: string, path: string): ChangeFile & { readonly checksum: string } {
   try {
     const found: unknown = JSON.parse(text);
@@ -77,20 +76,20 @@ export function parseChangeFile(text: string, path: string): ChangeFile & { read
     if (error instanceof NewerFormatError) throw error;
     const problem =
       'this is no change of the members, or it is damaged; make it again: quorumsign members change --out';
-    throw new HomeError({ code: 'FILE', path, problem }, { cause: error });
+    throw new Problem({ code: 'FILE', path, problem }, { cause: error });
   }
 }
 
 /**
  * The change that has admitted a newcomer; undefined: this home has none.
  *
- * @throws HomeError `FILE`
+ * @throws Problem `FILE`
  */
 export async function readAdmission(home: string): Promise<EpochChange | undefined> {
   try {
     return (await readChangeFile(homePaths(home).admission)).change;
   } catch (error) {
-    const cause = error instanceof HomeError ? error.cause : undefined;
+    const cause = error instanceof Problem ? error.cause : undefined;
     if (cause instanceof Error && 'code' in cause && cause.code === 'ENOENT') return undefined;
     throw error;
   }

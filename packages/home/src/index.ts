@@ -99,7 +99,6 @@ export { type DealtKey, dealKey } from './create/deal-key.js';
 export { assertMakeable, assertNothingThere, writeFreshFolder } from './create/fresh-folder.js';
 export { checkObjectName } from './create/helm-secrets.js';
 export { readNodeTlsFiles } from './create/node-tls-files.js';
-export { describeHomeError, HomeError, type HomeErrorDetail, refused, usageError } from './errors.js';
 export { hashes } from './hashes.js';
 export { homePaths } from './home-paths.js';
 export { type HorcruxHome, openHorcruxHome } from './horcrux/horcrux-home.js';

@@ -5,7 +5,7 @@
 
 import { readdir, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { HomeError } from './errors.js';
+import { Problem } from '@quorumsign/base';
 import { homePaths } from './home-paths.js';
 import { KeystoreError } from './keystore/errors.js';
 import { readKeyFile } from './keystore/private-file.js';
@@ -63,7 +63,7 @@ export async function readMounted(file: string, isSecret = true): Promise<Buffer
 export async function filesIn(folder: string): Promise<string[]> {
   const names = await readdir(folder).catch((error: unknown): string[] => {
     if (isMissing(error)) return [];
-    throw new HomeError({ code: 'FILE', path: folder, problem: `this directory cannot be read` }, { cause: error });
+    throw new Problem({ code: 'FILE', path: folder, problem: `this directory cannot be read` }, { cause: error });
   });
   // Kubernetes has links of its own there, such as `..data`.
   return names
@@ -77,7 +77,7 @@ export async function isThere(path: string): Promise<boolean> {
     () => true,
     (error: unknown) => {
       if (isMissing(error)) return false;
-      throw new HomeError({ code: 'FILE', path, problem: 'cannot tell whether it exists' }, { cause: error });
+      throw new Problem({ code: 'FILE', path, problem: 'cannot tell whether it exists' }, { cause: error });
     },
   );
 }

@@ -8,13 +8,12 @@
 
 import { mkdir, rm } from 'node:fs/promises';
 import { basename, dirname, extname, join, relative } from 'node:path';
-import { assertKnownVersion, versionKey } from '@quorumsign/base';
+import { assertKnownVersion, Problem, versionKey } from '@quorumsign/base';
 import { newcomerRecords } from '@quorumsign/core';
 import { chainOfKeyId, nextKeyId } from '@quorumsign/sign-state';
 import { z } from 'zod';
 import { type BadChains, forChain } from './bad-chains.js';
 import type { Config } from './config/schema.js';
-import { HomeError } from './errors.js';
 import { homePaths } from './home-paths.js';
 import { addressIn, listDiskShares } from './keystore/disk-shares.js';
 import { KeystoreError } from './keystore/errors.js';
@@ -77,7 +76,7 @@ export async function copyMountedFiles(from: string, home: string): Promise<bool
  * mounted files were made. Later an operator has to say so (`store init`, `recover`).
  *
  * @returns a function that undoes it, for a start that fails; undefined: the home had a store
- * @throws HomeError `HOME` if there is nothing mounted to begin with, or it is too old,
+ * @throws Problem `HOME` if there is nothing mounted to begin with, or it is too old,
  *   `CHAIN_FLOOR_MISSING`, `REFUSED`; KeystoreError, StoreError
  */
 export async function beginMountedHome(
@@ -118,10 +117,10 @@ export async function copyFirstShares(from: string, home: string): Promise<boole
   return present.length === 0;
 }
 
-/** @throws HomeError `HOME` */
+/** @throws Problem `HOME` */
 async function assertFirstStart(from: string, { cosigner }: Config, now: Date): Promise<void> {
   if (!(await hasMountedShares(from)))
-    throw new HomeError({
+    throw new Problem({
       code: 'HOME',
       problem:
         `${cosigner} has no store, and ${from} has no share to begin with. If ${cosigner} never ran, give it its shares ` +
@@ -133,7 +132,7 @@ async function assertFirstStart(from: string, { cosigner }: Config, now: Date): 
   assertKnownVersion('firstStart', versionKey(found), file);
   const until = found === undefined ? '' : firstStart.parse(found).until;
   if (now < new Date(until)) return;
-  throw new HomeError({
+  throw new Problem({
     code: 'HOME',
     problem:
       `${cosigner} has no store, and what is in ${from} ${until === '' ? 'is not for a first start' : `was for a first start until ${until}`}: ` +

@@ -4,8 +4,7 @@
  * configured to accept only one identity.
  */
 
-import { assertKnownVersion, versionLine } from '@quorumsign/base';
-import { HomeError } from './errors.js';
+import { assertKnownVersion, Problem, versionLine } from '@quorumsign/base';
 import { readSavedFile, writePrivateFile } from './keystore/private-file.js';
 
 const SEED_BYTES = 32;
@@ -15,7 +14,7 @@ export async function writeNodeIdentity(file: string, seed: Uint8Array): Promise
   await writePrivateFile(file, `${Buffer.from(seed).toString('hex')}\n`);
 }
 
-/** @throws KeystoreError `KEY_FILE_MISSING`, `KEY_FILE_PERMISSIONS`; HomeError `FILE` */
+/** @throws KeystoreError `KEY_FILE_MISSING`, `KEY_FILE_PERMISSIONS`; Problem `FILE` */
 export async function readNodeIdentity(file: string): Promise<Uint8Array> {
   const content = await readSavedFile(file, true);
   const text = content.toString('latin1').trim();
@@ -23,5 +22,5 @@ export async function readNodeIdentity(file: string): Promise<Uint8Array> {
   assertKnownVersion('nodeIdentity', versionLine(text), file);
   if (/^[0-9a-f]{64}$/.test(text)) return Uint8Array.from(Buffer.from(text, 'hex'));
   const problem = `these are not ${2 * SEED_BYTES} hexadecimal digits; copy this file alone again, from a backup of this home`;
-  throw new HomeError({ code: 'FILE', path: file, problem });
+  throw new Problem({ code: 'FILE', path: file, problem });
 }

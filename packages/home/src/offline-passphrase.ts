@@ -1,7 +1,7 @@
 /** Finds the passphrase of the backup keys and the CA's key: in the file from the flag, or at a prompt. */
 
+import { Problem, usageError } from '@quorumsign/base';
 import type { HomeContext } from './context.js';
-import { HomeError, usageError } from './errors.js';
 import type { OfflinePassphrase } from './keystore/offline-key.js';
 import { accept, PASSPHRASE_BYTES_MAX } from './passphrase.js';
 import { readTextFile } from './text-file.js';
@@ -11,7 +11,7 @@ export const ASK_AT_TERMINAL = '-';
 
 /**
  * @returns undefined if there is no file and no terminal
- * @throws HomeError `USAGE`, `FILE`
+ * @throws Problem `USAGE`, `FILE`
  */
 export async function findOfflinePassphrase(
   { promptSecret }: Pick<HomeContext, 'promptSecret'>,
@@ -43,5 +43,5 @@ function acceptVisible(passphrase: string, source: string, isNew: boolean): stri
   accept(passphrase, source, isNew);
   if (!isNew || (passphrase === passphrase.trim() && !/[\p{Cc}\ufffd]/u.test(passphrase))) return passphrase;
   const problem = 'give a passphrase in UTF-8, without control characters, and without a space at either end';
-  throw new HomeError({ code: 'FILE', path: source, problem });
+  throw new Problem({ code: 'FILE', path: source, problem });
 }

@@ -11,9 +11,9 @@
 
 import { isUtf8 } from 'node:buffer';
 import { spawn } from 'node:child_process';
+import { Problem, usageError } from '@quorumsign/base';
 import { assertNotRootIn } from './checks/assert-not-root.js';
 import type { HomeContext } from './context.js';
-import { HomeError, usageError } from './errors.js';
 import { fileProblem } from './text-file.js';
 
 /** Enough for a store's own retries, and well within the two minutes of the chart's startup probe. */
@@ -41,7 +41,7 @@ type Outcome =
 
 /**
  * @returns what the command has printed, with its line end
- * @throws HomeError `PASSPHRASE_COMMAND`, `USAGE`
+ * @throws Problem `PASSPHRASE_COMMAND`, `USAGE`
  */
 export async function runPassphraseCommand(
   command: PassphraseCommand,
@@ -53,14 +53,14 @@ export async function runPassphraseCommand(
   const outcome = await runOnce(command, context, timeoutMs).catch(unstarted);
   const name = `keys.passphraseCommand (${command.argv[0]})`;
   const failed = (how: string) =>
-    new HomeError({
+    new Problem({
       code: 'PASSPHRASE_COMMAND',
       problem: `${name} ${how}. The secret store may be away. The command's output is never logged: to see it, run the command by hand in ${command.home}, with the cosigner's user and environment`,
       isStopped: false,
     });
   switch (outcome.kind) {
     case 'stopped':
-      throw new HomeError({ code: 'PASSPHRASE_COMMAND', problem: `${name} was stopped`, isStopped: true });
+      throw new Problem({ code: 'PASSPHRASE_COMMAND', problem: `${name} was stopped`, isStopped: true });
     case 'failed':
       throw failed(outcome.how);
     case 'unstarted':

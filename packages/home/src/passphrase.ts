@@ -8,10 +8,9 @@
 import { isUtf8 } from 'node:buffer';
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { savedAs } from '@quorumsign/base';
+import { Problem, savedAs, usageError } from '@quorumsign/base';
 import type { Config } from './config/schema.js';
 import type { HomeContext } from './context.js';
-import { HomeError, usageError } from './errors.js';
 import { type PassphraseCommand, runPassphraseCommand } from './passphrase-command.js';
 import { readFileAsIs } from './text-file.js';
 
@@ -36,7 +35,7 @@ export function passphraseCommandOf(home: string, { keys }: Config): PassphraseC
 
 /**
  * @returns undefined if there is no file, no command, no credential and no terminal.
- * @throws HomeError `USAGE`, `FILE`, `PASSPHRASE_COMMAND`
+ * @throws Problem `USAGE`, `FILE`, `PASSPHRASE_COMMAND`
  */
 export async function findPassphrase(context: HomeContext, options: PassphraseOptions): Promise<string | undefined> {
   if (options.passphraseFile === undefined && options.command !== undefined) {
@@ -53,7 +52,7 @@ export async function findPassphrase(context: HomeContext, options: PassphraseOp
     const unseen = unseenIn(bytes, passphrase);
     if (unseen !== undefined && options.isNew && options.isOfHomes !== true) {
       const problem = `the file ${unseen}, so the passphrase that you see would not open anything. Save it as plain UTF-8, with nothing around the passphrase`;
-      throw new HomeError({ code: 'FILE', path: file, problem });
+      throw new Problem({ code: 'FILE', path: file, problem });
     }
     if (unseen !== undefined)
       context.stderr.write(`warning: ${file} ${unseen}. That counts as a part of the passphrase\n`);
@@ -91,5 +90,5 @@ export function accept(passphrase: string, source: string, isNew: boolean): stri
   const found = /[\r\n]/.test(passphrase) ? 'several lines' : `${passphrase.length} characters`;
   const least = lengthMin === 1 ? 'a passphrase' : `a passphrase of at least ${lengthMin} characters`;
   const problem = `give ${least} on one line; this one has ${found}`;
-  throw new HomeError({ code: 'FILE', path: source, problem });
+  throw new Problem({ code: 'FILE', path: source, problem });
 }

@@ -4,9 +4,8 @@
  */
 
 import { stat } from 'node:fs/promises';
-import { assertKnownVersion, FORMATS, NewerFormatError, versionKey } from '@quorumsign/base';
+import { assertKnownVersion, FORMATS, NewerFormatError, Problem, versionKey } from '@quorumsign/base';
 import { z } from 'zod';
-import { HomeError } from './errors.js';
 import { homePaths } from './home-paths.js';
 import { removePrivate, replacePrivateFile } from './keystore/private-file.js';
 import { readTextFile } from './text-file.js';
@@ -32,14 +31,14 @@ export async function writeRetirement(home: string, retirement: Retirement | und
   else await replacePrivateFile(retired, `${JSON.stringify(retirement, undefined, 2)}\n`);
 }
 
-/** @returns undefined: the home may sign. @throws HomeError `FILE` if that cannot be found out; NewerFormatError */
+/** @returns undefined: the home may sign. @throws Problem `FILE` if that cannot be found out; NewerFormatError */
 export async function readRetirement(home: string): Promise<Retirement | undefined> {
   const path = homePaths(home).retired;
   const isThere = await stat(path).then(
     () => true,
     (error: unknown) => {
       if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return false;
-      throw new HomeError({ code: 'FILE', path, problem: 'cannot tell whether it exists' }, { cause: error });
+      throw new Problem({ code: 'FILE', path, problem: 'cannot tell whether it exists' }, { cause: error });
     },
   );
   if (!isThere) return undefined;
@@ -52,12 +51,12 @@ export async function readRetirement(home: string): Promise<Retirement | undefin
     // Whatever it says, the file is there only if the key was exported.
     const problem =
       'this file says when and where the key of this home was exported, and is damaged; the key may be in use elsewhere, so this home must not sign';
-    throw new HomeError({ code: 'FILE', path, problem }, { cause });
+    throw new Problem({ code: 'FILE', path, problem }, { cause });
   }
 }
 
-/** @throws HomeError `RETIRED`, `FILE` */
+/** @throws Problem `RETIRED`, `FILE` */
 export async function assertNotRetired(home: string): Promise<void> {
   const retirement = await readRetirement(home);
-  if (retirement !== undefined) throw new HomeError({ code: 'RETIRED', at: retirement.at, to: retirement.to });
+  if (retirement !== undefined) throw new Problem({ code: 'RETIRED', at: retirement.at, to: retirement.to });
 }

@@ -2,9 +2,9 @@
 
 import { X509Certificate } from 'node:crypto';
 import { resolve } from 'node:path';
+import { Problem } from '@quorumsign/base';
 import { basicAuthorization, type Endpoint, endpointNames } from '@quorumsign/net/http';
 import type { RpcConfig } from './config/rpc-entry.js';
-import { HomeError } from './errors.js';
 import { readSavedFile } from './keystore/private-file.js';
 
 const HEADERS_MAX = 32;
@@ -16,7 +16,7 @@ const OWN_HEADERS = ['connection', 'content-length', 'content-type', 'transfer-e
 /**
  * The endpoints of a chain; none without `rpc`.
  *
- * @throws KeystoreError for a file that is missing, empty or open to others; HomeError `FILE`
+ * @throws KeystoreError for a file that is missing, empty or open to others; Problem `FILE`
  */
 export async function readEndpoints(
   home: string,
@@ -41,7 +41,7 @@ async function readPassword(path: string): Promise<string> {
 
 async function readHeaders(path: string): Promise<Record<string, string>> {
   const text = String(await readSavedFile(path, true, 'write lines "Name: value" into it, mode 600'));
-  const refuse = (problem: string): HomeError => new HomeError({ code: 'FILE', path, problem });
+  const refuse = (problem: string): Problem => new Problem({ code: 'FILE', path, problem });
   const headers = new Map<string, string>();
   for (const [index, line] of text.split('\n').entries()) {
     if (line.trim() === '' || line.startsWith('#')) continue;
@@ -65,6 +65,6 @@ async function readCa(path: string): Promise<string> {
     return pem;
   } catch (cause) {
     const problem = "this is no certificate in PEM. Put the certificate of the RPC endpoint's CA there";
-    throw new HomeError({ code: 'FILE', path, problem }, { cause });
+    throw new Problem({ code: 'FILE', path, problem }, { cause });
   }
 }

@@ -2,14 +2,13 @@
  * Reads small text files with a size limit. If a file cannot be read, the error says why in words.
  */
 
-import { asUtf8, readInput } from '@quorumsign/base';
-import { HomeError } from './errors.js';
+import { asUtf8, messageOf, Problem, readInput } from '@quorumsign/base';
 
 /**
  * Reads a text file or a pipe, however an editor has saved it.
  *
  * @param whenEmpty - what to do about an empty file, which a full disk or a crash can leave
- * @throws HomeError `FILE`
+ * @throws Problem `FILE`
  */
 export async function readTextFile(path: string, bytesMax: number, whenEmpty = 'check the path'): Promise<string> {
   return notEmpty(asUtf8(await readBytes(path, bytesMax)), path, whenEmpty).toString('utf8');
@@ -22,15 +21,15 @@ export async function readFileAsIs(path: string, bytesMax: number, whenEmpty = '
 
 async function readBytes(path: string, bytesMax: number): Promise<Buffer> {
   const content = await readInput(path, bytesMax).catch((cause: unknown) => {
-    throw new HomeError({ code: 'FILE', path, problem: fileProblem(cause) }, { cause });
+    throw new Problem({ code: 'FILE', path, problem: fileProblem(cause) }, { cause });
   });
   if (content.length <= bytesMax) return content;
-  throw new HomeError({ code: 'FILE', path, problem: `the file is longer than ${bytesMax} bytes` });
+  throw new Problem({ code: 'FILE', path, problem: `the file is longer than ${bytesMax} bytes` });
 }
 
 function notEmpty(content: Buffer, path: string, whenEmpty: string): Buffer {
   if (content.toString('utf8').trim() !== '') return content;
-  throw new HomeError({ code: 'FILE', path, problem: `the file is empty; ${whenEmpty}` });
+  throw new Problem({ code: 'FILE', path, problem: `the file is empty; ${whenEmpty}` });
 }
 
 /** An errno in words. */
@@ -45,6 +44,6 @@ export function fileProblem(error: unknown): string {
     case 'EISDIR':
       return 'this is a directory, not a file';
     default:
-      return error instanceof Error ? error.message : String(error);
+      return messageOf(error);
   }
 }

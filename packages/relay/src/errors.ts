@@ -18,7 +18,3 @@ export class RelayError extends Error {
     this.code = code;
   }
 }
-
-export function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
-}

@@ -1,6 +1,6 @@
 /** What this package needs from the outside. */
 
-import { type HomeContext, HomeError } from '@quorumsign/home';
+import type { HomeContext } from '@quorumsign/home';
 import type { CosignerEntry, Wanted } from './file/schema.js';
 import type { Machine } from './machines/machine.js';
 
@@ -15,12 +15,4 @@ export interface ClusterContext extends HomeContext {
   sleep(ms: number): Promise<void>;
   /** Progress. The text may come from a machine, so the caller removes its escape codes. */
   tell(text: string): void;
-}
-
-export function refused(problem: string): HomeError {
-  return new HomeError({ code: 'REFUSED', problem });
-}
-
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

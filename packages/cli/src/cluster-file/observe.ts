@@ -2,10 +2,11 @@
 
 import { X509Certificate } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
+import { messageOf, refused } from '@quorumsign/base';
 import { type HomeReport, reportSchema } from '@quorumsign/daemon/apply';
 import { configSchema, decodeChange, parseChangeFile, parseWritten } from '@quorumsign/home';
 import { z } from 'zod';
-import { type ClusterContext, messageOf, refused } from './context.js';
+import type { ClusterContext } from './context.js';
 import { isOlder, OLDEST_RELEASE } from './file/releases.js';
 import { passphraseCommandFor, releaseOf, serviceOf, type Wanted } from './file/schema.js';
 import { Host, MachineError } from './machines/host.js';
@@ -46,7 +47,7 @@ const NOTHING: HomeReport = {
 /**
  * @param only - no other machine is ever contacted
  * @param relays - further names that `only` may have
- * @throws HomeError `REFUSED` for an unknown name
+ * @throws Problem `REFUSED` for an unknown name
  */
 export function hostsOf(
   context: ClusterContext,

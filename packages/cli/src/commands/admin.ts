@@ -3,13 +3,13 @@
  * socket.
  */
 
+import { Problem, usageError } from '@quorumsign/base';
 import { type Cluster, clusterSchema, type Reported, reportedSchema } from '@quorumsign/daemon';
 import { viewChain, viewCluster } from '@quorumsign/daemon/status';
 import { assertHome, homePaths } from '@quorumsign/home';
 import { type AdminRequest, adminRequest, ConsoleError } from '@quorumsign/net/http';
 import { z } from 'zod';
 import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../context.js';
-import { CliError, usageError } from '../errors.js';
 import { clusterText } from './cluster-text.js';
 import { repeatUntilStopped } from './repeat.js';
 
@@ -21,7 +21,7 @@ const RELOAD_MS_MAX = 60_000;
 /** zod would compile a checker for each schema, which takes longer than checking one answer without it. */
 const ONCE = { jitless: true };
 
-/** @throws ConsoleError `ADMIN_UNREACHABLE`; CliError `FILE` if the folder is no home */
+/** @throws ConsoleError `ADMIN_UNREACHABLE`; Problem `FILE` if the folder is no home */
 async function readStatus(options: GlobalOptions): Promise<Reported> {
   return reportedSchema.parse(await ask(options, { method: 'GET', path: '/status' }), ONCE);
 }
@@ -77,7 +77,7 @@ export async function leaderShow(options: GlobalOptions, context: CommandContext
   printAnswer(context, options, { json: { leader, term }, text: leader ?? 'nobody leads' });
 }
 
-/** @throws CliError `REFUSED` with the reason */
+/** @throws Problem `REFUSED` with the reason */
 export async function leaderTransfer(
   to: string | undefined,
   options: GlobalOptions,
@@ -93,7 +93,7 @@ export async function leaderTransfer(
 /**
  * Makes the running cosigner read quorumsign.yaml again.
  *
- * @throws CliError `REFUSED` with the reason, also if only some chains were refused
+ * @throws Problem `REFUSED` with the reason, also if only some chains were refused
  */
 export async function configReload(options: GlobalOptions, context: CommandContext): Promise<void> {
   const answer = await send(options, { method: 'POST', path: '/config/reload', body: {}, timeoutMs: RELOAD_MS_MAX });
@@ -105,7 +105,7 @@ export async function configReload(options: GlobalOptions, context: CommandConte
   printAnswer(context, options, { json: { changes }, text: changes.join('\n') || 'nothing has changed' });
 }
 
-/** @throws CliError `REFUSED` with the reason; ConsoleError `ADMIN_UNREACHABLE`, … */
+/** @throws Problem `REFUSED` with the reason; ConsoleError `ADMIN_UNREACHABLE`, … */
 export async function ask(options: GlobalOptions, request: AdminRequest): Promise<unknown> {
   return bodyOf(await send(options, request));
 }
@@ -123,5 +123,5 @@ function bodyOf(answer: Answer): unknown {
   if (answer.status === 200 || answer.status === 202) return answer.body;
   const said = z.object({ error: z.string(), code: z.string().optional() }).safeParse(answer.body).data;
   const problem = (said?.error ?? `answer ${answer.status}`).replace(/^REFUSED: /, '');
-  throw new CliError({ code: 'REFUSED', problem, reason: said?.code });
+  throw new Problem({ code: 'REFUSED', problem, reason: said?.code });
 }

@@ -3,8 +3,8 @@
  * `<chain-id>`, or of `--chain`.
  */
 
+import { usageError } from '@quorumsign/base';
 import type { Command } from 'commander';
-import { usageError } from '../errors.js';
 
 /** Call it when the tree of commands is complete. */
 export function addChainIdFlags(command: Command): void {

@@ -4,6 +4,7 @@
  */
 
 import { join, resolve } from 'node:path';
+import { usageError } from '@quorumsign/base';
 import { noKeyYet } from '@quorumsign/daemon/status';
 import {
   assertNothingThere,
@@ -24,9 +25,8 @@ import { planCluster } from '../create/plan-cluster.js';
 import { assertFitsHelm } from '../create/plan-rpc.js';
 import { readmeText } from '../create/readme-text.js';
 import { locksForNewHomes } from '../create/share-locks.js';
-import { usageError } from '../errors.js';
 
-/** @throws CliError, KeystoreError, PkiError, StoreError */
+/** @throws Problem, KeystoreError, PkiError, StoreError */
 export async function clusterCreate(
   flags: CreateFlags,
   options: GlobalOptions,

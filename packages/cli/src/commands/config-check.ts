@@ -1,5 +1,6 @@
 /** `config check`: reads a home without starting or changing anything. */
 
+import { Problem } from '@quorumsign/base';
 import { checkHome, homeFacts } from '@quorumsign/daemon';
 import {
   assertNotRetired,
@@ -9,14 +10,13 @@ import {
   messagesOf,
 } from '@quorumsign/home';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
-import { CliError } from '../errors.js';
 
 /**
  * Checks everything that needs neither the passphrase nor a start. If a start would fail because of
  * a problem, the problem is an error. If a start would only warn of it, it is a warning. An
  * encrypted share is not opened. Only its presence, mode and form are checked.
  *
- * @throws CliError `CHECK_FAILED`; `RETIRED`; `FILE`, `CONFIG` if there is no configuration to
+ * @throws Problem `CHECK_FAILED`; `RETIRED`; `FILE`, `CONFIG` if there is no configuration to
  *   check against
  */
 export async function configCheck(options: GlobalOptions, context: CommandContext): Promise<void> {
@@ -58,7 +58,7 @@ export async function configCheck(options: GlobalOptions, context: CommandContex
     verdictOf(options.home, errorCount, warnings.length, startsWithout),
   ].join('\n');
   printAnswer(context, options, { json: { ok: errorCount === 0, findings, backup, further, goingBack }, text });
-  if (errorCount > 0) throw new CliError({ code: 'CHECK_FAILED', errors: errorCount });
+  if (errorCount > 0) throw new Problem({ code: 'CHECK_FAILED', errors: errorCount });
 }
 
 function verdictOf(home: string, errors: number, warnings: number, without: readonly string[]): string {

@@ -1,9 +1,9 @@
 /** Asks the operator before a command that can lead to a double signature. */
 
+import { usageError } from '@quorumsign/base';
 import type { CommandContext, GlobalOptions } from '../context.js';
-import { usageError } from '../errors.js';
 
-/** @throws CliError `USAGE` if neither the chain id is typed nor `--yes` is given */
+/** @throws Problem `USAGE` if neither the chain id is typed nor `--yes` is given */
 export async function confirm(
   chainId: string,
   risk: string,

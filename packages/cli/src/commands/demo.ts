@@ -6,6 +6,7 @@
 import { tmpdir } from 'node:os';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { usageError } from '@quorumsign/base';
 import { fileProblem, parseDurationMs, platformProblem } from '@quorumsign/home';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
 import { Checker } from '../demo/checker.js';
@@ -15,7 +16,6 @@ import { type Played, play, type Stage } from '../demo/play.js';
 import { summaryOf } from '../demo/summary.js';
 import { Validator } from '../demo/validator.js';
 import { createView } from '../demo/view.js';
-import { usageError } from '../errors.js';
 import { EXIT_FAILED, EXIT_OK, type ExitCode } from '../exit-code.js';
 
 const LAUNCHER = fileURLToPath(new URL('../../bin/quorumsign.js', import.meta.url));
@@ -30,7 +30,7 @@ export interface DemoFlags {
 
 /**
  * @returns 0 only if no vote was missed and nothing was signed twice
- * @throws CliError `USAGE`; StoreError `STORE_PLATFORM`; Error if the cluster does not come up
+ * @throws Problem `USAGE`; StoreError `STORE_PLATFORM`; Error if the cluster does not come up
  */
 export async function demo(flags: DemoFlags, options: GlobalOptions, context: CommandContext): Promise<ExitCode> {
   const blockMs = parseDurationMs(flags.blockTime);

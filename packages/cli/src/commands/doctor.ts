@@ -3,12 +3,12 @@
  * before the first start too.
  */
 
+import { messageOf, Problem } from '@quorumsign/base';
 import { CHECKS, type Cluster, checkHome, homeFacts } from '@quorumsign/daemon';
 import { type Finding, findingText, hiderAmong, sentences, viewCluster } from '@quorumsign/daemon/status';
-import { HomeError, loadUsableConfig } from '@quorumsign/home';
+import { loadUsableConfig } from '@quorumsign/home';
 import { ConsoleError } from '@quorumsign/net/http';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
-import { CliError } from '../errors.js';
 import { readCluster } from './admin.js';
 
 export const GRADES = { fine: 'ok', slow: 'WARNING', bad: 'ERROR' } as const;
@@ -21,12 +21,13 @@ interface Row {
   readonly code?: string;
 }
 
-/** @throws CliError `CHECK_FAILED` if something is bad; `FILE`, `CONFIG` if there is nothing to check */
+/** @throws Problem `CHECK_FAILED` if something is bad; `FILE`, `CONFIG` if there is nothing to check */
 export async function doctor(options: GlobalOptions, context: CommandContext): Promise<void> {
   const cluster = await readCluster(options).catch((error: unknown) => {
-    if (error instanceof HomeError) throw error;
+    // A cosigner that refuses is a finding. A directory that is no home is not.
+    if (error instanceof Problem && error.detail.code !== 'REFUSED') throw error;
     if (error instanceof ConsoleError && error.detail.code === 'ADMIN_UNREACHABLE') return undefined;
-    return `how the cosigner is doing is not known: ${error instanceof Error ? error.message : error}`;
+    return `how the cosigner is doing is not known: ${messageOf(error)}`;
   });
   const ofHome = await homeRows(options.home, cluster, context);
   const findings = [...runningRows(cluster, ofHome), ...ofHome];
@@ -37,7 +38,7 @@ export async function doctor(options: GlobalOptions, context: CommandContext): P
       `${GRADES[grade].padEnd(7)}  ${what.padEnd(width)}  ${text.replace(/\s*\n\s*/g, ' ')}${code ? ` [${code}]` : ''}`,
   );
   printAnswer(context, options, { json: { ok: bad === 0, findings }, text: lines.join('\n') });
-  if (bad > 0) throw new CliError({ code: 'CHECK_FAILED', errors: bad });
+  if (bad > 0) throw new Problem({ code: 'CHECK_FAILED', errors: bad });
 }
 
 /** The status, or why a cosigner that runs gave none. Undefined: none runs. */
@@ -47,7 +48,7 @@ async function homeRows(home: string, cluster: Asked, context: CommandContext): 
   const isRunning = cluster !== undefined;
   const loaded = await loadUsableConfig(home).catch((error: unknown) => {
     // A cosigner goes on with the configuration that it has, and so do its checks.
-    if (isRunning && error instanceof HomeError) return error.message;
+    if (isRunning && error instanceof Problem) return error.message;
     throw error;
   });
   if (typeof loaded === 'string') return [{ grade: 'bad', what: 'quorumsign.yaml', text: loaded, code: 'config' }];

@@ -1,5 +1,6 @@
 /** `history`, `explain` and `audit verify`: what the cosigners have seen. */
 
+import { Problem, usageError } from '@quorumsign/base';
 import {
   blockReportSchema,
   explanationOf,
@@ -15,7 +16,6 @@ import { readHistory, verifyHistory } from '@quorumsign/home/history';
 import { ConsoleError } from '@quorumsign/net/http';
 import { z } from 'zod';
 import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../context.js';
-import { CliError, usageError } from '../errors.js';
 import { ask } from './admin.js';
 import { repeatUntilStopped } from './repeat.js';
 import { loadCommandConfig } from './usable-config.js';
@@ -84,7 +84,7 @@ export async function explain(
   printAnswer(context, options, { json: facts, text });
 }
 
-/** `audit verify`. @throws CliError `CHECK_FAILED` */
+/** `audit verify`. @throws Problem `CHECK_FAILED` */
 export async function auditVerify(options: GlobalOptions, context: CommandContext): Promise<void> {
   await loadCommandConfig(options.home, context);
   const { entries, since, problems } = await verifyHistory(homePaths(options.home).history);
@@ -94,7 +94,7 @@ export async function auditVerify(options: GlobalOptions, context: CommandContex
     json: { ok: problems.length === 0, entries, since: since ?? null, problems },
     text: problems.length === 0 ? sound : problems.join('\n'),
   });
-  if (problems.length > 0) throw new CliError({ code: 'CHECK_FAILED', errors: problems.length });
+  if (problems.length > 0) throw new Problem({ code: 'CHECK_FAILED', errors: problems.length });
 }
 
 /** If this cosigner does not run, only its own history is read. */

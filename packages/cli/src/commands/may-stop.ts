@@ -1,8 +1,8 @@
 /** `may-stop`: whether the others sign on without a cosigner. Only a yes exits with 0. */
 
+import { usageError } from '@quorumsign/base';
 import { mayStop, type StopVerdict } from '@quorumsign/daemon/status';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
-import { usageError } from '../errors.js';
 import { EXIT_OK, EXIT_SAFETY, EXIT_USAGE, type ExitCode } from '../exit-code.js';
 import { readCluster } from './admin.js';
 
@@ -13,7 +13,7 @@ export interface MayStopFlags {
   readonly only: readonly string[];
 }
 
-/** @throws CliError `USAGE`; ConsoleError `ADMIN_UNREACHABLE`; HomeError */
+/** @throws Problem; ConsoleError `ADMIN_UNREACHABLE` */
 export async function askMayStop(
   flags: MayStopFlags,
   options: GlobalOptions,

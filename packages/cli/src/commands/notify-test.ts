@@ -1,8 +1,8 @@
 /** `notify test`. The running cosigner sends, so the test has the user, the network and the settings of a real alarm. */
 
+import { Problem } from '@quorumsign/base';
 import { z } from 'zod';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
-import { CliError } from '../errors.js';
 import { ask } from './admin.js';
 
 /** Two tries, and the wait between them. */
@@ -12,7 +12,7 @@ const answerSchema = z.object({
   receivers: z.array(z.object({ receiver: z.string(), delivered: z.boolean(), problem: z.string().optional() })),
 });
 
-/** @throws CliError `REFUSED` if a receiver has not taken it; and as `ask` */
+/** @throws Problem `REFUSED` if a receiver has not taken it; and as `ask` */
 export async function notifyTest(options: GlobalOptions, context: CommandContext): Promise<void> {
   const request = { method: 'POST', path: '/daemon/test/notify', body: {}, timeoutMs: TEST_MS_MAX } as const;
   const { receivers } = answerSchema.parse(await ask(options, request));
@@ -23,5 +23,5 @@ export async function notifyTest(options: GlobalOptions, context: CommandContext
   printAnswer(context, options, { json: { receivers }, text: lines.join('\n') });
   const missed = receivers.flatMap(({ receiver, delivered }) => (delivered ? [] : receiver));
   if (missed.length > 0)
-    throw new CliError({ code: 'REFUSED', problem: `the test has not reached ${missed.join(', ')}` });
+    throw new Problem({ code: 'REFUSED', problem: `the test has not reached ${missed.join(', ')}` });
 }

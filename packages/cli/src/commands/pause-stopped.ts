@@ -1,9 +1,9 @@
 /** `pause` in the home of a cosigner that does not run. */
 
+import { Problem } from '@quorumsign/base';
 import { pauseHome } from '@quorumsign/home';
 import { encodeMarkRecord, formatHrs } from '@quorumsign/sign-state';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
-import { CliError } from '../errors.js';
 import { handOverLines, stateLines } from './pause-words.js';
 
 /** Fails unless this home alone is a quorum, so that no script goes on to start another signer. */
@@ -29,5 +29,5 @@ export async function pauseStoppedHome(
     `Count the homes yourself: start no other signer until ${threshold} homes of ${alike} have said this, this one included`,
     'The highest of their marks counts: give that state to the other signer, unless its own is higher',
   ].join('. ');
-  throw new CliError({ code: 'REFUSED', problem, reason: 'UNCONFIRMED' });
+  throw new Problem({ code: 'REFUSED', problem, reason: 'UNCONFIRMED' });
 }

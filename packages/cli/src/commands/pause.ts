@@ -14,7 +14,7 @@ const { pauseStoppedHome } = onDemand(() => import('./pause-stopped.js'));
 /** The cosigner answers within 5 s, unless its disk is slow. */
 const ANSWER_MS_MAX = 30_000;
 
-/** @throws CliError `REFUSED`; ConsoleError `ADMIN_SILENT`; and as `pauseHome` */
+/** @throws Problem `REFUSED`; ConsoleError `ADMIN_SILENT`; and as `pauseHome` */
 export async function pause(chainId: string, options: GlobalOptions, context: CommandContext): Promise<void> {
   try {
     await pauseCluster(chainId, options, context);

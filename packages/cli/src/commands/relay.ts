@@ -1,9 +1,9 @@
 /** `relay`, `relay id` and `relay check`. */
 
+import { usageError } from '@quorumsign/base';
 import type * as Relay from '@quorumsign/relay';
 import type { Command } from 'commander';
 import { type CommandContext, printAnswer } from '../context.js';
-import { usageError } from '../errors.js';
 import { VERSION } from '../version.js';
 import type { CommandMaker } from './command-maker.js';
 

@@ -1,7 +1,7 @@
 /** Of a flag that takes one value and is given twice, commander keeps the last value without a word. */
 
+import { usageError } from '@quorumsign/base';
 import type { Command } from 'commander';
-import { usageError } from '../errors.js';
 
 const HIGHEST = 'Give only the one with the highest height';
 const ONE = 'This command takes one';

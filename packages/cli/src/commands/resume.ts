@@ -1,5 +1,6 @@
 /** `resume`: the operator says that no other signer has the key any more. The whole cluster signs again. */
 
+import { usageError } from '@quorumsign/base';
 import type { Claim } from '@quorumsign/core';
 import { QUIET_WAIT_MS_MAX, resumedSchema } from '@quorumsign/daemon';
 import { readStateFloor } from '@quorumsign/home';
@@ -7,7 +8,6 @@ import { encodeMarkRecord, floorMark } from '@quorumsign/sign-state';
 import { z } from 'zod';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
 import { parseHeight } from '../create/floor.js';
-import { usageError } from '../errors.js';
 import { ask } from './admin.js';
 import { confirm } from './confirm.js';
 
@@ -31,7 +31,7 @@ export interface ResumeFlags {
   readonly givenAt?: string | undefined;
 }
 
-/** @throws CliError `USAGE`, `REFUSED`; ConsoleError `ADMIN_UNREACHABLE`; KeystoreError */
+/** @throws Problem `USAGE`, `REFUSED`; ConsoleError `ADMIN_UNREACHABLE`; KeystoreError */
 export async function resume(
   chainId: string,
   flags: ResumeFlags,

@@ -4,9 +4,9 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
+import { usageError } from '@quorumsign/base';
 import { parseDurationMs } from '@quorumsign/home';
 import type { CommandContext } from '../context.js';
-import { usageError } from '../errors.js';
 import { connectToApi } from '../kubernetes/api.js';
 import { rollout as replacePods } from '../kubernetes/rollout.js';
 
@@ -16,7 +16,7 @@ export interface RolloutFlags {
   readonly wait: string;
 }
 
-/** @throws CliError `USAGE`, `REFUSED` */
+/** @throws Problem `USAGE`, `REFUSED` */
 export async function rollout({ selector, wait }: RolloutFlags, context: CommandContext): Promise<void> {
   const waitMsMax = parseDurationMs(wait);
   if (waitMsMax === undefined)

@@ -11,7 +11,7 @@ import { confirm } from './confirm.js';
 /**
  * Tells the running cosigner that a chain is at a certain height.
  *
- * @throws CliError `USAGE`, `REFUSED`; ConsoleError `ADMIN_UNREACHABLE`
+ * @throws Problem `USAGE`, `REFUSED`; ConsoleError `ADMIN_UNREACHABLE`
  */
 export async function stateAllowJump(
   chainId: string,

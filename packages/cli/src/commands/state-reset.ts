@@ -1,11 +1,11 @@
 /** `state reset`: a chain begins again under the same id. This file has the flags, the question and the words. */
 
+import { Problem, usageError } from '@quorumsign/base';
 import { type ResetClaim, type ResetPlan, type ResetRefusal, refusalText } from '@quorumsign/core';
 import { resetChain } from '@quorumsign/daemon';
 import { type Config, findResetTarget } from '@quorumsign/home';
 import { type CommandAnswer, type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
 import { parseHeight } from '../create/floor.js';
-import { CliError, usageError } from '../errors.js';
 import { confirm } from './confirm.js';
 import { loadCommandConfig } from './usable-config.js';
 
@@ -19,7 +19,7 @@ export interface ResetFlags {
   readonly acceptFloor?: string;
 }
 
-/** @throws CliError `USAGE`, `REFUSED`; StoreError `STORE_LOCKED` while the cosigner runs, … */
+/** @throws Problem `USAGE`, `REFUSED`; StoreError `STORE_LOCKED` while the cosigner runs, … */
 export async function stateReset(
   chainId: string,
   flags: ResetFlags,
@@ -120,31 +120,31 @@ function resultOf(
   return { text, next: [others, { text: last }] };
 }
 
-function refusalError(refusal: ResetRefusal, chainId: string, cosigner: string): CliError {
+function refusalError(refusal: ResetRefusal, chainId: string, cosigner: string): Problem {
   const renew = `quorumsign members change --renew ${cosigner}`;
   switch (refusal.code) {
     case 'CHAIN_GOES_ON':
-      return new CliError({
+      return new Problem({
         code: 'REFUSED',
         problem: `${chainId} goes on: an RPC endpoint shows its vote at height ${refusal.shown}. After a reset, the votes up to height ${refusal.height} could be signed twice. ${cosigner} has reset number ${refusal.from}: if that is the number of the chain that runs, just start it. Only if those votes are of a chain that has ended, add --forget-up-to ${refusal.height}. Nothing was changed`,
       });
     case 'HIDDEN_VOTES':
-      return new CliError({
+      return new Problem({
         code: 'REFUSED',
         problem: `${chainId} was recovered or resumed at height ${refusal.height} under reset number ${refusal.from}, so it may have votes up to there. To give ${cosigner} the number of the others, add --floor ${refusal.height}. Only if the chain has begun again since, add --forget-up-to ${refusal.height}. Nothing was changed`,
       });
     case 'FLOOR_REFUSED':
-      return new CliError({
+      return new Problem({
         code: 'REFUSED',
         problem: `${refusalText(chainId, refusal.refusal)}. Nothing was changed`,
       });
     case 'TOO_FAR':
-      return new CliError({
+      return new Problem({
         code: 'REFUSED',
         problem: `${chainId} has reset number ${refusal.from} here, which is too far from ${refusal.life}: this store may not know what was signed under that number. If the number is right, give this cosigner a new store: ${renew}. Nothing was changed`,
       });
     case 'SIGNED_SINCE':
-      return new CliError({
+      return new Problem({
         code: 'REFUSED',
         problem: `${chainId} was signed up to height ${refusal.height} under reset number ${refusal.from}. Under number ${refusal.life} those votes could be signed twice. Bring the other cosigners to number ${refusal.from} instead. Nothing was changed`,
       });

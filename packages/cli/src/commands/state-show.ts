@@ -7,7 +7,7 @@ import { type CommandContext, type GlobalOptions, printAnswer } from '../context
 /**
  * The highest height, round and step for each chain, read from the store. The store may be in use.
  *
- * @throws HomeError `FILE`; StoreError
+ * @throws Problem `FILE`; StoreError
  */
 export async function stateShow(options: GlobalOptions, context: CommandContext): Promise<void> {
   const { position, marks, holds } = await readState(options.home);

@@ -7,7 +7,7 @@ import { resolve } from 'node:path';
 import { initStore } from '@quorumsign/home';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../context.js';
 
-/** @throws HomeError `USAGE`, `CHAIN_FLOOR_MISSING`; StoreError `STORE_EXISTS`, … */
+/** @throws Problem `USAGE`, `CHAIN_FLOOR_MISSING`; StoreError `STORE_EXISTS`, … */
 export async function storeInit(
   flags: { readonly neverSigned: boolean },
   options: GlobalOptions,

@@ -13,7 +13,7 @@ import { type CommandContext, withoutControls } from '../context.js';
  * Leaves out each invalid entry, and warns of it.
  *
  * @param needed - the chains that the command acts on
- * @throws HomeError `FILE`; `CONFIG`, also if an invalid entry may be that of a needed chain
+ * @throws Problem `FILE`; `CONFIG`, also if an invalid entry may be that of a needed chain
  */
 export async function loadCommandConfig(
   home: string,

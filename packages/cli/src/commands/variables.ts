@@ -3,9 +3,9 @@
  * nobody sees it in the command. So none makes a claim about signing, or consents to anything.
  */
 
+import { usageError } from '@quorumsign/base';
 import { type Command, Option } from 'commander';
 import type { CommandContext } from '../context.js';
-import { usageError } from '../errors.js';
 
 /** Without one of these a command would go on with another key, or with a lower mark. */
 const NEVER_LOST: readonly string[] = ['key', 'state', 'floor', 'reset-number'];
@@ -16,7 +16,7 @@ export function withVariable(flags: string, description: string): Option {
   return option.env(variableOf(option));
 }
 
-/** @throws CliError `USAGE` if the operator seems to rely on a variable in place of such a flag */
+/** @throws Problem `USAGE` if the operator seems to rely on a variable in place of such a flag */
 export function refuseUnreadVariables(command: Command, environment: CommandContext['environment']): void {
   for (const option of command.options) {
     const isTyped = command.getOptionValueSource(option.attributeName()) === 'cli';

@@ -3,9 +3,9 @@
  * misread.
  */
 
-import { usageError } from '../errors.js';
+import { usageError } from '@quorumsign/base';
 
-/** @returns undefined if the flag was not given. @throws CliError `USAGE` */
+/** @returns undefined if the flag was not given. @throws Problem `USAGE` */
 export function wholeNumber(flag: string, text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
   if (/^[0-9]{1,9}$/.test(text)) return Number(text);

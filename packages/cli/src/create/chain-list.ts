@@ -5,10 +5,10 @@
 
 import { stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
+import { usageError } from '@quorumsign/base';
 import { CHAINS_MAX, chainIdText, offsetOf, readTextFile, readYaml, type YamlProblem } from '@quorumsign/home';
 import { z } from 'zod';
 import { type CommandContext, withoutControls } from '../context.js';
-import { usageError } from '../errors.js';
 import type { CreateFlags, ListedChain } from './create-options.js';
 import { isKmsConfig, readKmsChains } from './kms-chains.js';
 import { readTmkmsChains, type TmkmsSource } from './tmkms-chains.js';
@@ -39,7 +39,7 @@ type ChainFlags = Partial<
 
 /**
  * @param files - each a list in YAML, or the configuration of tmkms or cosmos/kms. A pipe has no name that tells which
- * @throws CliError `USAGE`; HomeError `FILE`
+ * @throws Problem `USAGE`, `FILE`
  */
 export async function readChainList(
   files: readonly string[],

@@ -1,17 +1,17 @@
 /** The flags that give a floor, and a floor in words. */
 
+import { usageError } from '@quorumsign/base';
 import { grantFloor } from '@quorumsign/daemon';
 import { type DealtKey, type Floor, type FloorRequest, type GivenFloor, parseHeight } from '@quorumsign/home';
 import { formatHrs, type MarkRecord } from '@quorumsign/sign-state';
 import type { CommandContext } from '../context.js';
-import { usageError } from '../errors.js';
 import type { CreateFlags } from './create-options.js';
 
 export { parseHeight };
 
 type FloorFlags = Pick<CreateFlags, 'state' | 'floor' | 'neverSigned' | 'key' | 'rpc'>;
 
-/** The floor of a key, if the gate grants it. @throws CliError `USAGE`; and as `grantFloor` */
+/** The floor of a key, if the gate grants it. @throws Problem `USAGE`; and as `grantFloor` */
 export async function grantedFloor(
   flags: FloorFlags,
   chainId: string,
@@ -24,7 +24,7 @@ export async function grantedFloor(
   return floor;
 }
 
-/** @throws CliError `USAGE` */
+/** @throws Problem `USAGE` */
 export function floorRequestOf(flags: FloorFlags, chainId: string): FloorRequest {
   return { chainId, keyFile: flags.key, given: givenFloor(flags), rpc: flags.rpc ?? [] };
 }

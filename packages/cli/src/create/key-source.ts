@@ -3,6 +3,7 @@
  * Horcrux, which stay where they are. Or there is none yet, and the cosigners make it together.
  */
 
+import { usageError } from '@quorumsign/base';
 import {
   type ClusterPlan,
   chooseFloor,
@@ -13,7 +14,6 @@ import {
   STANDBY,
 } from '@quorumsign/home';
 import type { CommandContext } from '../context.js';
-import { usageError } from '../errors.js';
 import type { CreateFlags } from './create-options.js';
 import { floorRequestOf, grantedFloor } from './floor.js';
 
@@ -24,7 +24,7 @@ export interface KeySource {
   readonly dealt: Dealt | undefined;
 }
 
-/** @throws CliError `USAGE`, `FLOOR_MISSING`; KeystoreError */
+/** @throws Problem `USAGE`, `FLOOR_MISSING`; KeystoreError */
 export async function findKey(flags: CreateFlags, plan: ClusterPlan, context: CommandContext): Promise<KeySource> {
   if (flags.shards.length > 0) {
     refuseOtherKeys(flags);

@@ -6,9 +6,9 @@
 
 import { stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { usageError } from '@quorumsign/base';
 import { z } from 'zod';
 import { type CommandContext, warnOn } from '../context.js';
-import { usageError } from '../errors.js';
 import type { ListedChain } from './create-options.js';
 import type { TmkmsSource } from './tmkms-chains.js';
 
@@ -32,7 +32,7 @@ export function isKmsConfig(document: unknown): boolean {
   return z.object({ keys: z.array(z.unknown()) }).safeParse(document).success;
 }
 
-/** No message quotes the file, which may have the PIN of an HSM. @throws CliError `USAGE` */
+/** No message quotes the file, which may have the PIN of an HSM. @throws Problem `USAGE` */
 export async function readKmsChains(document: unknown, source: Source, context: Context): Promise<ListedChain[]> {
   const { file } = source;
   const found = schema.safeParse(document);

@@ -1,8 +1,8 @@
 /** The chains of a new cluster, each with its key: one from the flags, or many from `--chains`. */
 
+import { usageError } from '@quorumsign/base';
 import { type ClusterPlan, shardFilesByChain } from '@quorumsign/home';
 import type { CommandContext } from '../context.js';
-import { usageError } from '../errors.js';
 import { forEachListed, readChainList } from './chain-list.js';
 import type { CreateFlags } from './create-options.js';
 import { findKey, type KeySource } from './key-source.js';
@@ -13,14 +13,14 @@ export interface PlannedChain extends KeySource {
   readonly plan: ClusterPlan;
 }
 
-/** @throws CliError `USAGE`, `FLOOR_MISSING`; KeystoreError */
+/** @throws Problem `USAGE`, `FLOOR_MISSING`; KeystoreError */
 export async function planChain(flags: CreateFlags, context: CommandContext): Promise<PlannedChain> {
   const planned = planCluster(flags);
   const source = await findKey(flags, planned, context);
   return { ...source, plan: { ...planned, standBy: source.floor.standBy } };
 }
 
-/** @throws CliError `USAGE`, `FLOOR_MISSING`; HomeError, KeystoreError */
+/** @throws Problem, KeystoreError */
 export async function planListedChains(
   files: readonly string[],
   flags: CreateFlags,

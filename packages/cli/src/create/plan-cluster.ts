@@ -1,5 +1,6 @@
 /** Turns the flags of `cluster create` into a plan, or refuses them with the reason. */
 
+import { usageError } from '@quorumsign/base';
 import {
   type ClusterPlan,
   chainIdText,
@@ -17,7 +18,6 @@ import {
 } from '@quorumsign/home';
 import { formatListenAddress, parseListenAddress } from '@quorumsign/net/http';
 import { MEMBERS_MAX } from 'raft-ts';
-import { usageError } from '../errors.js';
 import type { CreateFlags } from './create-options.js';
 import { planListen, refuseClashes } from './plan-listen.js';
 import { planRpc } from './plan-rpc.js';
@@ -33,7 +33,7 @@ interface NamedAddress {
   readonly address: string;
 }
 
-/** @throws CliError `USAGE` */
+/** @throws Problem `USAGE` */
 export function planCluster(flags: CreateFlags): ClusterPlan {
   const chainId = need(flags.chainId, '--chain-id ID');
   const badChainId = chainIdText.safeParse(chainId).error?.issues[0]?.message ?? typedNameProblem(chainId);
@@ -149,7 +149,7 @@ export function parseHttp(text: string, names: readonly string[]): { name: strin
 /**
  * Cosigners on the same host cannot use the same port, so each takes the next one.
  *
- * @throws CliError `USAGE` if there is no next port
+ * @throws Problem `USAGE` if there is no next port
  */
 function httpListenOf(
   cosigners: readonly NamedAddress[],

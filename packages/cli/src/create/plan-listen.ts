@@ -3,6 +3,7 @@
  * allowed, in plain text. At any other address, anybody who reaches the port would get signatures.
  */
 
+import { usageError } from '@quorumsign/base';
 import {
   grpcListenProblem,
   isSameSocket,
@@ -16,7 +17,6 @@ import {
 } from '@quorumsign/home';
 import { type ListenAddress, parseListenAddress } from '@quorumsign/net/http';
 import { isLoopback } from '@quorumsign/privval';
-import { usageError } from '../errors.js';
 import type { CreateFlags } from './create-options.js';
 import { splitTarget } from './split-target.js';
 
@@ -28,7 +28,7 @@ export interface PlannedListen {
   readonly node: NodeConfig;
 }
 
-/** @throws CliError `USAGE` */
+/** @throws Problem `USAGE` */
 export function planListen(
   flags: TlsFlags & Pick<CreateFlags, 'listen'>,
   names: readonly string[],
@@ -55,7 +55,7 @@ export function planListen(
  * Refuses two servers on one machine with the same port. Otherwise this would be noticed only when
  * the second server starts, perhaps in the night of a failover.
  *
- * @throws CliError `USAGE`
+ * @throws Problem `USAGE`
  */
 export function refuseClashes(cosigners: readonly PlannedCosigner[]): void {
   const bound: { machine: string; socket: ListenAddress; what: string; isNode: boolean }[] = [];

@@ -1,9 +1,9 @@
 /** `cluster create --rpc`. A URL may hold a token, so no message repeats it. */
 
+import { usageError } from '@quorumsign/base';
 import { asHttp, ENDPOINTS_MAX, isPlainEndpoint, rpcUrlProblem } from '@quorumsign/home';
-import { usageError } from '../errors.js';
 
-/** @returns each URL once. @throws CliError `USAGE` */
+/** @returns each URL once. @throws Problem `USAGE` */
 export function planRpc(given: readonly string[]): string[] {
   const urls = given.map(asHttp);
   for (const [index, url] of urls.entries()) {
@@ -17,7 +17,7 @@ export function planRpc(given: readonly string[]): string[] {
   return once;
 }
 
-/** values.yaml is kept in Git, and many can read a ConfigMap. @throws CliError `USAGE` */
+/** values.yaml is kept in Git, and many can read a ConfigMap. @throws Problem `USAGE` */
 export function assertFitsHelm(urls: readonly string[]): void {
   if (urls.every((url) => isPlainEndpoint({ url }))) return;
   throw usageError(

@@ -3,6 +3,7 @@
  * passphrase, or not at all.
  */
 
+import { usageError } from '@quorumsign/base';
 import {
   findPassphrase,
   HOME_KEY_FORM,
@@ -14,7 +15,6 @@ import {
 } from '@quorumsign/home';
 import type { PreparedHomeKey } from '@quorumsign/home/keystore';
 import type { CommandContext } from '../context.js';
-import { usageError } from '../errors.js';
 import type { CreateFlags } from './create-options.js';
 import { splitTarget } from './split-target.js';
 
@@ -22,7 +22,7 @@ export type LockFlags = Pick<CreateFlags, 'homeKey' | 'passphraseFile' | 'plaint
 
 type PublicKey = Pick<PreparedHomeKey, 'recipient'>;
 
-/** For homes that are made here. @throws CliError `USAGE`, `FILE`; KeystoreError */
+/** For homes that are made here. @throws Problem `USAGE`, `FILE`; KeystoreError */
 export function locksForNewHomes(
   flags: LockFlags,
   names: readonly string[],
@@ -31,7 +31,7 @@ export function locksForNewHomes(
   return chooseLocks(flags, names, context, { form: NEW_HOME_KEY_FORM, isOfHomes: false }, readKeyOfNewHome);
 }
 
-/** For shares that are copied into homes. @throws CliError `USAGE`, `FILE` */
+/** For shares that are copied into homes. @throws Problem `USAGE`, `FILE` */
 export function locksForHomes(
   flags: LockFlags,
   names: readonly string[],
@@ -85,7 +85,7 @@ async function chooseLocks<Key extends PublicKey>(
  * The passphrase for new shares; undefined if they are to be stored unencrypted.
  *
  * @param otherWay - ends the advice if there is no passphrase
- * @throws CliError `USAGE`, `FILE`
+ * @throws Problem `USAGE`, `FILE`
  */
 export async function passphraseForShares(
   { plaintextShares, passphraseFile }: LockFlags,

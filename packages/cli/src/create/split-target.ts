@@ -1,6 +1,6 @@
 /** Flags for all cosigners (`VALUE`) or for one of them (`NAME=VALUE`). */
 
-import { usageError } from '../errors.js';
+import { usageError } from '@quorumsign/base';
 
 export interface Target {
   /** Undefined: all cosigners. */
@@ -8,7 +8,7 @@ export interface Target {
   readonly value: string;
 }
 
-/** @throws CliError `USAGE` if no cosigner has the name */
+/** @throws Problem `USAGE` if no cosigner has the name */
 export function splitTarget(text: string, names: readonly string[], flag: string): Target {
   const match = /^([A-Za-z0-9._-]+)=(.*)$/.exec(text);
   if (match?.[1] === undefined || match[2] === undefined) return { name: undefined, value: text };

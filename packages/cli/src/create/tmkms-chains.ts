@@ -2,9 +2,9 @@
 
 import { existsSync } from 'node:fs';
 import { isAbsolute, resolve } from 'node:path';
+import { usageError } from '@quorumsign/base';
 import { parse, TomlError } from 'smol-toml';
 import { z } from 'zod';
-import { usageError } from '../errors.js';
 import type { ListedChain } from './create-options.js';
 
 const softsign = z.object({ chain_ids: z.array(z.string()), key_type: z.string().optional(), path: z.string() });
@@ -26,7 +26,7 @@ export interface TmkmsSource {
   hasRpc(chainId: string): boolean;
 }
 
-/** @throws CliError `USAGE` */
+/** @throws Problem `USAGE` */
 export function readTmkmsChains(text: string, source: TmkmsSource): ListedChain[] {
   const { file, directory, workingDirectory = directory } = source;
   const found = schema.safeParse(parseToml(text, file));

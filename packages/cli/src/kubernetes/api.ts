@@ -6,10 +6,10 @@
 
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { usageError } from '@quorumsign/base';
 import { clusterSchema } from '@quorumsign/daemon';
 import type { AskedStatus } from '@quorumsign/daemon/status';
 import { z } from 'zod';
-import { usageError } from '../errors.js';
 
 const ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
 const ANSWER_MS_MAX = 10_000;
@@ -76,7 +76,7 @@ export interface KubernetesApi {
 
 /**
  * @param selector - labels of the stateful sets and pods of the cosigners
- * @throws CliError `USAGE` outside of Kubernetes
+ * @throws Problem `USAGE` outside of Kubernetes
  */
 export async function connectToApi(
   selector: string,

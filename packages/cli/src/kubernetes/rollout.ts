@@ -4,8 +4,8 @@
  * Kubernetes ignores it when it updates a stateful set.
  */
 
+import { refused } from '@quorumsign/base';
 import { mayStop, restartRank } from '@quorumsign/daemon/status';
-import { CliError } from '../errors.js';
 import type { CosignerStatus, KubernetesApi, Pod } from './api.js';
 import { askPods } from './statuses.js';
 
@@ -36,7 +36,7 @@ interface Scene {
   readonly statuses: readonly CosignerStatus[];
 }
 
-/** @throws CliError `REFUSED` if a step takes too long. The other cosigners run on as they are */
+/** @throws Problem `REFUSED` if a step takes too long. The other cosigners run on as they are */
 export async function rollout(options: RolloutOptions): Promise<void> {
   const { api, tell } = options;
   const sets = await until(options, 'the stateful sets', async () => ({ found: await api.sets() }));
@@ -138,8 +138,4 @@ async function until<T>(options: RolloutOptions, what: string, look: () => Promi
     }
     await options.sleep(LOOK_MS);
   }
-}
-
-function refused(problem: string): CliError {
-  return new CliError({ code: 'REFUSED', problem });
 }

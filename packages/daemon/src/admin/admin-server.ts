@@ -9,6 +9,7 @@
 
 import { chmod } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { messageOf } from '@quorumsign/base';
 import {
   ConsoleError,
   checkAdminVersion,
@@ -89,7 +90,7 @@ async function respond(options: AdminServerOptions, request: IncomingMessage, re
   const answer = await answerTo(options, request, gone.signal).catch(
     (error: unknown): Answer => ({
       status: 500,
-      body: { error: error instanceof Error ? error.message : String(error) },
+      body: { error: messageOf(error) },
     }),
   );
   response.writeHead(answer.status, {
@@ -118,7 +119,7 @@ async function answerTo(options: AdminServerOptions, request: IncomingMessage, g
     } catch (error) {
       // A reload that is refused for some chains has applied the rest.
       const applied = error instanceof Error && 'changes' in error ? { changes: error.changes } : {};
-      return { status: 409, body: { error: error instanceof Error ? error.message : String(error), ...applied } };
+      return { status: 409, body: { error: messageOf(error), ...applied } };
     }
   }
   if (method === 'POST' && url === '/state/allow-jump') {
@@ -128,7 +129,7 @@ async function answerTo(options: AdminServerOptions, request: IncomingMessage, g
       await options.allowJump(jump.chainId, jump.height);
       return { status: 200, body: { allowed: true } };
     } catch (error) {
-      return { status: 409, body: { error: error instanceof Error ? error.message : String(error) } };
+      return { status: 409, body: { error: messageOf(error) } };
     }
   }
   const command = method === 'POST' && url !== undefined ? options.commands?.[url] : undefined;
@@ -139,7 +140,7 @@ async function answerTo(options: AdminServerOptions, request: IncomingMessage, g
       return { status: 200, body: await command(await readBody(request), gone, givenMs) };
     } catch (error) {
       const coded = error instanceof Error && 'code' in error ? { code: String(error.code) } : {};
-      return { status: 409, body: { error: error instanceof Error ? error.message : String(error), ...coded } };
+      return { status: 409, body: { error: messageOf(error), ...coded } };
     }
   }
   const known = 'GET /status, POST /leader/transfer, POST /config/reload or POST /state/allow-jump';

@@ -1,5 +1,6 @@
 /** The work that a running cosigner does for the commands `members …`, over its admin socket. */
 
+import { messageOf } from '@quorumsign/base';
 import type { EpochChange, EpochedStatus } from '@quorumsign/core';
 import { decodeChange, encodeChange } from '@quorumsign/home';
 import { assertWritable } from '@quorumsign/home/keystore';
@@ -102,7 +103,7 @@ export function memberCommands(
     },
     apply: async (body) => {
       await assertWritable(shares).catch((cause: unknown) => {
-        const reason = cause instanceof Error ? cause.message : String(cause);
+        const reason = messageOf(cause);
         throw new Error(`new shares could not be written: ${reason}. Check the disk, then apply again`, { cause });
       });
       assertHasKey();

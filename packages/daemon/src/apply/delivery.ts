@@ -10,6 +10,7 @@ import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rename } from 'node:fs/promises';
 import { join } from 'node:path';
+import { refusedUnchanged } from '@quorumsign/base';
 import { firstStoreRecords, heightBudgetRecord, neverSignedBudget, newcomerRecords } from '@quorumsign/core';
 import type { GroupPublic } from '@quorumsign/frost';
 import {
@@ -19,7 +20,6 @@ import {
   homePaths,
   loadConfig,
   readCurrentEpoch,
-  refused,
   writeNodeIdentity,
 } from '@quorumsign/home';
 import {
@@ -60,17 +60,17 @@ export async function hasShareFiles(home: string): Promise<boolean> {
   return existsSync(shares) && (await readdir(shares)).length > 0;
 }
 
-/** @throws HomeError `REFUSED`; KeystoreError */
+/** @throws Problem `REFUSED`; KeystoreError */
 export async function storeDelivery(home: string, delivery: Delivery): Promise<void> {
-  if (existsSync(join(home, ACCEPTED))) throw refused('An earlier delivery is only half in place');
+  if (existsSync(join(home, ACCEPTED))) throw refusedUnchanged('An earlier delivery is only half in place');
   await assertFits(home, delivery);
   await replacePrivateFile(join(home, DELIVERED), JSON.stringify(delivery));
 }
 
-/** @throws HomeError `REFUSED`, `CONFIG`; KeystoreError, StoreError */
+/** @throws Problem `REFUSED`, `CONFIG`; KeystoreError, StoreError */
 export async function acceptDelivery(context: HomeContext, home: string): Promise<void> {
   const delivery = await readDelivery(home);
-  if (delivery === undefined) throw refused('Nothing was delivered to this machine');
+  if (delivery === undefined) throw refusedUnchanged('Nothing was delivered to this machine');
   if (!delivery.isAccepted) {
     await assertFits(home, delivery);
     await rename(join(home, DELIVERED), join(home, ACCEPTED));
@@ -91,18 +91,18 @@ async function assertFits(home: string, delivery: Delivery): Promise<void> {
   const { store, shares } = homePaths(home);
   if (delivery.home !== undefined) {
     if ((await hasStore(store)) || (await hasShareFiles(home)))
-      throw refused(`${home} has a store or key shares already`);
+      throw refusedUnchanged(`${home} has a store or key shares already`);
     // A delivery that was accepted cannot be taken back.
     await assertPlaceForStore(home);
     return;
   }
   const current = await readCurrentEpoch(home, await loadConfig(home));
   if (current?.epoch.number !== delivery.epoch.number || current.epoch.name !== delivery.epoch.name)
-    throw refused('The key shares are of another epoch than this home');
+    throw refusedUnchanged('The key shares are of another epoch than this home');
   const present = (await listDiskShares(shares)).map(({ chainId }) => chainId);
   for (const { keyId } of delivery.keys)
     if (present.includes(keyId) || existsSync(join(current.directory, `${chainFileName(keyId)}.json`)))
-      throw refused(`${shares} has files of ${keyId} already`);
+      throw refusedUnchanged(`${shares} has files of ${keyId} already`);
 }
 
 /** The store comes last, so no cosigner starts in half a home. */

@@ -5,7 +5,7 @@
 
 import { mkdir, readdir, rename, rm, rmdir, stat, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { HomeError } from '@quorumsign/home';
+import { Problem } from '@quorumsign/base';
 import type { HomeReport } from './messages.js';
 
 /** A run that was silent for so long has ended. No step waits as long. */
@@ -19,7 +19,7 @@ export async function readLease(home: string, now: Date): Promise<HomeReport['le
   return found && { run, idleMs: now.getTime() - found.mtimeMs };
 }
 
-/** @param replaces - a run that has ended. @throws HomeError `REFUSED` */
+/** @param replaces - a run that has ended. @throws Problem `REFUSED` */
 export async function takeLease(home: string, run: string, replaces: string | undefined, now: Date): Promise<void> {
   const directory = join(home, DIRECTORY);
   if (replaces === undefined) {
@@ -42,10 +42,10 @@ export function renewLease(home: string, run: string, now: Date): Promise<boolea
   );
 }
 
-/** @throws HomeError `REFUSED` */
+/** @throws Problem `REFUSED` */
 export async function assertLease(home: string, run: string, now: Date): Promise<void> {
   if (await renewLease(home, run, now)) return;
-  throw new HomeError({ code: 'REFUSED', problem: 'Another run is changing this machine. Wait until it has ended' });
+  throw new Problem({ code: 'REFUSED', problem: 'Another run is changing this machine. Wait until it has ended' });
 }
 
 export async function releaseLease(home: string, run: string): Promise<void> {

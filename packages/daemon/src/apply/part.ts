@@ -1,16 +1,15 @@
 /** One request of `cluster apply` to this home. It can do nothing that the home's user could not do by hand. */
 
 import { readFile } from 'node:fs/promises';
+import { Problem, usageError } from '@quorumsign/base';
 import {
   assertNotRootIn,
   backUpHome,
   type HomeContext,
-  HomeError,
   homePaths,
   installCertificate,
   loadConfig,
   parseConfig,
-  usageError,
 } from '@quorumsign/home';
 import { replacePrivateFile } from '@quorumsign/home/keystore';
 import { acceptDelivery, storeDelivery } from './delivery.js';
@@ -23,7 +22,7 @@ import { changeFiles } from './running.js';
 import { makeSecret, trySecret } from './secret.js';
 import { writeTokens } from './tokens.js';
 
-/** @param text - the request, as JSON. @throws HomeError, KeystoreError, PkiError, StoreError, ConsoleError */
+/** @param text - the request, as JSON. @throws Problem, KeystoreError, PkiError, StoreError, ConsoleError */
 export async function doPart(context: HomeContext, home: string, text: string): Promise<object> {
   const request = parseRequest(text);
   const now = context.now();
@@ -77,7 +76,7 @@ async function backUp(context: HomeContext, home: string): Promise<{ name: strin
   };
   // The only warning is that no backup key opens the shares. A passphrase must not take its place.
   const warn = (problem: string): never => {
-    throw new HomeError({ code: 'HOME', problem });
+    throw new Problem({ code: 'HOME', problem });
   };
   const config = await loadConfig(home);
   if (config.keys.backup.length === 0) warn('This home has no backup key in keys.backup');

@@ -27,7 +27,7 @@ const READINGS_MAX = 3;
 /** A hung cosigner is asked only once. Otherwise the caller would give up before it hears the cause. */
 const AGAIN_MS_MAX = 45_000;
 
-/** @throws HomeError, KeystoreError, StoreError, ConsoleError if the home cannot be used */
+/** @throws Problem, KeystoreError, StoreError, ConsoleError if the home cannot be used */
 export async function reportHome(home: string, now: Date): Promise<HomeReport> {
   const startMs = performance.now();
   for (let reading = 1; reading < READINGS_MAX; reading++) {

@@ -6,7 +6,8 @@
 
 import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { CONFIG_BYTES_MAX, configSchema, HomeError, homePaths, parseWritten, readTextFile } from '@quorumsign/home';
+import { Problem } from '@quorumsign/base';
+import { CONFIG_BYTES_MAX, configSchema, homePaths, parseWritten, readTextFile } from '@quorumsign/home';
 import { removePrivate, replacePrivateFile } from '@quorumsign/home/keystore';
 import { adminRequest, ConsoleError } from '@quorumsign/net/http';
 import { stringify } from 'yaml';
@@ -33,10 +34,10 @@ const refusalSchema = z
   }));
 type Refusal = z.infer<typeof refusalSchema>;
 
-/** @returns undefined if no cosigner runs. @throws HomeError `REFUSED`; ConsoleError */
+/** @returns undefined if no cosigner runs. @throws Problem `REFUSED`; ConsoleError */
 export async function askCosigner(home: string, path: Path): Promise<unknown> {
   const { body, refusal } = await post(home, path);
-  if (refusal !== undefined) throw new HomeError({ code: 'REFUSED', problem: refusal.error });
+  if (refusal !== undefined) throw new Problem({ code: 'REFUSED', problem: refusal.error });
   return body;
 }
 
@@ -102,7 +103,7 @@ export async function changeFiles(home: string, write: () => Promise<unknown>): 
   await (again === undefined ? forget() : note(needed ?? 'reload'));
   const left = again === undefined ? 'has the settings that run' : 'is also refused without these changes';
   const problem = `${refusal.error}. Its quorumsign.yaml ${left}. Correct the cluster's file or this machine, and run this again`;
-  throw new HomeError({ code: 'REFUSED', problem });
+  throw new Problem({ code: 'REFUSED', problem });
 }
 
 /** A chain that the cosigner has dropped does not come back, because the operator may start another signer for it. */

@@ -1,18 +1,12 @@
 /** The requests that need the passphrase. `cluster apply` runs them with the service's environment and credentials. */
 
 import { join } from 'node:path';
-import {
-  assertNothingThere,
-  findPassphrase,
-  type HomeContext,
-  loadConfig,
-  readHomeRecipient,
-  usageError,
-} from '@quorumsign/home';
+import { usageError } from '@quorumsign/base';
+import { assertNothingThere, findPassphrase, type HomeContext, loadConfig, readHomeRecipient } from '@quorumsign/home';
 import { prepareHomeKey } from '@quorumsign/home/keystore';
 import { PREPARED_KEY_FILE } from './delivery.js';
 
-/** As `keys init`, with the passphrase from a secret store. @throws HomeError, KeystoreError */
+/** As `keys init`, with the passphrase from a secret store. @throws Problem, KeystoreError */
 export async function makeSecret(context: HomeContext, home: string, argv: readonly string[]): Promise<void> {
   const out = join(home, PREPARED_KEY_FILE);
   await assertNothingThere(out);
@@ -21,7 +15,7 @@ export async function makeSecret(context: HomeContext, home: string, argv: reado
   await prepareHomeKey(out, { passphrase, workFactor: context.shareWorkFactor });
 }
 
-/** Writes nothing. @param command - in place of the home's own. @throws HomeError; KeystoreError `KEY_FILE_LOCKED` */
+/** Writes nothing. @param command - in place of the home's own. @throws Problem; KeystoreError `KEY_FILE_LOCKED` */
 export async function trySecret(context: HomeContext, home: string, command: string[] | undefined): Promise<void> {
   const { keys, ...rest } = await loadConfig(home);
   const config = { ...rest, keys: { ...keys, passphraseCommand: command ?? keys.passphraseCommand } };

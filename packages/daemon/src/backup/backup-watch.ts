@@ -7,6 +7,7 @@
  */
 
 import type { Logger } from '@quorumsign/base';
+import { messageOf } from '@quorumsign/base';
 import type { Frost } from '@quorumsign/frost';
 import {
   type Config,
@@ -149,7 +150,7 @@ export class BackupWatch {
       this.#record = record;
       if (isNew || this.#ticks >= this.#nextLook) await this.#look(keys, cosigner);
     } catch (error) {
-      this.#setProblem(reasonOf(error));
+      this.#setProblem(messageOf(error));
     } finally {
       this.#lookingSince = undefined;
     }
@@ -172,7 +173,7 @@ export class BackupWatch {
     }
     let problem: string | undefined;
     const failed = (error: unknown): false => {
-      problem ??= reasonOf(error);
+      problem ??= messageOf(error);
       return false;
     };
     const { waits, incomplete }: Written =
@@ -232,8 +233,4 @@ function keysOf({ epoch, chains }: Own): string {
     epoch,
     keyed.map(({ chainId, rotation, pause }) => [chainId, rotation !== undefined, pause?.cause]),
   ]);
-}
-
-function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -1,11 +1,11 @@
 /** Asks the gate about the floor of a key that is being split, before any share of it is written. */
 
+import { Problem } from '@quorumsign/base';
 import { askGate, type Claim, chainEvidence, type Evidence, refusalText, warningText } from '@quorumsign/core';
 import { createVerifier, openNames, readEndpoints } from '@quorumsign/home';
 import { compareHrs, parseSignBytes } from '@quorumsign/sign-state';
 import { lookOnce } from '../chain-watch/look-once.js';
 import type { DaemonContext } from '../context.js';
-import { DaemonError } from '../errors.js';
 import { testimonyOf } from './shown-blocks.js';
 
 /** The machine with the whole key may have no network. The cosigners look again when they start. */
@@ -17,7 +17,7 @@ export interface NewKey extends Pick<Claim, 'chainId' | 'floor' | 'proof'> {
   readonly rpc: readonly string[];
 }
 
-/** @returns warnings @throws DaemonError `REFUSED` */
+/** @returns warnings @throws Problem `REFUSED` */
 export async function assertNewKeyClaim(key: NewKey, context: Pick<DaemonContext, 'environment'>): Promise<string[]> {
   const { chainId, floor, proof, publicKey, rpc } = key;
   const verify = createVerifier();
@@ -34,7 +34,7 @@ export async function assertNewKeyClaim(key: NewKey, context: Pick<DaemonContext
       ? '. Only resume has those flags. To get there, let the chain stand by: give neither a floor nor a state'
       : '';
   const problem = `${refusal.code}: ${refusalText(chainId, refusal)}${standBy}. Nothing was written`;
-  throw new DaemonError({ code: 'REFUSED', problem });
+  throw new Problem({ code: 'REFUSED', problem });
 }
 
 async function look(

@@ -38,14 +38,14 @@ export interface OpenWatch extends ChainWatch {
    * Reads the files of another configuration.
    *
    * @returns a function that applies it to all but the `unchanged` chains, and says what changed
-   * @throws KeystoreError, HomeError `FILE`; then nothing was changed
+   * @throws KeystoreError, Problem `FILE`; then nothing was changed
    */
   prepare(config: Config): Promise<(unchanged?: readonly string[]) => readonly string[]>;
 }
 
 type Endpoints = ReadonlyMap<string, readonly Endpoint[]>;
 
-/** @throws KeystoreError, HomeError `FILE` */
+/** @throws KeystoreError, Problem `FILE` */
 export async function openChainWatch(
   { home, config, cosigner, listeners, addressBook, logger }: OpenWatchOptions,
   context: Pick<DaemonContext, 'every'>,
@@ -109,7 +109,7 @@ export async function openChainWatch(
   };
 }
 
-/** The chains of these new shares that have endpoints. @throws KeystoreError, HomeError `FILE` */
+/** The chains of these new shares that have endpoints. @throws KeystoreError, Problem `FILE` */
 export async function readAddedChains(
   home: string,
   config: Config,

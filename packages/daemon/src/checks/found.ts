@@ -14,7 +14,3 @@ export interface Found extends Pick<Finding, 'chainId' | 'subject' | 'cause' | '
   /** What a start would throw. */
   readonly error?: unknown;
 }
-
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
-}

@@ -1,10 +1,10 @@
 /** Runs rows of the table, each by itself, and decides which findings hide which. */
 
-import { systemClock } from '@quorumsign/base';
+import { messageOf, systemClock } from '@quorumsign/base';
 import { type Finding, findingText, hiderAmong } from '../status/findings.js';
 import type { ConsoleWarning } from '../status/status.js';
 import { type Check, findingOf, type HomeCheck } from './check.js';
-import { type Found, messageOf } from './found.js';
+import type { Found } from './found.js';
 import { failure, type HomeFacts } from './home/facts.js';
 import type { RunningFacts } from './running/facts.js';
 import { CHECK_FAILED, CHECKS } from './table.js';

@@ -6,6 +6,7 @@
  */
 
 import type { Logger } from '@quorumsign/base';
+import { messageOf } from '@quorumsign/base';
 import {
   assertKnownRecords,
   type BriefStatus,
@@ -460,7 +461,7 @@ class CosignerShell implements Cosigner {
     // A restart does not take a withdrawal back.
     if (this.#core.briefStatus().change?.withdrawn === true) return;
     this.authoriseChange(change).catch((error: unknown) => {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = messageOf(error);
       this.#logger.warn({ reason }, 'the change that admits this cosigner cannot be authorised; see members show');
     });
   }
@@ -502,7 +503,7 @@ class CosignerShell implements Cosigner {
   }
 
   #fail(error: unknown): void {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     this.#logger.error({ reason, stack: error instanceof Error ? error.stack : undefined }, 'stopping for safety');
     this.#die({ exitCode: 3, reason });
   }

@@ -6,6 +6,7 @@
 
 import { createHash, randomBytes } from 'node:crypto';
 import type { Logger } from '@quorumsign/base';
+import { messageOf } from '@quorumsign/base';
 import {
   type GeneratedKey,
   KeyGeneration,
@@ -69,7 +70,7 @@ export class KeyMaker {
             .ask(peer, question, ASK_MS_MAX)
             .then(
               (answer) => answered(answer, ''),
-              (error: unknown) => answered(undefined, reasonOf(error)),
+              (error: unknown) => answered(undefined, messageOf(error)),
             )
             .then(() => this.#tickLater()),
         hold: (key, done) => this.#write(deps.files.hold(key), done),
@@ -161,11 +162,7 @@ export class KeyMaker {
   #write(work: Promise<void>, done: (problem: string | undefined) => void): void {
     work.then(
       () => done(undefined),
-      (error: unknown) => done(reasonOf(error)),
+      (error: unknown) => done(messageOf(error)),
     );
   }
-}
-
-function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -1,7 +1,7 @@
 /** Keeps the list of the other cosigners, their addresses, and the transport to them. */
 
 import { randomBytes } from 'node:crypto';
-import { type Logger, systemClock } from '@quorumsign/base';
+import { type Logger, messageOf, systemClock } from '@quorumsign/base';
 import { type EpochChange, type EpochedCore, type EpochMember, isOfOlderRelease } from '@quorumsign/core';
 import type { AddressBook } from '@quorumsign/net/dial';
 import {
@@ -102,7 +102,7 @@ export class Peers {
         try {
           return { name, answer: await this.transport.ask(name, question, msMax), problem: undefined };
         } catch (error) {
-          return { name, answer: undefined, problem: error instanceof Error ? error.message : String(error) };
+          return { name, answer: undefined, problem: messageOf(error) };
         }
       }),
     );

@@ -12,6 +12,7 @@
  */
 
 import type { Logger } from '@quorumsign/base';
+import { messageOf } from '@quorumsign/base';
 import { type BriefStatus, type EpochChange, HUNG_MS, type NamedChange } from '@quorumsign/core';
 
 const LOOK_MS = 1000;
@@ -96,7 +97,7 @@ export class ScheduledRefresh {
       if (isUnderWay) await this.#follow(change, status.isClosed);
       else if (this.#deps.nowMs() >= this.#restUntilMs) await this.#refresh(status);
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = messageOf(error);
       this.#deps.logger.warn({ reason }, 'the shares are not refreshed now');
     } finally {
       this.#isLooking = false;
@@ -165,7 +166,7 @@ export class ScheduledRefresh {
     try {
       await this.#deps.cosigner.assertNoKeyAside?.();
     } catch (error) {
-      this.#holdUp(error instanceof Error ? error.message : String(error), 0);
+      this.#holdUp(messageOf(error), 0);
       return;
     }
     this.#heldUp = undefined;

@@ -4,6 +4,7 @@
  */
 
 import type { Logger } from '@quorumsign/base';
+import { messageOf } from '@quorumsign/base';
 import type { Epoch, EpochChange, EpochedStatus, KeyShareSet } from '@quorumsign/core';
 import type { ShareFiles } from '@quorumsign/home';
 
@@ -45,7 +46,7 @@ export class ShareKeeper {
     written.then(
       () => this.#deps.kept(name),
       (error: unknown) => {
-        this.#deps.logger.error({ epoch: number, reason: reasonOf(error) }, 'new shares not written; trying again');
+        this.#deps.logger.error({ epoch: number, reason: messageOf(error) }, 'new shares not written; trying again');
         if (this.#wanted !== name) return;
         this.#timer = setTimeout(() => this.write(shareSet, change), AGAIN_MS);
       },
@@ -61,7 +62,7 @@ export class ShareKeeper {
         try {
           await files.remove(epoch, chainIds, inUse);
         } catch (error) {
-          this.#removalProblem = reasonOf(error);
+          this.#removalProblem = messageOf(error);
           throw error;
         } finally {
           this.#removalsLeft--;
@@ -71,7 +72,7 @@ export class ShareKeeper {
       })
       .catch((error: unknown) =>
         logger.error(
-          { epoch: epoch.number, reason: reasonOf(error) },
+          { epoch: epoch.number, reason: messageOf(error) },
           'old shares not removed; fix the cause, and restart this cosigner',
         ),
       );
@@ -119,8 +120,4 @@ export class ShareKeeper {
     clearTimeout(this.#timer);
     await this.#removals;
   }
-}
-
-function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -1,6 +1,7 @@
 /** What Redis remembers above the marks in the store. A question stays open until Redis has answered it. */
 
 import type { Logger } from '@quorumsign/base';
+import { messageOf } from '@quorumsign/base';
 import type { KeyShareSet } from '@quorumsign/core';
 import type { MarkRecord } from '@quorumsign/sign-state';
 
@@ -41,7 +42,7 @@ export class Recall {
       return undefined;
     } catch (error) {
       for (const chain of chains) this.#open.set(chain.chainId, chain);
-      return error instanceof Error ? error.message : String(error);
+      return messageOf(error);
     }
   }
 }

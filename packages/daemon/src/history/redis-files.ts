@@ -2,16 +2,16 @@
 
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { resolve } from 'node:path';
+import { messageOf, Problem } from '@quorumsign/base';
 import type { RedisConfig } from '@quorumsign/home';
 import { readSavedFile } from '@quorumsign/home/keystore';
-import { DaemonError } from '../errors.js';
 import type { RedisSettings } from '../redis/settings.js';
 
 const DAY_MS = 86_400_000;
 /** As for the other certificates of a home. */
 const WARN_DAYS = 30;
 
-/** @throws KeystoreError; DaemonError `FILE` for a client certificate that TLS cannot use */
+/** @throws KeystoreError; Problem `FILE` for a client certificate that TLS cannot use */
 export async function readRedisSettings(home: string, cosigner: string, redis: RedisConfig): Promise<RedisSettings> {
   const { url: urls, sentinel, cluster, username } = redis;
   return {
@@ -49,7 +49,7 @@ export async function redisFileWarnings(
     const when = days < 0 ? `expired on ${notAfter.toISOString()}` : `ends in ${days} days`;
     return [`the client certificate for Redis, ${redis.certificateFile}, ${when}. Renew it, and restart this cosigner`];
   } catch (error) {
-    return [`Redis will get no history: ${error instanceof Error ? error.message : String(error)}`];
+    return [`Redis will get no history: ${messageOf(error)}`];
   }
 }
 
@@ -63,7 +63,7 @@ async function readClientCertificate(home: string, { certificateFile, keyFile }:
   const key = await read(home, keyFile, 'put the key of the client certificate for Redis there, mode 600');
   if (certificate === undefined || key === undefined) return undefined;
   const fault = (file: string | undefined, problem: string, cause?: unknown) =>
-    new DaemonError({ code: 'FILE', path: resolve(home, file ?? ''), problem }, { cause });
+    new Problem({ code: 'FILE', path: resolve(home, file ?? ''), problem }, { cause });
   const parse = <Parsed>(file: string | undefined, what: string, parser: () => Parsed): Parsed => {
     try {
       return parser();

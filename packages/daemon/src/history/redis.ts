@@ -3,11 +3,10 @@
  * message of each chain.
  */
 
-import { type Logger, systemClock } from '@quorumsign/base';
+import { type Logger, messageOf, Problem, systemClock } from '@quorumsign/base';
 import { type KeyShareSet, type Lives, neverSignedBudget } from '@quorumsign/core';
 import { type Config, homePaths, type RedisConfig } from '@quorumsign/home';
 import { chainOfKeyId, compareHrs, type MarkRecord } from '@quorumsign/sign-state';
-import { DaemonError } from '../errors.js';
 import { RedisThread } from '../redis/redis-thread.js';
 import { readRedisSettings } from './redis-files.js';
 import { claimedBy, signedMark } from './signed-mark.js';
@@ -22,7 +21,7 @@ const FORGET_MS_MAX = 5000;
 /**
  * Begins to connect, and to send the history.
  *
- * @throws KeystoreError, DaemonError `FILE` for a file that cannot be used
+ * @throws KeystoreError, Problem `FILE` for a file that cannot be used
  */
 export async function startRedis(
   home: string,
@@ -112,7 +111,7 @@ function openedMs(openUntilMs: number | undefined): number | undefined {
  * Deletes the signed messages in Redis, for a chain that begins again with the same id.
  *
  * @param resets - the reset numbers whose messages go
- * @throws DaemonError `REFUSED` if Redis does not answer. It may have deleted them all the same
+ * @throws Problem `REFUSED` if Redis does not answer. It may have deleted them all the same
  */
 export async function forgetInRedis(
   thread: RedisThread,
@@ -128,9 +127,9 @@ export async function forgetInRedis(
       FORGET_MS_MAX,
     );
   } catch (error) {
-    const reason = thread.problem ?? (error instanceof Error ? error.message : String(error));
+    const reason = thread.problem ?? messageOf(error);
     const problem = `Redis does not answer: ${reason}`;
-    throw new DaemonError({ code: 'REFUSED', problem }, { cause: error });
+    throw new Problem({ code: 'REFUSED', problem }, { cause: error });
   } finally {
     await thread.close(0);
   }

@@ -1,11 +1,11 @@
 /** Gives the notifier this cosigner's findings and tokens. No message waits for a file, because the disk may hang. */
 
 import type { Clock, Logger } from '@quorumsign/base';
+import { Problem } from '@quorumsign/base';
 import { type Config, readReceivers, receiverEntries } from '@quorumsign/home';
 import type { AddressBook } from '@quorumsign/net/dial';
 import type { Inside } from '../checks/running/facts.js';
 import type { Heard } from '../cluster/others.js';
-import { DaemonError } from '../errors.js';
 import type { Finding } from '../status/findings.js';
 import type { ConsoleStatus } from '../status/status.js';
 import { createHttp } from './http.js';
@@ -97,7 +97,7 @@ export class NotifyWatch {
       .catch((error: unknown) => this.#failed(error));
   }
 
-  /** @throws DaemonError `REFUSED` */
+  /** @throws Problem `REFUSED` */
   async test(): Promise<TestResult[]> {
     // A reading that is under way may have missed the operator's last edit.
     await this.#reading;
@@ -105,7 +105,7 @@ export class NotifyWatch {
     const results = await this.#notifier.test();
     if (results.length > 0) return results;
     const problem = `${this.#cosigner} has no receiver. Set notify, and run quorumsign cluster apply or quorumsign config reload: docs/operation/alerts.md`;
-    throw new DaemonError({ code: 'REFUSED', problem });
+    throw new Problem({ code: 'REFUSED', problem });
   }
 
   /** Each full disk and each kind of refused request needs its own repair. */

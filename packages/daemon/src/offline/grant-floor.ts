@@ -8,7 +8,7 @@ export interface GrantedFloor {
   readonly warnings: readonly string[];
 }
 
-/** @throws as `chooseFloor`; DaemonError `REFUSED` if the gate does not grant the floor */
+/** @throws as `chooseFloor`; Problem `REFUSED` if the gate does not grant the floor */
 export async function grantFloor(
   context: HomeContext,
   request: FloorRequest & { readonly publicKey: Uint8Array },

@@ -1,7 +1,7 @@
 /** Removes an old key from a stopped home, unless the chain's validator set speaks against it. */
 
+import { Problem } from '@quorumsign/base';
 import { type HomeContext, type RemovalRequest, removeOldKey } from '@quorumsign/home';
-import { DaemonError } from '../errors.js';
 import { askForSets } from '../rotation/ask-for-sets.js';
 import { checkRemoval } from '../rotation/check-removal.js';
 
@@ -10,7 +10,7 @@ export interface StoppedRemovalRequest extends RemovalRequest {
   readonly evenIfActive: string | undefined;
 }
 
-/** @throws DaemonError `REFUSED`; and as `removeOldKey` */
+/** @throws Problem `REFUSED`; and as `removeOldKey` */
 export async function removeStoppedKey(context: HomeContext, request: StoppedRemovalRequest): Promise<void> {
   const { home, config, chainId, address, evenIfActive, warn } = request;
   await removeOldKey({
@@ -26,7 +26,7 @@ export async function removeStoppedKey(context: HomeContext, request: StoppedRem
         answers,
       });
       if ('problem' in verdict)
-        throw new DaemonError({ code: 'REFUSED', problem: `${verdict.problem}. Nothing was changed` });
+        throw new Problem({ code: 'REFUSED', problem: `${verdict.problem}. Nothing was changed` });
       for (const warning of verdict.warnings) warn(warning);
       await request.approve(keys);
     },

@@ -1,6 +1,6 @@
 /** A reset with its steps outside the home: first a look at the chain, and last a deletion in Redis. */
 
-import { silentLogger } from '@quorumsign/base';
+import { Problem, silentLogger } from '@quorumsign/base';
 import type { ResetEvidence, ResetPlan, ResetVerdict } from '@quorumsign/core';
 import {
   type Config,
@@ -12,12 +12,11 @@ import {
   resetState,
 } from '@quorumsign/home';
 import { readGroup } from '@quorumsign/home/keystore';
-import { DaemonError } from '../errors.js';
 import { watchReset } from '../recovery/watched-reset.js';
 
 type ChainResetRequest = Omit<ResetRequest, 'refute'>;
 
-/** @throws as `resetState`; DaemonError `REFUSED` if the store is reset, but Redis has failed */
+/** @throws as `resetState`; Problem `REFUSED` if the store is reset, but Redis has failed */
 export async function resetChain(context: HomeContext, request: ChainResetRequest): Promise<ResetVerdict> {
   const { home, config, chain } = request;
   const verdict = await resetState(context, { ...request, refute: (plan) => refute(request, plan, context) });
@@ -52,7 +51,7 @@ async function publicKeysOf(home: string, config: Config, chainId: string): Prom
  * Redis has a last signature for each reset number. A recovery from old backups can bring a number back,
  * so a signature of an earlier chain must not stay there. That of a life in use stays.
  *
- * @throws DaemonError `REFUSED` if that fails. The store is reset all the same
+ * @throws Problem `REFUSED` if that fails. The store is reset all the same
  */
 async function forgetInRedisOf(
   home: string,
@@ -73,6 +72,6 @@ async function forgetInRedisOf(
   } catch (error) {
     const reason = error instanceof Error ? error.message.replace(/^REFUSED: /, '') : String(error);
     const problem = `${config.cosigner} has reset number ${life} for ${chainId} now, and can be started. But Redis may still have the last signature of the old chain (${reason}). When Redis works, run the same command again`;
-    throw new DaemonError({ code: 'REFUSED', problem }, { cause: error });
+    throw new Problem({ code: 'REFUSED', problem }, { cause: error });
   }
 }

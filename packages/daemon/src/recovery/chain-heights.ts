@@ -23,7 +23,7 @@ export interface ReadHeight {
 
 /**
  * @param wanted - those without `rpc` in the configuration are left out
- * @throws KeystoreError, HomeError `FILE`
+ * @throws KeystoreError, Problem `FILE`
  */
 export async function readChainHeights(
   { home, config }: { readonly home: string; readonly config: Config },

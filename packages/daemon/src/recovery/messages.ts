@@ -1,5 +1,6 @@
 /** What the machines of a recovery tell each other. The other side may lie, so each message is checked. */
 
+import { messageOf } from '@quorumsign/base';
 import { decodeKnowledge, encodeKnowledge, type RecoveryInput } from '@quorumsign/core';
 import { z } from 'zod';
 import { decodeMessage, encodeMessage } from '../cluster/question-format.js';
@@ -116,5 +117,5 @@ export function inputOf({ homes, answers, nonce }: Proposal): RecoveryInput {
 
 /** An error as a reason that fits into a message. */
 export function reasonOf(error: unknown): string {
-  return (error instanceof Error ? error.message : String(error)).slice(0, REASON_CHARS_MAX);
+  return messageOf(error).slice(0, REASON_CHARS_MAX);
 }

@@ -1,8 +1,8 @@
 /** Decides which running chains a reload leaves as they are. A mistake in the file must not end one. */
 
+import { Problem } from '@quorumsign/base';
 import type { BadChains, NodeEndpoint } from '@quorumsign/home';
 import type { CosignerConfig } from '../cosigner/config.js';
-import { DaemonError } from '../errors.js';
 
 type Chain = CosignerConfig['chains'][number];
 
@@ -48,7 +48,7 @@ export function keptChains(options: KeptChainsOptions): KeptChains {
       ? `. Check the id ${chainId}. If it is right, remove ${owner} in a reload of its own first`
       : '';
     const problem = `${taken} is a node of ${owner}. Give each node to one chain${remedy}`;
-    bad.add(chainId, new DaemonError({ code: 'REFUSED', problem }));
+    bad.add(chainId, new Problem({ code: 'REFUSED', problem }));
     return keptChains(options);
   }
   return { kept, missing };

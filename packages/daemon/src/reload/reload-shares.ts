@@ -1,5 +1,6 @@
 /** The key shares of a reload: it opens those that are new, and forgets those that are gone for good. */
 
+import { Problem } from '@quorumsign/base';
 import type { SharedChain } from '@quorumsign/core';
 import type { Frost } from '@quorumsign/frost';
 import {
@@ -29,7 +30,6 @@ import {
 import { chainOfKeyId, nextKeyId } from '@quorumsign/sign-state';
 import type { DaemonContext } from '../context.js';
 import type { Cosigner } from '../cosigner/cosigner-interface.js';
-import { DaemonError } from '../errors.js';
 
 /** Time for another cosigner to become leader, before this one is busy with a passphrase. */
 const HAND_OVER_MS_MAX = 1000;
@@ -152,7 +152,7 @@ export class ReloadShares {
     this.#isWaiting = found.length > 0 && change?.isSettled === false && change.epoch > epoch.number;
     if (!this.#isWaiting) return found;
     for (const { chainId } of found)
-      bad.add(chainId, new DaemonError({ code: 'REFUSED', problem: waitingText([chainId]) }));
+      bad.add(chainId, new Problem({ code: 'REFUSED', problem: waitingText([chainId]) }));
     return [];
   }
 
@@ -208,7 +208,7 @@ export class ReloadShares {
     const passphrase = await findPassphrase({ ...this.#context, promptSecret: undefined }, sources);
     if (passphrase === undefined) {
       const problem = 'a new share is encrypted: start this cosigner with --passphrase-file FILE or a credential';
-      const error = new DaemonError({ code: 'USAGE', problem });
+      const error = new Problem({ code: 'USAGE', problem });
       if (waiting.length === 0) throw error;
       for (const chainId of waiting) bad.add(chainId, error);
       return undefined;

@@ -1,14 +1,14 @@
 /** What a reload tells the operator. */
 
+import { Problem } from '@quorumsign/base';
 import type { BadChain, Config } from '@quorumsign/home';
 import type { TlsIdentity } from '@quorumsign/net/pki';
 import { verdictOf } from '../chain-problems.js';
 import type { CosignerConfig } from '../cosigner/config.js';
-import { DaemonError } from '../errors.js';
 import type { KeptChains } from './kept-chains.js';
 
 /** Some entries of `chains` are bad. The rest of the file was applied. */
-export class PartlyReloadedError extends DaemonError {
+export class PartlyReloadedError extends Problem {
   /** What was applied, in words. */
   readonly changes: readonly string[];
 
@@ -23,7 +23,7 @@ export function badEntriesError(
   bad: readonly BadChain[],
   { kept, missing }: KeptChains,
   changes: readonly string[],
-): DaemonError {
+): Problem {
   const served = kept.map(({ chainId }) => chainId);
   const problem = [
     ...bad.map(({ chainId, error }) => `${verdictOf({ chainId, served: served.includes(chainId) })}: ${error.message}`),
@@ -33,7 +33,7 @@ export function badEntriesError(
     changes.length === 0 ? 'nothing was changed' : 'The rest was applied',
   ].join('\n');
   if (changes.length > 0) return new PartlyReloadedError(problem, changes);
-  return new DaemonError({ code: 'REFUSED', problem });
+  return new Problem({ code: 'REFUSED', problem });
 }
 
 export function backupChanges(shares: number, { keys }: Config): string[] {

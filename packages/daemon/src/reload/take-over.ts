@@ -1,10 +1,10 @@
 /** Gives the cosigner a new configuration, without the chains that it refuses. */
 
+import { Problem } from '@quorumsign/base';
 import type { SharedChain } from '@quorumsign/core';
 import type { LookAhead } from '../chain/testimony.js';
 import type { CosignerConfig } from '../cosigner/config.js';
 import type { Cosigner } from '../cosigner/cosigner-interface.js';
-import { DaemonError } from '../errors.js';
 import { type KeptChains, type KeptChainsOptions, keptChains } from './kept-chains.js';
 
 /** Tries again without each chain that the cosigner refuses. A refused try has changed nothing. */
@@ -18,7 +18,7 @@ export async function takeOver(
   if (added.epoch !== undefined && cosigner.epochStatus().epoch.name !== added.epoch) {
     const problem =
       'A new epoch began while the key shares were read, so nothing was changed. Run quorumsign config reload again';
-    throw new DaemonError({ code: 'REFUSED', problem });
+    throw new Problem({ code: 'REFUSED', problem });
   }
   const { bad } = options;
   const kept = keptChains({ ...options, wanted: next.chains });

@@ -1,6 +1,7 @@
 /** The reloads that no command waits for: after SIGHUP, and when mounted files change. Refusals go to the log. */
 
 import type { Logger } from '@quorumsign/base';
+import { messageOf } from '@quorumsign/base';
 import type { DaemonContext } from '../context.js';
 import { PartlyReloadedError } from './reload-words.js';
 import type { Reloader } from './reloader.js';
@@ -58,7 +59,7 @@ export function reloadOnMountedChange(
 
 function logRefusal(logger: Logger, error: unknown): void {
   logger.error(
-    { reason: error instanceof Error ? error.message : String(error) },
+    { reason: messageOf(error) },
     error instanceof PartlyReloadedError ? 'reload refused for some chains' : 'reload refused; nothing was changed',
   );
 }

@@ -26,7 +26,7 @@ export interface SetQuestion {
   readonly signedHeight?: bigint;
 }
 
-/** Ends within about 20 s. @throws KeystoreError, HomeError `FILE` for the files that `rpc` names */
+/** Ends within about 20 s. @throws KeystoreError, Problem `FILE` for the files that `rpc` names */
 export async function askForSets(
   question: SetQuestion,
   context: Pick<DaemonContext, 'environment' | 'now'>,

@@ -1,6 +1,6 @@
 /** What the admin socket answers to `keys next`, `keys switch` and `keys remove`. */
 
-import { type Logger, systemClock } from '@quorumsign/base';
+import { type Logger, messageOf, refused, systemClock } from '@quorumsign/base';
 import { type HomeShares, loadUsableConfig, shellWord } from '@quorumsign/home';
 import { addressOf } from '@quorumsign/home/keystore';
 import { z } from 'zod';
@@ -8,7 +8,6 @@ import type { ChainWatch } from '../chain-watch/chain-watch.js';
 import type { DaemonContext } from '../context.js';
 import type { Cosigner } from '../cosigner/cosigner-interface.js';
 import type { Rotation, Rotations } from '../cosigner/rotations.js';
-import { DaemonError } from '../errors.js';
 import { askForSets } from './ask-for-sets.js';
 import { checkRemoval } from './check-removal.js';
 import { askEachEndpoint } from './each-endpoint.js';
@@ -46,7 +45,7 @@ export function rotationCommands(deps: RotationCommandsDeps): Record<string, (bo
       const publicKey = Buffer.from(await generateNext(chainId, deps)).toString('base64');
       // The key exists now, so the operator must hear of it whatever else fails.
       const warnings = await tryEndpoints(chainId, deps).catch((error: unknown) => [
-        `the RPC endpoints were not tried: ${error instanceof Error ? error.message : error}`,
+        `the RPC endpoints were not tried: ${messageOf(error)}`,
       ]);
       return { publicKey, warnings };
     },
@@ -123,7 +122,7 @@ async function remove(asked: z.output<typeof removeSchema>, deps: RotationComman
   rotationsOf(chainId, deps).remove(chainId, which === 'next' ? rotation.nextKey : rotation.oldKey);
   await deps.shares.removeKey(chainId, address).catch((error: unknown) => {
     throw refused(
-      `the key is not used any more, but its files are not all removed. Fix the cause, restart this cosigner, and see quorumsign keys show. ${error instanceof Error ? error.message : error}`,
+      `the key is not used any more, but its files are not all removed. Fix the cause, restart this cosigner, and see quorumsign keys show. ${messageOf(error)}`,
     );
   });
   await deps.heights.forget(chainId);
@@ -145,8 +144,4 @@ function rotationOf(chainId: string, deps: RotationCommandsDeps): Rotation {
 
 function removeCommand(chainId: string, key: Uint8Array): string {
   return `quorumsign keys remove --chain-id ${shellWord(chainId)} --address ${addressOf(key)}`;
-}
-
-function refused(problem: string): DaemonError {
-  return new DaemonError({ code: 'REFUSED', problem });
 }

@@ -3,7 +3,7 @@
  * stopped cosigner has none.
  */
 
-import { systemClock as clock } from '@quorumsign/base';
+import { systemClock as clock, messageOf } from '@quorumsign/base';
 import { type ConfiguredHome, openNames, readEndpoints } from '@quorumsign/home';
 import type { ChainWatch } from '../chain-watch/chain-watch.js';
 import { PacedClient } from '../chain-watch/rpc/paced-client.js';
@@ -22,7 +22,7 @@ export interface Unanswered {
   readonly problem: string;
 }
 
-/** Ends within about 20 s. @throws KeystoreError, HomeError `FILE` for the files that `rpc` names */
+/** Ends within about 20 s. @throws KeystoreError, Problem `FILE` for the files that `rpc` names */
 export async function askEachEndpoint<T>(
   { home, config, chainId }: ConfiguredHome & { readonly chainId: string },
   context: Pick<DaemonContext, 'environment'>,
@@ -41,7 +41,7 @@ export async function askEachEndpoint<T>(
         request: async (_, method, params) => ({ endpoint, result: await client.call(method, params) }),
       });
     } catch (error) {
-      return { endpoint, problem: error instanceof Error ? error.message : String(error) };
+      return { endpoint, problem: messageOf(error) };
     } finally {
       client.close();
     }

@@ -7,6 +7,7 @@
  */
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { messageOf } from '@quorumsign/base';
 import {
   createBoundedServer,
   formatListenAddress,
@@ -74,7 +75,7 @@ async function respond(options: Sources, request: IncomingMessage, response: Ser
     (error: unknown): Answer => ({
       status: 500,
       type: TEXT,
-      body: `${error instanceof Error ? error.message : error}\n`,
+      body: `${messageOf(error)}\n`,
     }),
   );
   response.writeHead(answer.status, { ...HEADERS, 'content-type': answer.type });

@@ -1,6 +1,7 @@
 /** What an operator should know of the backups of a home, for `doctor`, `config check` and a restore. */
 
 import { stat } from 'node:fs/promises';
+import { messageOf } from '@quorumsign/base';
 import { checkCertificates } from '../checks/check-certificates.js';
 import { loadUsableConfig } from '../config/load-config.js';
 import type { Config } from '../config/schema.js';
@@ -39,8 +40,4 @@ export async function certificateProblem(home: string, now: Date): Promise<strin
   } catch (error) {
     return messageOf(error);
   }
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -81,7 +81,7 @@ export function isArchive(content: Uint8Array): boolean {
 
 /**
  * @param source - for messages
- * @throws BackupError `BACKUP_DAMAGED`, `NOT_A_BACKUP`; NewerFormatError; HomeError `CONFIG`
+ * @throws BackupError `BACKUP_DAMAGED`, `NOT_A_BACKUP`; NewerFormatError; Problem `CONFIG`
  */
 export async function unpackArchive(source: string, content: Uint8Array): Promise<Archive> {
   const damaged = (problem: string) => new BackupError({ code: 'BACKUP_DAMAGED', source, problem });

@@ -1,10 +1,10 @@
 /** A backup that an operator asks for: what seals it, where it goes, and what it lacks. The cosigner may be running. */
 
 import { mkdir } from 'node:fs/promises';
+import { usageError } from '@quorumsign/base';
 import { loadFrost } from '@quorumsign/frost';
 import { assertNotRootIn } from '../checks/assert-not-root.js';
 import type { ConfiguredHome, HomeContext, Warn } from '../context.js';
-import { usageError } from '../errors.js';
 import type { Seal } from '../keystore/sealed-file.js';
 import { findPassphrase, passphraseCommandOf } from '../passphrase.js';
 import { assertNotRetired } from '../retired.js';
@@ -34,7 +34,7 @@ export interface BackupResult {
   readonly incomplete: string | undefined;
 }
 
-/** @throws HomeError `USAGE`, `FILE`, `HOME`, `RETIRED`; KeystoreError */
+/** @throws Problem `USAGE`, `FILE`, `HOME`, `RETIRED`; KeystoreError */
 export async function backUpHome(context: HomeContext, request: BackupRequest): Promise<BackupResult> {
   const { home, config } = request;
   await assertNotRootIn(home);

@@ -10,8 +10,7 @@
 import { createHash } from 'node:crypto';
 import { readdir, rm, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { readInput } from '@quorumsign/base';
-import { HomeError } from '../errors.js';
+import { Problem, readInput } from '@quorumsign/base';
 import { KeystoreError } from '../keystore/errors.js';
 import { replacePrivateFile } from '../keystore/private-file.js';
 import { BACKUP_BYTES_MAX } from './snapshot.js';
@@ -58,7 +57,7 @@ export function checksumOfBackup(bytes: Uint8Array): string {
   return createHash('sha256').update(bytes).digest('hex').slice(0, 8);
 }
 
-/** The oldest first. No file is read. @throws HomeError `FILE` */
+/** The oldest first. No file is read. @throws Problem `FILE` */
 export async function listBackups(directory: string): Promise<StoredBackup[]> {
   return (await namesIn(directory))
     .flatMap((name) => parseBackupName(join(directory, name)) ?? [])
@@ -78,7 +77,7 @@ export async function readIfWhole({ file, checksum }: StoredBackup): Promise<Uin
  * missing one may be a disk that is not mounted.
  *
  * @returns the file
- * @throws HomeError `FILE`
+ * @throws Problem `FILE`
  */
 export async function storeBackup(directory: string, name: BackupName, bytes: Uint8Array): Promise<string> {
   const file = join(directory, backupName(name, bytes));
@@ -92,9 +91,7 @@ export async function storeBackup(directory: string, name: BackupName, bytes: Ui
     // By a rename, because USB sticks and some network disks have no hard links.
     await replacePrivateFile(file, bytes);
   } catch (error) {
-    throw error instanceof HomeError
-      ? error
-      : diskError(directory, error instanceof KeystoreError ? error.cause : error);
+    throw error instanceof Problem ? error : diskError(directory, error instanceof KeystoreError ? error.cause : error);
   }
   return file;
 }
@@ -114,8 +111,8 @@ const DISK_PROBLEMS: Readonly<Record<string, string>> = {
   EACCES: "The cosigner's user may not use this directory for backups. Check its owner and mode",
 };
 
-function diskError(directory: string, cause: unknown): HomeError {
+function diskError(directory: string, cause: unknown): Problem {
   const errno = cause instanceof Error && 'code' in cause ? String(cause.code) : String(cause);
   const problem = DISK_PROBLEMS[errno] ?? `This directory for backups cannot be used (${errno}). Check its disk`;
-  return new HomeError({ code: 'FILE', path: directory, problem }, { cause });
+  return new Problem({ code: 'FILE', path: directory, problem }, { cause });
 }

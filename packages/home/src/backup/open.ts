@@ -1,8 +1,7 @@
 /** Opens a backup in memory, and checks its shares. It needs no home, and writes nothing. */
 
-import { readInput } from '@quorumsign/base';
+import { Problem, readInput } from '@quorumsign/base';
 import type { Frost } from '@quorumsign/frost';
-import { HomeError } from '../errors.js';
 import { unsealFile } from '../keystore/sealed-file.js';
 import { type CheckedShare, type CopyKeys, checkCopiedShares } from '../keystore/share-copy.js';
 import { fileProblem } from '../text-file.js';
@@ -26,12 +25,12 @@ const NEEDED = ['ca.pem', 'cert.pem', 'key.pem'].map((name) => `${IN_HOME.tls}/$
  * @param file - may be a pipe. It may be decrypted already, so that the backup key can stay on
  *   another machine
  * @returns a backup of which at least one current share is good
- * @throws BackupError; NewerFormatError; HomeError `FILE`, `CONFIG`
+ * @throws BackupError; NewerFormatError; Problem `FILE`, `CONFIG`
  */
 export async function openBackup(file: string, keys: CopyKeys, frost: Frost): Promise<OpenedBackup> {
   const source = file === '/dev/stdin' ? 'the backup on standard input' : file;
   const bytes = await readInput(file, BACKUP_BYTES_MAX).catch((cause: unknown) => {
-    throw new HomeError({ code: 'FILE', path: file, problem: `It cannot be read: ${fileProblem(cause)}` }, { cause });
+    throw new Problem({ code: 'FILE', path: file, problem: `It cannot be read: ${fileProblem(cause)}` }, { cause });
   });
   if (bytes.length > BACKUP_BYTES_MAX) throw new BackupError({ code: 'NOT_A_BACKUP', source });
   const archive = await unpackArchive(source, await decrypt(file, source, bytes, keys));

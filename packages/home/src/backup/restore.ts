@@ -10,11 +10,10 @@
 
 import { lstat, readdir, readFile, rename } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { asUtf8 } from '@quorumsign/base';
+import { asUtf8, Problem, refusedUnchanged } from '@quorumsign/base';
 import { assertNotRootIn } from '../checks/assert-not-root.js';
 import { loadUsableConfig } from '../config/load-config.js';
 import { withoutPassphraseCommand } from '../config/without-command.js';
-import { HomeError, refused } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import type { HomeKey } from '../keystore/home-key.js';
 import {
@@ -42,7 +41,7 @@ export interface Relock {
  * A home may have a configuration and certificates, as a paused pod has. It must have nothing that
  * says what was signed, and no shares: those may be newer than the backup, and the last ones.
  *
- * @throws HomeError `REFUSED`, `RETIRED`, `USAGE`, `FILE`
+ * @throws Problem `REFUSED`, `RETIRED`, `USAGE`, `FILE`
  */
 export async function assertRestorable(home: string): Promise<void> {
   const names = await namesIn(home);
@@ -51,14 +50,14 @@ export async function assertRestorable(home: string): Promise<void> {
   const store = names.find(isStoreName);
   const found = store ?? ((await namesIn(homePaths(home).shares)).length > 0 ? IN_HOME.shares : undefined);
   if (found === undefined) return;
-  throw refused(
+  throw refusedUnchanged(
     `${home} has ${found}/ already. Keep that home as it is, and restore into a new directory with --home DIR`,
   );
 }
 
 /**
  * @returns the files that the home had with another content. They are kept
- * @throws HomeError `REFUSED`, `RETIRED`, `USAGE`, `FILE`, `CONFIG`; KeystoreError
+ * @throws Problem `REFUSED`, `RETIRED`, `USAGE`, `FILE`, `CONFIG`; KeystoreError
  */
 export async function restoreBackup(home: string, backup: Archive, relock?: Relock): Promise<string[]> {
   await assertRestorable(home);
@@ -66,7 +65,7 @@ export async function restoreBackup(home: string, backup: Archive, relock?: Relo
   const others = [...backup.files].filter(([path]) => !path.startsWith(`${IN_HOME.shares}/`));
   for (const path of [IN_HOME.shares, MANIFEST_FILE, ...others.map(([each]) => each)]) await assertNoLink(home, path);
   await makePrivateFolder(home).catch((cause: unknown) => {
-    throw new HomeError({ code: 'FILE', path: home, problem: `It cannot be made: ${fileProblem(cause)}` }, { cause });
+    throw new Problem({ code: 'FILE', path: home, problem: `It cannot be made: ${fileProblem(cause)}` }, { cause });
   });
   const { shares } = homePaths(home);
   const building = `${shares}.restoring.tmp`;
@@ -90,10 +89,7 @@ export async function restoreBackup(home: string, backup: Archive, relock?: Relo
     await syncFolder(building);
     // This takes the place of an empty directory, and of no other.
     await rename(building, shares).catch((cause: unknown) => {
-      throw new HomeError(
-        { code: 'FILE', path: shares, problem: `It cannot be made: ${fileProblem(cause)}` },
-        { cause },
-      );
+      throw new Problem({ code: 'FILE', path: shares, problem: `It cannot be made: ${fileProblem(cause)}` }, { cause });
     });
   } finally {
     // It syncs the home too.
@@ -113,7 +109,7 @@ export async function assertSameCosigner(home: string, { config }: Archive): Pro
   if (!(await namesIn(home)).includes(IN_HOME.config)) return;
   const { cluster, cosigner } = (await loadUsableConfig(home)).config;
   if (cluster === config.cluster && cosigner === config.cosigner) return;
-  throw refused(
+  throw refusedUnchanged(
     `${home} is the home of ${cosigner} in ${cluster}, and this is a backup of ${config.cosigner} in ${config.cluster}`,
   );
 }
@@ -124,13 +120,13 @@ async function assertNoLink(home: string, path: string): Promise<void> {
   for (let depth = 1; depth <= parts.length; depth++) {
     const each = join(home, ...parts.slice(0, depth));
     if ((await lstat(each).catch(() => undefined))?.isSymbolicLink() === true)
-      throw refused(`${each} is a symbolic link. Restore into a new directory with --home DIR`);
+      throw refusedUnchanged(`${each} is a symbolic link. Restore into a new directory with --home DIR`);
   }
 }
 
 async function namesIn(folder: string): Promise<string[]> {
   return await readdir(folder).catch((cause: unknown): string[] => {
     if (cause instanceof Error && 'code' in cause && cause.code === 'ENOENT') return [];
-    throw new HomeError({ code: 'FILE', path: folder, problem: `It cannot be read: ${fileProblem(cause)}` }, { cause });
+    throw new Problem({ code: 'FILE', path: folder, problem: `It cannot be read: ${fileProblem(cause)}` }, { cause });
   });
 }

@@ -10,12 +10,11 @@ import { createHash } from 'node:crypto';
 import { readdir, stat } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { asUtf8, readInput } from '@quorumsign/base';
+import { asUtf8, Problem, readInput } from '@quorumsign/base';
 import { type ChainStanding, KEYS_MAX } from '@quorumsign/core';
 import { hasShareAmong } from '../config/load-config.js';
 import { parseUsableConfig } from '../config/parse-config.js';
 import type { Config } from '../config/schema.js';
-import { HomeError } from '../errors.js';
 import { KeystoreError } from '../keystore/errors.js';
 import { KEY_FILE_BYTES_MAX } from '../keystore/private-file.js';
 import { type CopiedShare, listCopiedShares } from '../keystore/share-copy.js';
@@ -52,7 +51,7 @@ export interface Snapshot {
 
 /**
  * @param currentEpoch - undefined: the cosigner is in none yet
- * @throws HomeError `FILE`, `CONFIG`, `REFUSED`; NewerFormatError
+ * @throws Problem `FILE`, `CONFIG`, `REFUSED`; NewerFormatError
  */
 export async function takeSnapshot(
   home: string,
@@ -72,7 +71,7 @@ export async function takeSnapshot(
     last = next;
   }
   const problem = `The files of ${home} keep changing, so no backup was made. Try again in a moment`;
-  throw new HomeError({ code: 'REFUSED', problem });
+  throw new Problem({ code: 'REFUSED', problem });
 }
 
 function withStandings(snapshot: Snapshot, standings: Snapshot['standings']): Snapshot {
@@ -150,23 +149,23 @@ async function readIfThere(file: string): Promise<Buffer | undefined> {
   const content = await readInput(file, KEY_FILE_BYTES_MAX).catch((error: unknown) => orGone(file, error));
   if (content === undefined || content.length <= KEY_FILE_BYTES_MAX) return content;
   const problem = 'This file is too large for a key or a certificate, so no backup was made. Move it out of the home';
-  throw new HomeError({ code: 'FILE', path: file, problem });
+  throw new Problem({ code: 'FILE', path: file, problem });
 }
 
 function orGone(path: string, error: unknown): undefined {
   if (error instanceof Error && 'code' in error && ['ENOENT', 'ENOTDIR'].includes(String(error.code))) return undefined;
   const problem = `It cannot be read, so no backup was made: ${fileProblem(error)}`;
-  throw new HomeError({ code: 'FILE', path, problem }, { cause: error });
+  throw new Problem({ code: 'FILE', path, problem }, { cause: error });
 }
 
-function nothingToBackUp(): HomeError {
-  return new HomeError({
+function nothingToBackUp(): Problem {
+  return new Problem({
     code: 'REFUSED',
     problem: 'This cosigner has no key share in use, so there is nothing to back up',
   });
 }
 
-function tooMuch(home: string): HomeError {
+function tooMuch(home: string): Problem {
   const problem = `shares/ and tls/ of ${home} hold too much for a backup. Move everything out of them that is no key or certificate`;
-  return new HomeError({ code: 'REFUSED', problem });
+  return new Problem({ code: 'REFUSED', problem });
 }

@@ -5,10 +5,9 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { assertKnownVersion, FORMATS, versionKey } from '@quorumsign/base';
+import { assertKnownVersion, FORMATS, Problem, versionKey } from '@quorumsign/base';
 import { type ChainStanding, decodeStandings, encodeStandings, standingsOf } from '@quorumsign/core';
 import type { Config } from '../config/schema.js';
-import { HomeError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import { chainsIn } from '../migrate/backup-manifest.js';
 import { readOldStore } from '../recovery/old-stores.js';
@@ -30,7 +29,7 @@ export function standingsIn(manifest: unknown): readonly ChainStanding[] | undef
   return decodeStandings(chainsIn(manifest));
 }
 
-/** @throws HomeError `FILE`; NewerFormatError */
+/** @throws Problem `FILE`; NewerFormatError */
 export async function readBackedUp(home: string): Promise<readonly ChainStanding[]> {
   const path = join(home, MANIFEST_FILE);
   if (!existsSync(path)) return [];
@@ -42,7 +41,7 @@ export async function readBackedUp(home: string): Promise<readonly ChainStanding
   if (standings !== undefined) return standings;
   const problem =
     'It cannot be read, and may have reset numbers and holds. Restore the backup again, or move this file away to go on without them';
-  throw new HomeError({ code: 'FILE', path, problem });
+  throw new Problem({ code: 'FILE', path, problem });
 }
 
 /**

@@ -24,7 +24,7 @@ export interface UnlockedBackup {
   readonly needsPassphrase: boolean;
 }
 
-/** @throws BackupError, NewerFormatError, HomeError, KeystoreError */
+/** @throws BackupError, NewerFormatError, Problem, KeystoreError */
 export async function unlockBackup(
   context: HomeContext,
   { file, identity, offlinePassphrase, passphraseFile, findCommand }: UnlockRequest,

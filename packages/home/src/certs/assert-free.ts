@@ -4,11 +4,11 @@
  */
 
 import { lstat } from 'node:fs/promises';
-import { HomeError } from '../errors.js';
+import { Problem } from '@quorumsign/base';
 import { fileProblem } from '../text-file.js';
 
 /**
- * @throws HomeError `WOULD_OVERWRITE` for the first path that exists, `FILE` if a folder cannot be
+ * @throws Problem `WOULD_OVERWRITE` for the first path that exists, `FILE` if a folder cannot be
  *   read
  */
 export async function assertFree(paths: readonly string[]): Promise<void> {
@@ -17,9 +17,9 @@ export async function assertFree(paths: readonly string[]): Promise<void> {
       () => true,
       (error: unknown) => {
         if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return false;
-        throw new HomeError({ code: 'FILE', path, problem: fileProblem(error) }, { cause: error });
+        throw new Problem({ code: 'FILE', path, problem: fileProblem(error) }, { cause: error });
       },
     );
-    if (found) throw new HomeError({ code: 'WOULD_OVERWRITE', path });
+    if (found) throw new Problem({ code: 'WOULD_OVERWRITE', path });
   }
 }

@@ -5,14 +5,14 @@
 
 import { lstat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { Problem } from '@quorumsign/base';
 import type { CertificateWithKey } from '@quorumsign/net/pki';
-import { HomeError } from '../errors.js';
 import { type OfflinePassphrase, readOfflineKey } from '../keystore/offline-key.js';
 import { AUTHORITY_FILES, readPemText } from './pem-files.js';
 
 /**
  * @param elsewhere - what to do if the key is not here, in words
- * @throws HomeError `AUTHORITY_KEY_MISSING`, `FILE`; KeystoreError if others can read the key, or it stays sealed
+ * @throws Problem `AUTHORITY_KEY_MISSING`, `FILE`; KeystoreError if others can read the key, or it stays sealed
  */
 export async function readClusterAuthority(
   folder: string,
@@ -24,7 +24,7 @@ export async function readClusterAuthority(
     () => true,
     (error: unknown) => !(error instanceof Error && 'code' in error && error.code === 'ENOENT'),
   );
-  if (!isThere) throw new HomeError({ code: 'AUTHORITY_KEY_MISSING', path: key, elsewhere });
+  if (!isThere) throw new Problem({ code: 'AUTHORITY_KEY_MISSING', path: key, elsewhere });
   const keyPem = (await readOfflineKey(key, passphrase)).toString('latin1');
   return { certificatePem: await readPemText(join(resolve(folder), AUTHORITY_FILES.certificate)), keyPem };
 }

@@ -2,6 +2,7 @@
 
 import { X509Certificate } from 'node:crypto';
 import { join, resolve } from 'node:path';
+import { usageError } from '@quorumsign/base';
 import {
   type CertificateWithKey,
   createNodeAuthority,
@@ -10,7 +11,6 @@ import {
   type NodeCertificateRole,
 } from '@quorumsign/net/pki';
 import type { HomeContext } from '../context.js';
-import { usageError } from '../errors.js';
 import { readSavedFile } from '../keystore/private-file.js';
 import { readTextFile } from '../text-file.js';
 import { assertFree } from './assert-free.js';
@@ -30,7 +30,7 @@ export interface NodeCaRequest {
   readonly years: number | undefined;
 }
 
-/** @throws HomeError `WOULD_OVERWRITE`, `FILE`; KeystoreError, PkiError */
+/** @throws Problem `WOULD_OVERWRITE`, `FILE`; KeystoreError, PkiError */
 export async function createNodeCa(
   context: Pick<HomeContext, 'now'>,
   request: NodeCaRequest,
@@ -63,7 +63,7 @@ export interface IssueRequest {
 
 /**
  * @returns `authority` is the path of the authority's certificate
- * @throws HomeError `USAGE`, `WOULD_OVERWRITE`, `FILE`; KeystoreError, PkiError
+ * @throws Problem `USAGE`, `WOULD_OVERWRITE`, `FILE`; KeystoreError, PkiError
  */
 export async function issueForNodes(
   context: Pick<HomeContext, 'now'>,

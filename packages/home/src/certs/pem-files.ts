@@ -20,12 +20,12 @@ export interface CertificateFiles {
   readonly key: string;
 }
 
-/** As it is, because a node may read the same file. @throws HomeError `FILE` */
+/** As it is, because a node may read the same file. @throws Problem `FILE` */
 export async function readPemText(file: string): Promise<string> {
   return String(await readFileAsIs(file, NODE_PEM_BYTES_MAX));
 }
 
-/** @throws HomeError `FILE`; PkiError `NODE_CERTIFICATE_MALFORMED` */
+/** @throws Problem `FILE`; PkiError `NODE_CERTIFICATE_MALFORMED` */
 export async function readChain(file: string): Promise<X509Certificate[]> {
   return readNodeCertificates(file, await readPemText(file));
 }

@@ -14,6 +14,7 @@
  */
 
 import { dirname, join, resolve } from 'node:path';
+import { usageError } from '@quorumsign/base';
 import {
   type CertificateWithKey,
   type CosignerIdentity,
@@ -26,7 +27,6 @@ import {
 } from '@quorumsign/net/pki';
 import { assertNotRootIn } from '../checks/assert-not-root.js';
 import type { ConfiguredHome, HomeContext } from '../context.js';
-import { usageError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import type { OfflinePassphrase } from '../keystore/offline-key.js';
 import { readSavedFile } from '../keystore/private-file.js';
@@ -69,7 +69,7 @@ export interface InstalledCertificate extends CertificateFacts {
   readonly expiresSoonAt: Date | undefined;
 }
 
-/** @throws HomeError `FILE`, `AUTHORITY_KEY_MISSING`; PkiError, KeystoreError */
+/** @throws Problem `FILE`, `AUTHORITY_KEY_MISSING`; PkiError, KeystoreError */
 export async function renewInHome(
   context: Pick<HomeContext, 'now'>,
   { home, config, ca, days, offlinePassphrase }: RenewInHomeRequest,
@@ -86,7 +86,7 @@ export async function renewInHome(
   return await installCertificate(home, { made, cluster, cosigner, source: 'the new' }, context);
 }
 
-/** @throws HomeError `USAGE`, `FILE`, `AUTHORITY_KEY_MISSING`, `WOULD_OVERWRITE`; PkiError, KeystoreError */
+/** @throws Problem `USAGE`, `FILE`, `AUTHORITY_KEY_MISSING`, `WOULD_OVERWRITE`; PkiError, KeystoreError */
 export async function renewInto(
   context: Pick<HomeContext, 'now'>,
   { ca, certificate, out, days, offlinePassphrase }: RenewIntoRequest,
@@ -116,7 +116,7 @@ export async function renewInto(
   return { identity, files, ...factsOf(made) };
 }
 
-/** `from` is a folder that `renewInto` has written. @throws HomeError `FILE`; PkiError, KeystoreError */
+/** `from` is a folder that `renewInto` has written. @throws Problem `FILE`; PkiError, KeystoreError */
 export async function installRenewed(
   context: Pick<HomeContext, 'now'>,
   { home, config, from }: ConfiguredHome & { readonly from: string },
@@ -135,7 +135,7 @@ interface Install extends CosignerIdentity {
   readonly source: string;
 }
 
-/** Checks the pair against the home's CA first. @throws HomeError; PkiError, KeystoreError */
+/** Checks the pair against the home's CA first. @throws Problem; PkiError, KeystoreError */
 export async function installCertificate(
   home: string,
   { made, cluster, cosigner, source }: Install,

@@ -13,8 +13,8 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { link, open, readFile, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { Problem } from '@quorumsign/base';
 import type { CertificateWithKey } from '@quorumsign/net/pki';
-import { HomeError } from '../errors.js';
 import { writePrivateFile } from '../keystore/private-file.js';
 import { StoreError } from '../store/errors.js';
 import { whileLocked } from '../store/node-lock.js';
@@ -27,7 +27,7 @@ export interface ReplacedTlsFiles {
   readonly backups: readonly string[];
 }
 
-/** @throws HomeError `FILE`, `REFUSED`; KeystoreError */
+/** @throws Problem `FILE`, `REFUSED`; KeystoreError */
 export async function replaceTlsFiles(folder: string, made: CertificateWithKey): Promise<ReplacedTlsFiles> {
   try {
     // Two runs at once could leave the key of one beside the certificate of the other.
@@ -35,11 +35,11 @@ export async function replaceTlsFiles(folder: string, made: CertificateWithKey):
   } catch (error) {
     if (error instanceof StoreError && error.detail.code === 'STORE_LOCKED') {
       const problem = `another command is replacing the certificate in ${folder}. This one has changed nothing`;
-      throw new HomeError({ code: 'REFUSED', problem });
+      throw new Problem({ code: 'REFUSED', problem });
     }
     const cause = error instanceof StoreError && error.detail.code !== 'STORE_PLATFORM' ? error.cause : error;
     if (!(cause instanceof Error && 'code' in cause)) throw error;
-    throw new HomeError({ code: 'FILE', path: folder, problem: fileProblem(cause) }, { cause });
+    throw new Problem({ code: 'FILE', path: folder, problem: fileProblem(cause) }, { cause });
   }
 }
 

@@ -9,9 +9,9 @@
 
 import { existsSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
-import { usageError } from '../errors.js';
+import { usageError } from '@quorumsign/base';
 
-/** @throws HomeError `USAGE` if this is root, and the home belongs to somebody else */
+/** @throws Problem `USAGE` if this is root, and the home belongs to somebody else */
 export async function assertNotRootIn(home: string): Promise<void> {
   if (process.getuid?.() !== 0 || !existsSync(home)) return;
   const { uid } = await stat(home);

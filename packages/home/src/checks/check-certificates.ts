@@ -14,7 +14,7 @@ interface Options {
  * Checks the files that prove this cosigner's identity to the others and to nodes. This is quick
  * and does not need the shares.
  *
- * @throws PkiError, KeystoreError; HomeError `FILE`
+ * @throws PkiError, KeystoreError; Problem `FILE`
  */
 export async function checkCertificates({
   home,

@@ -3,8 +3,8 @@
  * shares were not copied yet. No share was lost.
  */
 
+import { Problem } from '@quorumsign/base';
 import { nearestWord } from '../config/nearest-word.js';
-import { HomeError } from '../errors.js';
 import { KeystoreError } from '../keystore/errors.js';
 import { listShares, lookForShare, readGroup } from '../keystore/share-files.js';
 import { assertNotLeftBehind } from '../shares/keys-aside.js';
@@ -14,7 +14,7 @@ import { assertNotLeftBehind } from '../shares/keys-aside.js';
  * the shares reports what is missing.
  *
  * @param folder - `shares/` of the home
- * @throws HomeError `HOME` with the chains for which the home has shares; KeystoreError as
+ * @throws Problem `HOME` with the chains for which the home has shares; KeystoreError as
  *   `listShares`
  */
 export async function checkChainName(folder: string, chainId: string): Promise<void> {
@@ -30,5 +30,5 @@ export async function checkChainName(folder: string, chainId: string): Promise<v
   const nearest = nearestWord(chainId, known);
   const hint = nearest === undefined ? 'check chains[].chainId.' : `did you mean "${nearest}"?`;
   const problem = `quorumsign.yaml names the chain "${chainId}", but ${folder} has only shares of ${known.join(', ')}; ${hint} For a new chain copy its share files there first. If the chain has a new id and the same key: keyOf: ${nearest ?? (known.length === 1 ? known[0] : 'OLD-ID')}`;
-  throw new HomeError({ code: 'HOME', problem });
+  throw new Problem({ code: 'HOME', problem });
 }

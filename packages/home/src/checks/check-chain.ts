@@ -1,9 +1,9 @@
 /** Checks the key shares of a home without its passphrase, for `config check` and `doctor`. */
 
+import { Problem } from '@quorumsign/base';
 import { loadFrost } from '@quorumsign/frost';
 import { nextKeyId } from '@quorumsign/sign-state';
 import type { Config } from '../config/schema.js';
-import { HomeError } from '../errors.js';
 import { checkShare } from '../keystore/check-share.js';
 import { readGroup } from '../keystore/share-files.js';
 import type { CurrentEpoch } from '../shares/current-epoch.js';
@@ -13,7 +13,7 @@ import { checkChainName } from './check-chain-name.js';
 import { groupProblem } from './check-group.js';
 import { checkImported } from './check-imported.js';
 
-/** @throws HomeError `HOME`; KeystoreError, FrostError */
+/** @throws Problem `HOME`; KeystoreError, FrostError */
 export async function checkChain(current: CurrentEpoch, config: Config, chainId: string, home: string): Promise<void> {
   const { directory } = current;
   await checkChainName(directory, chainId);
@@ -22,7 +22,7 @@ export async function checkChain(current: CurrentEpoch, config: Config, chainId:
   const frost = await loadFrost();
   frost.checkGroup(group);
   const problem = groupProblem(current, chainId, group);
-  if (problem !== undefined) throw new HomeError({ code: 'HOME', problem });
+  if (problem !== undefined) throw new Problem({ code: 'HOME', problem });
   await checkShare({ directory, chainId, identifier: identifierIn(current, config), group }, frost);
   if (await readNextKey(directory, chainId)) await checkChain(current, config, nextKeyId(chainId), home);
 }

@@ -7,7 +7,7 @@
 
 import { access, constants, statfs } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { refused } from '../errors.js';
+import { refusedUnchanged } from '@quorumsign/base';
 import { homePaths } from '../home-paths.js';
 
 /**
@@ -49,24 +49,25 @@ export async function fileSystemFault(home: string): Promise<string | undefined>
   return undefined;
 }
 
-/** @throws HomeError `REFUSED` */
+/** @throws Problem `REFUSED` */
 export async function assertPlaceForStore(home: string): Promise<void> {
   const fault = await faultOf(homePaths(home).store);
-  if (fault !== undefined) throw refused(`${fault.text}. Move the home to a local disk`);
+  if (fault !== undefined) throw refusedUnchanged(`${fault.text}. Move the home to a local disk`);
 }
 
 /**
  * For new homes, which are then copied to their machines. Memory is a good place for those, unless it
  * would have the only copy of a key.
  *
- * @throws HomeError `REFUSED`
+ * @throws Problem `REFUSED`
  */
 export async function assertPlaceForHomes(out: string, { hasNewKey }: { readonly hasNewKey: boolean }): Promise<void> {
   const fault = await faultOf(out);
   if (fault === undefined) return;
   const disk = `${fault.text}. Give --out on a local disk`;
-  if (!fault.isMemory) throw refused(disk);
-  if (hasNewKey) throw refused(`${disk}, or give --no-key and let the cosigners make the key on their own disks`);
+  if (!fault.isMemory) throw refusedUnchanged(disk);
+  if (hasNewKey)
+    throw refusedUnchanged(`${disk}, or give --no-key and let the cosigners make the key on their own disks`);
 }
 
 /** A path that does not exist yet will lie on the file system of the directory above it. */

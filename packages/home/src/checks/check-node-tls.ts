@@ -13,7 +13,7 @@ import { nodeEndpoint } from '../node-endpoint.js';
  * Checks one entry. A node that this cosigner dials has no files.
  *
  * @returns warnings, in words
- * @throws HomeError `FILE`; PkiError if the files do not fit together, are not valid now, or can be
+ * @throws Problem `FILE`; PkiError if the files do not fit together, are not valid now, or can be
  *   read by others
  */
 export async function checkNodeTls(home: string, node: NodeConfig, now: Date): Promise<readonly string[]> {

@@ -1,10 +1,10 @@
 /** Limits the keys of a home. A chain without an entry counts while it has shares, because every refresh passes them on. */
 
+import { Problem } from '@quorumsign/base';
 import { chainOfKeyId } from '@quorumsign/sign-state';
 import type { BadChains } from '../bad-chains.js';
 import { CHAINS_MAX } from '../config/ranges.js';
 import type { Config } from '../config/schema.js';
-import { HomeError } from '../errors.js';
 import { listShares } from '../keystore/share-files.js';
 
 /**
@@ -12,7 +12,7 @@ import { listShares } from '../keystore/share-files.js';
  *
  * @param folder - the shares of the current epoch
  * @param serving - these have their places, also while they wait for a key
- * @throws HomeError `HOME` unless `bad` takes it; KeystoreError
+ * @throws Problem `HOME` unless `bad` takes it; KeystoreError
  */
 export async function checkRoom(
   folder: string,
@@ -27,7 +27,7 @@ export async function checkRoom(
     if (counted.size < CHAINS_MAX) counted.add(chainId);
     if (counted.has(chainId)) continue;
     const problem = `${chainId} gets no key: a cluster can have the keys of ${CHAINS_MAX} chains, and removed chains count while they have shares. Remove a chain for good (docs/operation/many-chains.md), or make another cluster`;
-    const error = new HomeError({ code: 'HOME', problem });
+    const error = new Problem({ code: 'HOME', problem });
     if (bad === undefined) throw error;
     bad.add(chainId, error);
   }

@@ -4,6 +4,7 @@
  */
 
 import { basename, dirname } from 'node:path';
+import { messageOf } from '@quorumsign/base';
 import { PkiError } from '@quorumsign/net/pki';
 import { KeystoreError } from '../keystore/errors.js';
 
@@ -27,7 +28,7 @@ export function messagesOf(errors: readonly unknown[]): string[] {
     const folder = file === undefined ? '' : dirname(file);
     const files = folders.get(folder) ?? [];
     if (files.length > 1) return describeFolder(folder, files);
-    return error instanceof Error ? error.message : String(error);
+    return messageOf(error);
   });
   return [...new Set(messages)];
 }

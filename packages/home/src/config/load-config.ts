@@ -16,12 +16,12 @@ import {
 } from './parse-config.js';
 import type { Config } from './schema.js';
 
-/** @throws HomeError `FILE`, `CONFIG` */
+/** @throws Problem `FILE`, `CONFIG` */
 export async function loadConfig(home: string): Promise<Config> {
   return parseConfig(await readConfigText(home), homePaths(home).config, await hasShareIn(home));
 }
 
-/** For a cosigner, which serves the valid chains beside one that is not. @throws HomeError `FILE`, `CONFIG` */
+/** For a cosigner, which serves the valid chains beside one that is not. @throws Problem `FILE`, `CONFIG` */
 export async function loadUsableConfig(home: string): Promise<UsableConfig & { readonly text: string }> {
   const text = await readConfigText(home);
   return { ...parseUsableConfig(text, homePaths(home).config, await hasShareIn(home)), text };

@@ -3,6 +3,7 @@
  * `tls`, the node dials this cosigner over gRPC. File paths are relative to the home.
  */
 
+import { messageOf } from '@quorumsign/base';
 import { parseListenAddress } from '@quorumsign/net/http';
 import { parseFingerprint, parseSubjectAltName } from '@quorumsign/net/pki';
 import { parseNodeAddress } from '@quorumsign/privval';
@@ -44,7 +45,7 @@ export function nodeAddressProblem(text: string): string | undefined {
     const address = parseNodeAddress(text);
     return address.kind === 'unix' ? undefined : dialProblem(address.host, "the node's");
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return messageOf(error);
   }
 }
 
@@ -148,7 +149,7 @@ function subjectAltNameProblem(value: string): string | undefined {
     parseSubjectAltName(value);
     return undefined;
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return messageOf(error);
   }
 }
 

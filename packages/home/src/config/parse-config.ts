@@ -6,11 +6,10 @@
  * or problems, never a crash.
  */
 
-import { assertKnownVersion, versionKey } from '@quorumsign/base';
+import { assertKnownVersion, messageOf, Problem, versionKey } from '@quorumsign/base';
 import { type Document, isMap, isScalar, isSeq, LineCounter, visit } from 'yaml';
 import { z } from 'zod';
 import { BadChains } from '../bad-chains.js';
-import { HomeError } from '../errors.js';
 import { isRetiredSetting } from '../migrate/settings.js';
 import { readYaml } from '../read-yaml.js';
 import { checkConfig, type HasShare } from './check-config.js';
@@ -38,7 +37,7 @@ const withId = z.object({ chainId: chainIdText });
  *
  * @param file - the file's name in messages
  * @param hasShare - decides which of two entries with one node is blamed; default: the later one
- * @throws HomeError `CONFIG` with every problem; NewerFormatError
+ * @throws Problem `CONFIG` with every problem; NewerFormatError
  */
 export function parseConfig(text: string, file: string, hasShare?: HasShare): Config {
   const source = readSource(text, file);
@@ -76,7 +75,7 @@ export interface UsableConfig {
 export function parseUsableConfig(text: string, file: string, hasShare?: HasShare): UsableConfig {
   const source = readSource(text, file);
   const { plain, entries, ids } = source;
-  const problems: Problem[] = [];
+  const problems: Flaw[] = [];
   const isBad = (at: number): boolean => problems.some(({ entry }) => entry === at);
   const known = ids.filter((id) => id !== undefined);
   const maySkip = new Set(known).size === known.length && entries.length <= CHAINS_MAX;
@@ -110,7 +109,7 @@ interface Source {
   place(offset: number): string;
 }
 
-interface Problem {
+interface Flaw {
   /** The position in the file's `chains`; undefined: the problem is elsewhere. */
   readonly entry: number | undefined;
   readonly text: string;
@@ -146,13 +145,13 @@ function check(
   value: unknown,
   hasShare: HasShare | undefined,
   positions: readonly number[] = [...source.entries.keys()],
-): { readonly config: Config } | { readonly problems: Problem[] } {
+): { readonly config: Config } | { readonly problems: Flaw[] } {
   const { document, place, ids } = source;
   const inFile = ([key, at, ...rest]: Path): Path =>
     key === 'chains' && typeof at === 'number'
       ? [key, positions[at] ?? at, ...rest]
       : [key, at, ...rest].filter((step) => step !== undefined);
-  const problemAt = ([key, at]: Path, text: string): Problem => {
+  const problemAt = ([key, at]: Path, text: string): Flaw => {
     const entry = key === 'chains' && typeof at === 'number' ? at : undefined;
     // Nobody counts the entries of a long list.
     const id = entry === undefined || ids.length === 1 ? undefined : ids[entry];
@@ -176,8 +175,8 @@ function check(
 }
 
 /** In many countries `850.000` is 850000. YAML reads 850. */
-function groupedNumbers({ document, place }: Source): Problem[] {
-  const problems: Problem[] = [];
+function groupedNumbers({ document, place }: Source): Flaw[] {
+  const problems: Flaw[] = [];
   const chains = document.get('chains', true);
   const entries: readonly unknown[] = isSeq(chains) ? chains.items : [];
   visit(document, {
@@ -201,8 +200,8 @@ function toPlain(document: Document, file: string): unknown {
     // No aliases. They have no use here, and a few lines of them can expand to gigabytes.
     return document.toJS({ maxAliasCount: 0 });
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause);
-    throw new HomeError({ code: 'CONFIG', problems: [`${file}: expected YAML without aliases: ${reason}`] }, { cause });
+    const reason = messageOf(cause);
+    throw new Problem({ code: 'CONFIG', problems: [`${file}: expected YAML without aliases: ${reason}`] }, { cause });
   }
 }
 
@@ -258,13 +257,13 @@ function rangeStart(node: unknown): number | undefined {
   return typeof start === 'number' ? start : undefined;
 }
 
-function configError(problems: readonly string[]): HomeError {
+function configError(problems: readonly string[]): Problem {
   // A private key in the wrong place can be in any message: as an unknown key, or in an error of
   // YAML.
   const shown = problems
     .map((problem) => problem.replace(/age-secret-key-[a-z0-9-]*/gi, 'AGE-SECRET-KEY-…'))
     .map(withoutUrlSecrets);
-  return new HomeError({ code: 'CONFIG', problems: shown });
+  return new Problem({ code: 'CONFIG', problems: shown });
 }
 
 /** So can the URL of an RPC endpoint, with a password before its host or a token behind it. */

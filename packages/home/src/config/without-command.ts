@@ -1,14 +1,14 @@
 /** Takes `keys.passphraseCommand` out of a quorumsign.yaml that goes to another machine, or comes from one. */
 
 import { isDeepStrictEqual } from 'node:util';
+import { Problem } from '@quorumsign/base';
 import { isMap, parseDocument, stringify } from 'yaml';
-import { HomeError } from '../errors.js';
 import { parseUsableConfig } from './parse-config.js';
 
 /**
  * @param file - the file's name in messages
  * @returns the same text if it has no command
- * @throws HomeError `CONFIG`
+ * @throws Problem `CONFIG`
  */
 export function withoutPassphraseCommand(text: string, file: string): string {
   const { config } = parseUsableConfig(text, file);
@@ -23,5 +23,5 @@ export function withoutPassphraseCommand(text: string, file: string): string {
     isDeepStrictEqual(parseUsableConfig(each, file).config, { ...config, keys }),
   );
   if (found !== undefined) return found;
-  throw new HomeError({ code: 'CONFIG', problems: [`${file}: keys.passphraseCommand cannot be taken out of it`] });
+  throw new Problem({ code: 'CONFIG', problems: [`${file}: keys.passphraseCommand cannot be taken out of it`] });
 }

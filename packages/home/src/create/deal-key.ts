@@ -5,9 +5,9 @@
  * A scalar that is only random fits half of the time, and `keys export` could not give it back.
  */
 
+import { usageError } from '@quorumsign/base';
 import type { Frost } from '@quorumsign/frost';
 import type { HomeContext } from '../context.js';
-import { usageError } from '../errors.js';
 import { sealSeed } from '../keystore/sealed-seed.js';
 import { addressOf, importValidatorKey } from '../keystore/validator-key.js';
 
@@ -30,7 +30,7 @@ export interface KeyPlan {
 /**
  * The caller destroys the shares.
  *
- * @throws KeystoreError; HomeError `USAGE` if the file has the public key of another one
+ * @throws KeystoreError; Problem `USAGE` if the file has the public key of another one
  */
 export async function dealKey(
   { keyFile, ...plan }: KeyPlan,

@@ -6,14 +6,14 @@
 
 import { lstat, readdir, rename, rm, rmdir } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
+import { Problem } from '@quorumsign/base';
 import type { HomeContext } from '../context.js';
-import { HomeError } from '../errors.js';
 import { makePrivateFolder, writePrivateFile } from '../keystore/private-file.js';
 
 /**
  * Checks that nothing would be overwritten. `writeFreshFolder` checks this again at the end.
  *
- * @throws HomeError `WOULD_OVERWRITE` if there is anything but an empty folder; `FILE` if this
+ * @throws Problem `WOULD_OVERWRITE` if there is anything but an empty folder; `FILE` if this
  *   cannot be read
  */
 export async function assertNothingThere(out: string): Promise<void> {
@@ -23,15 +23,15 @@ export async function assertNothingThere(out: string): Promise<void> {
     // The path itself may be a file, or a folder above it may be one. Only in the first case would
     // something be overwritten.
     const isThere = errno === 'ENOTDIR' && (await lstat(out).catch(() => undefined)) !== undefined;
-    if (isThere) throw new HomeError({ code: 'WOULD_OVERWRITE', path: out }, { cause: error });
+    if (isThere) throw new Problem({ code: 'WOULD_OVERWRITE', path: out }, { cause: error });
     throw outError(out, error);
   });
-  if (found.length > 0) throw new HomeError({ code: 'WOULD_OVERWRITE', path: out });
+  if (found.length > 0) throw new Problem({ code: 'WOULD_OVERWRITE', path: out });
 }
 
 /**
  * @param fill - writes into the folder that will get the final name
- * @throws HomeError `WOULD_OVERWRITE`, `FILE`; any error of `fill`
+ * @throws Problem `WOULD_OVERWRITE`, `FILE`; any error of `fill`
  */
 export async function writeFreshFolder(
   folder: string,
@@ -50,7 +50,7 @@ export async function writeFreshFolder(
     await rename(building, out).catch((error: unknown) => {
       // Another process was faster: there is now a file, or a folder that is not empty.
       const isThere = ['EEXIST', 'ENOTEMPTY', 'ENOTDIR'].includes(errnoOf(error));
-      throw isThere ? new HomeError({ code: 'WOULD_OVERWRITE', path: out }, { cause: error }) : outError(out, error);
+      throw isThere ? new Problem({ code: 'WOULD_OVERWRITE', path: out }, { cause: error }) : outError(out, error);
     });
   } catch (error) {
     await rm(building, { recursive: true, force: true });
@@ -60,7 +60,7 @@ export async function writeFreshFolder(
   for (const left of await unfinishedFolders(out)) await rm(left, { recursive: true, force: true });
 }
 
-/** Tries the first step of `writeFreshFolder`, and undoes it. @throws HomeError `FILE` */
+/** Tries the first step of `writeFreshFolder`, and undoes it. @throws Problem `FILE` */
 export async function assertMakeable(out: string, context: HomeContext): Promise<void> {
   await rmdir(await makeBeside(out, context));
 }
@@ -89,9 +89,9 @@ function errnoOf(error: unknown): string {
  * The error if the `--out` folder cannot be read or made. It shows the path that the operator
  * typed, not a temporary name.
  */
-function outError(out: string, cause: unknown): HomeError {
+function outError(out: string, cause: unknown): Problem {
   const problem = `this directory cannot be made: ${outProblem(errnoOf(cause))}, or choose another --out; nothing was written`;
-  return new HomeError({ code: 'FILE', path: out, problem }, { cause });
+  return new Problem({ code: 'FILE', path: out, problem }, { cause });
 }
 
 function outProblem(errno: string): string {

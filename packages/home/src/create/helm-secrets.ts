@@ -5,8 +5,7 @@
 
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { FORMATS } from '@quorumsign/base';
-import { usageError } from '../errors.js';
+import { FORMATS, usageError } from '@quorumsign/base';
 import { homePaths } from '../home-paths.js';
 import { writePrivateFile } from '../keystore/private-file.js';
 import { FIRST_START_FILE, secretKeyOf } from '../mounted-files.js';
@@ -20,7 +19,7 @@ const SECRET_BYTES_MAX = 1024 * 1024;
 /** Made on a Friday, installed on a Monday. */
 const FIRST_START_MS = 3 * 86_400_000;
 
-/** @throws HomeError `USAGE` if Kubernetes could not have an object of this name */
+/** @throws Problem `USAGE` if Kubernetes could not have an object of this name */
 export function checkObjectName(name: string): void {
   if (NAME.test(name)) return;
   throw usageError(
@@ -33,7 +32,7 @@ export function checkObjectName(name: string): void {
  * the cosigner makes one at its first start.
  *
  * @param now - the first start has to follow within some days
- * @throws HomeError `USAGE`; KeystoreError
+ * @throws Problem `USAGE`; KeystoreError
  */
 export async function turnIntoSecrets(folder: string, name: string, now: Date): Promise<void> {
   const home = join(folder, name);
@@ -58,7 +57,7 @@ export async function turnIntoSecrets(folder: string, name: string, now: Date): 
  * are in.
  *
  * @param directory - below `folder`/`name`
- * @throws HomeError `USAGE`; KeystoreError
+ * @throws Problem `USAGE`; KeystoreError
  */
 export async function turnSharesIntoSecret(folder: string, name: string, directory: string): Promise<void> {
   await writeSecrets(folder, name, { [`${name}-shares`]: await contentOf(directory) });

@@ -5,9 +5,9 @@
  * of each cosigner, and where it listens.
  */
 
+import { Problem } from '@quorumsign/base';
 import { type Document, parse, parseDocument } from 'yaml';
 import { isPlainEndpoint } from '../config/rpc-entry.js';
-import { HomeError } from '../errors.js';
 import { isRetiredSetting } from '../migrate/settings.js';
 import type { ClusterPlan, PlannedCosigner } from './cluster-plan.js';
 import { helmDocument, helmYaml } from './helm-yaml.js';
@@ -56,7 +56,7 @@ export function renderValues(plan: ClusterPlan, floor: bigint, more: readonly Ch
  *
  * @param config - its quorumsign.yaml. The cosigner that proposed the change has written it, and may
  *   lie. So only its data is used, and never its text
- * @throws HomeError `CONFIG`
+ * @throws Problem `CONFIG`
  */
 export function renderNewcomerValues(name: string, config: string): string {
   const settings = Object.entries(parse(config) as object).filter(([key]) => !OF_CHART.includes(key));
@@ -65,7 +65,7 @@ export function renderNewcomerValues(name: string, config: string): string {
     if (isRetiredSetting(key)) return undefined;
     if (![key, value].some((each) => typeof each === 'string' && INVISIBLE.test(each))) return value;
     const problem = `${name}/quorumsign.yaml: the settings of the change have an invisible character. The cosigner that proposed it may be compromised. Nothing was written`;
-    throw new HomeError({ code: 'CONFIG', problems: [problem] });
+    throw new Problem({ code: 'CONFIG', problems: [problem] });
   });
   const values = helmDocument({ cosigners: { members: { [name]: { config: JSON.parse(json) } } } });
   values.commentBefore = ' A new member of the cluster. Put this into your values, beside the other members.';

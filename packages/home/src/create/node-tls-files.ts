@@ -15,7 +15,7 @@ export interface NodeTlsContents {
   readonly warnings: readonly string[];
 }
 
-/** @throws HomeError `FILE`; PkiError if the files do not fit together or are not valid now */
+/** @throws Problem `FILE`; PkiError if the files do not fit together or are not valid now */
 export async function readNodeTlsFiles(sources: NodeTlsSources, now: Date): Promise<NodeTlsContents> {
   const files = await readServerFiles(sources);
   const { warnings } = checkNodeServerFiles(files, now);
@@ -30,7 +30,7 @@ export async function readNodeTlsFiles(sources: NodeTlsSources, now: Date): Prom
 /**
  * Reads the files that a server for nodes needs. Paths are used as they are.
  *
- * @throws HomeError `FILE`
+ * @throws Problem `FILE`
  */
 export async function readServerFiles(sources: NodeTlsSources): Promise<NodeServerFiles> {
   const read = async (what: string) => ({ what, text: await readTextFile(what, NODE_PEM_BYTES_MAX) });

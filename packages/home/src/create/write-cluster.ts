@@ -45,7 +45,7 @@ export interface WriteClusterOptions {
   readonly helm: boolean;
 }
 
-/** @throws HomeError `WOULD_OVERWRITE`, `FILE`; KeystoreError, PkiError, StoreError */
+/** @throws Problem `WOULD_OVERWRITE`, `FILE`; KeystoreError, PkiError, StoreError */
 export async function writeCluster(options: WriteClusterOptions, context: HomeContext): Promise<void> {
   await writeFreshFolder(options.out, context, async (building) => {
     const authority = await writeAuthority(building, options.plan, context);

@@ -6,7 +6,7 @@
  */
 
 import { type FileHandle, mkdir, open, rm, truncate } from 'node:fs/promises';
-import { type Clock, FORMATS, type Logger } from '@quorumsign/base';
+import { type Clock, FORMATS, type Logger, messageOf } from '@quorumsign/base';
 import type { HistoryEvent } from './event.js';
 import { Keeper } from './keeper.js';
 import { contentOf, hashOfLine, listSegments, PACKED, type Segment, segmentAt } from './segments.js';
@@ -180,7 +180,7 @@ export class HistoryWriter {
     const { bytesMax, packs = false, segmentBytes = SEGMENT_BYTES } = this.#options;
     this.#tidying = this.#tidying
       .then(() => this.#keeper.tidy({ bytesMax, packs, segmentBytes }))
-      .then(() => undefined, reasonOf)
+      .then(() => undefined, messageOf)
       .then((reason) => {
         if (reason !== undefined && this.#tidyProblem === undefined)
           this.#deps.logger.warn({ reason }, 'old files of the history cannot be packed or removed; check its disk');
@@ -204,7 +204,7 @@ export class HistoryWriter {
   }
 
   async #failed(error: unknown): Promise<void> {
-    const reason = reasonOf(error);
+    const reason = messageOf(error);
     if (!this.#isFailing)
       this.#deps.logger.warn({ reason }, 'the history cannot be written; signing goes on without it');
     this.#isFailing = true;
@@ -212,10 +212,6 @@ export class HistoryWriter {
     await this.#closeFile().catch(() => undefined);
     if (!this.#isClosed) this.#writeAfter(RETRY_MS);
   }
-}
-
-function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }
 
 /** @returns where the history ends; undefined if it is empty */

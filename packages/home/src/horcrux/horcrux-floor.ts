@@ -8,7 +8,7 @@
  */
 
 import { join } from 'node:path';
-import { HomeError, usageError } from '../errors.js';
+import { Problem, usageError } from '@quorumsign/base';
 import { KeystoreError } from '../keystore/errors.js';
 import { readHorcruxHeight } from '../keystore/horcrux-files.js';
 import { readTextFile } from '../text-file.js';
@@ -25,7 +25,7 @@ export interface StatedFloor {
 
 /**
  * @returns undefined if the key has never signed
- * @throws HomeError `USAGE`, `REFUSED` while Horcrux runs, `FILE`; KeystoreError
+ * @throws Problem `USAGE`, `REFUSED` while Horcrux runs, `FILE`; KeystoreError
  */
 export async function horcruxFloor(
   { folder }: HorcruxHome,
@@ -39,7 +39,7 @@ export async function horcruxFloor(
     const path = join(folder, PID_FILE);
     const problem =
       'Horcrux left its PID file. It did not shut down cleanly, or this directory is an old copy, so its sign state may be behind. Give --floor HEIGHT, a height above the latest height of every node';
-    throw new HomeError({ code: 'FILE', path, problem });
+    throw new Problem({ code: 'FILE', path, problem });
   }
   const files = ['share_sign_state', 'priv_validator_state'].map((name) =>
     join(folder, 'state', `${chainId}_${name}.json`),
@@ -60,7 +60,7 @@ export async function horcruxFloor(
   if (highest === 0n && given === 0n && !stated.neverSigned) {
     const found = heights.length === 0 ? 'no sign state' : 'height 0, which it also writes when it has lost its state';
     const problem = `Horcrux has left ${found}; give --floor HEIGHT, a height above the latest height of every node, or --never-signed if this key has never signed anything`;
-    throw new HomeError({ code: 'FILE', path: files[0] ?? folder, problem });
+    throw new Problem({ code: 'FILE', path: files[0] ?? folder, problem });
   }
   const own = highest === 0n ? 0n : highest + 1n;
   const floor = given > own ? given : own;
@@ -71,13 +71,13 @@ export async function horcruxFloor(
  * Horcrux has the number of its process in `horcrux.pid` while it runs, and removes the file when
  * it ends.
  *
- * @returns whether it has ended in order. @throws HomeError `REFUSED` while it runs
+ * @returns whether it has ended in order. @throws Problem `REFUSED` while it runs
  */
 async function hasHorcruxEnded(folder: string): Promise<boolean> {
   const file = join(folder, PID_FILE);
   const text = await readTextFile(file, PID_BYTES_MAX, 'if Horcrux is stopped for good, remove it').catch(
     (error: unknown) => {
-      const cause = error instanceof HomeError ? error.cause : undefined;
+      const cause = error instanceof Problem ? error.cause : undefined;
       if (cause instanceof Error && 'code' in cause && cause.code === 'ENOENT') return undefined;
       throw error;
     },
@@ -86,7 +86,7 @@ async function hasHorcruxEnded(folder: string): Promise<boolean> {
   const pid = /^[1-9][0-9]{0,9}$/.test(text.trim()) ? Number(text) : undefined;
   if (pid === undefined || !isRunning(pid)) return false;
   const problem = `Horcrux still runs, as process ${pid}; stop it for good, here and on every other machine, then run this again. If process ${pid} is something else, remove ${file}`;
-  throw new HomeError({ code: 'REFUSED', problem });
+  throw new Problem({ code: 'REFUSED', problem });
 }
 
 function isRunning(pid: number): boolean {

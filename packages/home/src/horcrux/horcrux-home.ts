@@ -5,8 +5,8 @@
 
 import { readdir, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { Problem, usageError } from '@quorumsign/base';
 import { z } from 'zod';
-import { HomeError, usageError } from '../errors.js';
 import { readYaml } from '../read-yaml.js';
 import { readTextFile } from '../text-file.js';
 
@@ -33,7 +33,7 @@ export interface HorcruxHome {
 
 /**
  * @param keyDirectory - where the shards are, if not where `config.yaml` says
- * @throws HomeError `USAGE`, `FILE`
+ * @throws Problem `USAGE`, `FILE`
  */
 export async function openHorcruxHome(folder: string, keyDirectory: string | undefined): Promise<HorcruxHome> {
   const found = await stat(folder).catch(() => undefined);
@@ -43,15 +43,15 @@ export async function openHorcruxHome(folder: string, keyDirectory: string | und
   }
   const path = join(folder, 'config.yaml');
   const text = await readTextFile(path, CONFIG_BYTES_MAX, `copy it again; ${WHERE}`).catch((cause: unknown) => {
-    if (cause instanceof HomeError && cause.cause === undefined) throw cause;
+    if (cause instanceof Problem && cause.cause === undefined) throw cause;
     const problem = `this directory has no configuration of Horcrux that can be read; ${WHERE}`;
-    throw new HomeError({ code: 'FILE', path, problem }, { cause });
+    throw new Problem({ code: 'FILE', path, problem }, { cause });
   });
   const { keyDir, thresholdMode, signMode } = readConfig(path, text);
   const keys = keyDirectory ?? (keyDir ? resolve(folder, keyDir) : folder);
   if (signMode === 'single') {
     const problem = `this Horcrux has signMode single: there are no shards, but one whole key. Split that: quorumsign cluster create --key ${join(keys, 'CHAIN_priv_validator_key.json')} --state ${join(folder, 'state', 'CHAIN_priv_validator_state.json')}`;
-    throw new HomeError({ code: 'FILE', path, problem });
+    throw new Problem({ code: 'FILE', path, problem });
   }
   if (!thresholdMode) throw notHorcrux3(path);
   return {
@@ -66,7 +66,7 @@ function readConfig(path: string, text: string): z.infer<typeof configSchema> {
   const document = readYaml(text);
   if (Array.isArray(document)) {
     const problem = `this is not a whole configuration of Horcrux 3 (${document[0]?.message}); copy it again from the machine where Horcrux runs`;
-    throw new HomeError({ code: 'FILE', path, problem });
+    throw new Problem({ code: 'FILE', path, problem });
   }
   let value: unknown;
   try {
@@ -76,17 +76,17 @@ function readConfig(path: string, text: string): z.infer<typeof configSchema> {
   }
   if (typeof value === 'object' && value !== null && 'chain-id' in value) {
     const problem = 'this is the configuration of Horcrux 2; run horcrux config migrate first';
-    throw new HomeError({ code: 'FILE', path, problem });
+    throw new Problem({ code: 'FILE', path, problem });
   }
   const config = configSchema.safeParse(value).data;
   if (config === undefined) throw notHorcrux3(path);
   return config;
 }
 
-function notHorcrux3(path: string, cause?: unknown): HomeError {
+function notHorcrux3(path: string, cause?: unknown): Problem {
   const problem =
     'this is not a whole configuration of Horcrux 3 with thresholdMode; copy it again from the machine where Horcrux runs';
-  return new HomeError({ code: 'FILE', path, problem }, { cause });
+  return new Problem({ code: 'FILE', path, problem }, { cause });
 }
 
 /** The chains of which there are shards. */
@@ -98,7 +98,7 @@ export async function listShardChains({ keyDirectory }: Pick<HorcruxHome, 'keyDi
 /**
  * The file with the shard of a chain.
  *
- * @throws HomeError `FILE` if there is none. It names the chains of which there are shards
+ * @throws Problem `FILE` if there is none. It names the chains of which there are shards
  */
 export async function findShard({ keyDirectory }: HorcruxHome, chainId: string): Promise<string> {
   const path = join(keyDirectory, `${chainId}${SHARD}`);
@@ -108,5 +108,5 @@ export async function findShard({ keyDirectory }: HorcruxHome, chainId: string):
     chains.length === 0
       ? 'there is no shard in this directory; if the shards are elsewhere (keyDir in config.yaml), give that directory: --key-dir DIR'
       : `there is no shard of chain ${chainId}, only of ${chains.join(', ')}; check --chain-id`;
-  throw new HomeError({ code: 'FILE', path, problem });
+  throw new Problem({ code: 'FILE', path, problem });
 }

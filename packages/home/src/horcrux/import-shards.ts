@@ -6,13 +6,13 @@
  * could sign below the floor, and the command can be run again.
  */
 
+import { Problem, usageError } from '@quorumsign/base';
 import { FrostError, type GroupPublic, loadFrost, type SigningShare } from '@quorumsign/frost';
 import { floorMark } from '@quorumsign/sign-state';
 import { assertNotRootIn } from '../checks/assert-not-root.js';
 import type { Config } from '../config/schema.js';
 import type { ConfiguredHome, HomeContext } from '../context.js';
 import { writeHomeKey } from '../create/write-cluster.js';
-import { HomeError, usageError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import { KeystoreError } from '../keystore/errors.js';
 import { hasHomeKey, readHomeKey } from '../keystore/home-key.js';
@@ -41,7 +41,7 @@ export interface ImportedShard extends Readonly<Omit<Shard, 'group' | 'share'>> 
   readonly identifier: number;
 }
 
-/** @throws HomeError `USAGE`, `FILE`, `HOME`, `REFUSED`; KeystoreError, StoreError */
+/** @throws Problem `USAGE`, `FILE`, `HOME`, `REFUSED`; KeystoreError, StoreError */
 export async function importShards(context: HomeContext, request: ImportRequest): Promise<ImportedShard[]> {
   const { home, config } = request;
   await assertNotRootIn(home);
@@ -97,7 +97,7 @@ async function floorOf(
   try {
     return await horcruxFloor(horcrux, chainId, request);
   } catch (error) {
-    if (!isOfMany || (error instanceof HomeError && error.detail.code === 'REFUSED')) throw error;
+    if (!isOfMany || (error instanceof Problem && error.detail.code === 'REFUSED')) throw error;
     if (!isAwaited) return null;
     request.onFloorUnknown(chainId);
     throw error;
@@ -120,7 +120,7 @@ async function writeShards(shards: readonly Shard[], request: ImportRequest, con
     await writeShareAlone({ directory, chainId, homeKey, backup: config.keys.backup }, group, share);
 }
 
-/** Without `--chain-id`: all chains whose keys come from Horcrux. @throws HomeError `USAGE` */
+/** Without `--chain-id`: all chains whose keys come from Horcrux. @throws Problem `USAGE` */
 async function chainsIn({ chains }: Config, directory: string, request: ImportRequest): Promise<string[]> {
   const ids = chains.map(({ chainId }) => chainId);
   const wanted = request.chainId;
@@ -144,25 +144,25 @@ async function chainsIn({ chains }: Config, directory: string, request: ImportRe
   return found;
 }
 
-/** @throws HomeError `REFUSED` if the cosigners have made new shares since */
+/** @throws Problem `REFUSED` if the cosigners have made new shares since */
 async function assertHasFirstShares(directory: string): Promise<void> {
   const latest = (await listEpochs(directory)).at(-1);
   if (latest === undefined) return;
   const problem = `this home has new shares since (epoch ${latest.epoch.number}), and needs nothing from Horcrux any more; destroy the old shard`;
-  throw new HomeError({ code: 'REFUSED', problem });
+  throw new Problem({ code: 'REFUSED', problem });
 }
 
 /**
  * Reads the shard, and checks it against the public part of this home.
  *
- * @throws HomeError `FILE`; KeystoreError, FrostError
+ * @throws Problem `FILE`; KeystoreError, FrostError
  */
 async function readShard(path: string, { cosigner, cosigners }: Config, group: GroupPublic): Promise<SigningShare> {
   const frost = await loadFrost();
   frost.checkGroup(group);
   const { identifier, groupKey, share: bytes } = await readHorcruxShard(path);
   try {
-    const refuse = (problem: string) => new HomeError({ code: 'FILE', path, problem });
+    const refuse = (problem: string) => new Problem({ code: 'FILE', path, problem });
     const [expected, found] = [addressOf(group.groupKey), addressOf(groupKey)];
     if (expected !== found)
       throw refuse(`this shard is of the validator ${found}, but this home is of ${expected}; check the path`);

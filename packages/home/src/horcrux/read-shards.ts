@@ -2,9 +2,9 @@
 
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { usageError } from '@quorumsign/base';
 import { FrostError, type GroupPublic, loadFrost } from '@quorumsign/frost';
 import type { ClusterPlan } from '../create/cluster-plan.js';
-import { usageError } from '../errors.js';
 import { type PublicShard, readPublicShard } from '../keystore/public-shard.js';
 import { addressOf } from '../keystore/validator-key.js';
 
@@ -27,7 +27,7 @@ export async function shardFilesByChain(paths: readonly string[]): Promise<Map<s
   return byChain;
 }
 
-/** @throws HomeError `USAGE`; KeystoreError */
+/** @throws Problem `USAGE`; KeystoreError */
 export async function readShards(files: readonly string[], plan: ClusterPlan): Promise<GroupPublic> {
   const frost = await loadFrost();
   const shards: ReadShard[] = [];

@@ -1,9 +1,9 @@
 /** Gives a home the sealed seed of a key that was split without it. The cosigner may be running. */
 
 import { join } from 'node:path';
+import { refusedUnchanged, usageError } from '@quorumsign/base';
 import { chainOfKeyId, equalBytes } from '@quorumsign/sign-state';
 import { assertNotRootIn } from '../checks/assert-not-root.js';
-import { refused, usageError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import { listDiskShares } from '../keystore/disk-shares.js';
 import { readSavedFile, replacePrivateFile, writePrivateFile } from '../keystore/private-file.js';
@@ -54,10 +54,12 @@ async function sealKeyFile(keyFile: string): Promise<Uint8Array> {
   const { half, sealedSeed } = await importValidatorKey(keyFile);
   half.fill(0);
   if (sealedSeed !== undefined) return sealedSeed;
-  throw refused(`${keyFile} has an expanded key, and no seed. Give the priv_validator_key.json of this validator`);
+  throw refusedUnchanged(
+    `${keyFile} has an expanded key, and no seed. Give the priv_validator_key.json of this validator`,
+  );
 }
 
-/** @throws HomeError `REFUSED`, `RETIRED`, `USAGE`; KeystoreError */
+/** @throws Problem `REFUSED`, `RETIRED`, `USAGE`; KeystoreError */
 export async function addSeed(home: string, source: SeedSource): Promise<AddedSeed> {
   const sealed = await sealedSeedOf(source);
   await assertNotRootIn(home);
@@ -67,7 +69,7 @@ export async function addSeed(home: string, source: SeedSource): Promise<AddedSe
   const own = (await listDiskShares(shares)).filter((share) => share.address === address);
   const chainIds = [...new Set(own.map(({ chainId }) => chainOfKeyId(chainId)))];
   if (chainIds.length === 0)
-    throw refused(
+    throw refusedUnchanged(
       `This is the key of ${address}, and this home has no share of it. Compare that address with quorumsign keys show. A node with a remote signer has a dummy key in its key file`,
     );
   // A seed has one sealed form. Any other was signed by somebody who had only the scalar, and does not open.
@@ -76,6 +78,6 @@ export async function addSeed(home: string, source: SeedSource): Promise<AddedSe
   if (isOther) await replacePrivateFile(join(shares, seedFileName(address)), renderSealedSeed(sealed));
   const isNew = isOther || (await keepSealedSeed(shares, address, [sealed]));
   const found = await findSealedSeed(shares, address);
-  if (found.kind !== 'good') throw refused(noSeedText(found, chainIds.join(', '), address));
+  if (found.kind !== 'good') throw refusedUnchanged(noSeedText(found, chainIds.join(', '), address));
   return { address, chainIds, isNew };
 }

@@ -1,9 +1,9 @@
 /** Splits a key from a file as the next key of a chain (ADR 28). `writeSplit` writes the shares. */
 
+import { usageError } from '@quorumsign/base';
 import { nextKeyId } from '@quorumsign/sign-state';
 import type { Config } from '../config/schema.js';
 import type { ConfiguredHome, HomeContext } from '../context.js';
-import { usageError } from '../errors.js';
 import { addressIn } from '../keystore/disk-shares.js';
 import { addressOf } from '../keystore/validator-key.js';
 import { readNextKey } from '../shares/next-keys.js';
@@ -16,7 +16,7 @@ export interface NextKeyRequest extends ConfiguredHome {
   readonly out: string;
 }
 
-/** @throws HomeError `USAGE`, `HOME`, `WOULD_OVERWRITE`; KeystoreError */
+/** @throws Problem `USAGE`, `HOME`, `WOULD_OVERWRITE`; KeystoreError */
 export async function dealNextKey(
   context: Pick<HomeContext, 'randomBytes'>,
   request: NextKeyRequest,
@@ -31,7 +31,7 @@ export async function dealNextKey(
   return { target, dealt: { ...dealt, keyId: nextKeyId(chainId) } };
 }
 
-/** @param folder - the shares of the current epoch. @throws HomeError `USAGE`; KeystoreError */
+/** @param folder - the shares of the current epoch. @throws Problem `USAGE`; KeystoreError */
 async function assertMayBeNext(
   { chainId, neverSigned }: { readonly chainId: string; readonly neverSigned: boolean },
   { chains }: Config,

@@ -1,9 +1,9 @@
 /** Gives the rule of an export what the home knows of its chains, and puts the verdict into words. */
 
+import { Problem, usageError } from '@quorumsign/base';
 import { type ChainOfHome, checkExport, type ExportRefusal, type LiveSign } from '@quorumsign/core';
 import { chainOfKeyId, isNextKeyId } from '@quorumsign/sign-state';
 import { readStandings } from '../backup/standings.js';
-import { HomeError, usageError } from '../errors.js';
 import type { StateForm } from '../keystore/render-signer-state.js';
 import { listShares, readGroup } from '../keystore/share-files.js';
 import type { CurrentEpoch } from '../shares/current-epoch.js';
@@ -18,7 +18,7 @@ const SIGNS: Readonly<Record<LiveSign, string>> = {
 /**
  * @param only - undefined: all chains of this home
  * @returns `warnings` say where the exported state may say less than the key has signed. `leftOut` get no files
- * @throws HomeError `USAGE`, `REFUSED`; KeystoreError
+ * @throws Problem `USAGE`, `REFUSED`; KeystoreError
  */
 export async function chooseChains(
   { home, config, restored, markOf }: StoppedSigner,
@@ -32,7 +32,7 @@ export async function chooseChains(
   const next = [...keys.keys()].find(isNextKeyId);
   if (next !== undefined) {
     const problem = `${chainOfKeyId(next)} has two keys, and ${to} takes one. While this cosigner runs, remove the key that is not in use: quorumsign keys remove. Nothing was changed`;
-    throw new HomeError({ code: 'REFUSED', problem });
+    throw new Problem({ code: 'REFUSED', problem });
   }
   const listed = (chainId: string) => config.chains.find((each) => each.chainId === chainId);
   const ids = new Set([...keys.keys(), ...[...config.chains, ...restored.marks].map(({ chainId }) => chainId)]);
@@ -84,7 +84,7 @@ function errorOf(refusal: ExportRefusal, to: StateForm): Error {
           ? 'Leave --chain-id out, and every id is written'
           : `Start this cosigner once, so that ${shareless.join(', ')} gets its key share, or take that chain out of quorumsign.yaml`;
       const problem = `${reasons.join('. ')}. Without its state, ${to} could sign twice there. ${remedy}. Nothing was changed`;
-      return new HomeError({ code: 'REFUSED', problem });
+      return new Problem({ code: 'REFUSED', problem });
     }
   }
 }

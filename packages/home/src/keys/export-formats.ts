@@ -1,10 +1,10 @@
 /** All that differs between the signers to which a key can go: which files it gets, and what is in them. */
 
 import { join } from 'node:path';
+import { refusedUnchanged, usageError } from '@quorumsign/base';
 import { clampedFromSecret, type ForeignShares, type Frost, type RandomBytes } from '@quorumsign/frost';
 import { COSIGNERS_MAX } from '../config/schema.js';
 import { dealKey } from '../create/deal-key.js';
-import { refused, usageError } from '../errors.js';
 import { readHorcruxShard } from '../keystore/horcrux-files.js';
 import { renderCometbftKey, renderHorcruxShard, renderTmkmsKey } from '../keystore/render-signer-files.js';
 import type { StateForm } from '../keystore/render-signer-state.js';
@@ -32,9 +32,9 @@ export interface ExportFormat {
   readonly signer: StateForm;
   /** Paths below the directory of the export. All state files have the same content. */
   paths(chainId: string): { readonly keys: readonly string[]; readonly states: readonly string[] };
-  /** @returns what only the whole key can tell. @throws HomeError `REFUSED` */
+  /** @returns what only the whole key can tell. @throws Problem `REFUSED` */
   check(key: KnownKey): string[];
-  /** @returns the contents of the key files, in their order. @throws HomeError `REFUSED`; KeystoreError */
+  /** @returns the contents of the key files, in their order. @throws Problem `REFUSED`; KeystoreError */
   render(key: KnownKey, secret: Uint8Array, tools: FormatTools): string[];
   /** The address that the secrets in these key files give, if any. @throws KeystoreError, FrostError */
   addressIn(files: readonly string[], tools: FormatTools): Promise<string | undefined>;
@@ -49,7 +49,7 @@ export interface FormatRequest {
   readonly threshold?: number | undefined;
 }
 
-/** @throws HomeError `USAGE` */
+/** @throws Problem `USAGE` */
 export function chooseFormat({ to = 'tmkms', ...size }: FormatRequest): ExportFormat {
   if (to !== 'horcrux') {
     if ((size.shards ?? size.threshold) !== undefined) throw usageError('--shards and --threshold need --to horcrux');
@@ -59,7 +59,7 @@ export function chooseFormat({ to = 'tmkms', ...size }: FormatRequest): ExportFo
   return horcrux(shards, threshold);
 }
 
-/** @throws HomeError `USAGE` */
+/** @throws Problem `USAGE` */
 export function horcruxSize({ shards = 3, threshold = majorityOf(shards) }: FormatRequest): {
   shards: number;
   threshold: number;
@@ -101,7 +101,7 @@ const TMKMS: ExportFormat = {
   render: ({ chainId }, secret, { randomBytes }) => {
     const scalar = clampedFromSecret(secret);
     if (scalar === undefined)
-      throw refused(
+      throw refusedUnchanged(
         `tmkms cannot use the key of ${chainId}, and would load it as another key: tmkms sets four bits of every key, and here they are different. ` +
           'All cosigners have made this key together (keys generate), or an early version made it. It can leave with --to horcrux. Or keep signing with this cosigner, or take others in again: quorumsign members change --add. To export the other keys without this one, back up shares/ and move its files out of it',
       );
@@ -124,7 +124,8 @@ function horcrux(shards: number, threshold: number): ExportFormat {
       states: ['priv_validator', 'share_sign'].flatMap((kind) => inEach(`state/${chainId}_${kind}_state.json`)),
     }),
     check: ({ chainId }) => {
-      if (chainId.includes('/')) throw refused(`Horcrux names its files by the chain id, and ${chainId} has a slash`);
+      if (chainId.includes('/'))
+        throw refusedUnchanged(`Horcrux names its files by the chain id, and ${chainId} has a slash`);
       return [];
     },
     render: ({ groupKey }, secret, { frost, randomBytes: random }) =>
@@ -151,7 +152,7 @@ function horcrux(shards: number, threshold: number): ExportFormat {
 
 function sealedSeedOf({ chainId, groupKey, seed }: KnownKey): Uint8Array {
   if (seed.kind === 'good') return seed.sealed;
-  throw refused(
+  throw refusedUnchanged(
     `A priv_validator_key.json holds the seed of its key. ${noSeedText(seed, chainId, addressOf(groupKey))}. Without a seed, the key can leave with --to horcrux, and perhaps with --to tmkms`,
   );
 }

@@ -7,11 +7,11 @@
 
 import { realpath, rm } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
+import { Problem, usageError } from '@quorumsign/base';
 import { loadFrost } from '@quorumsign/frost';
 import { isInside } from '../backup/contents.js';
 import type { HomeContext, Warn } from '../context.js';
 import { assertMakeable, assertNothingThere, unfinishedFolders, writeFreshFolder } from '../create/fresh-folder.js';
-import { HomeError, usageError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import { listDiskShares } from '../keystore/disk-shares.js';
 import { syncFolder } from '../keystore/private-file.js';
@@ -59,7 +59,7 @@ export interface ExportedKeys {
 }
 
 /**
- * @throws HomeError `USAGE`, `REFUSED`, `RETIRED`, `WOULD_OVERWRITE`, `FILE`; KeystoreError,
+ * @throws Problem `USAGE`, `REFUSED`, `RETIRED`, `WOULD_OVERWRITE`, `FILE`; KeystoreError,
  *   StoreError
  */
 export async function exportKeys(context: HomeContext, request: ExportRequest): Promise<ExportedKeys> {
@@ -93,7 +93,7 @@ async function exportFrom(signer: StoppedSigner, request: ExportRequest, context
   }
   await syncFolder(dirname(out));
   if (!(await areExported(out, chains, format, tools)))
-    throw new HomeError({
+    throw new Problem({
       code: 'FILE',
       path: out,
       problem: "the key that was read back is not the validator's key; export it again, to another directory",
@@ -172,7 +172,7 @@ async function toolsOf(context: HomeContext): Promise<FormatTools> {
   return { frost: await loadFrost(), randomBytes: (length) => context.randomBytes(length) };
 }
 
-/** A retired home can rescue no key, and its operator is about to destroy it. @throws HomeError `REFUSED` */
+/** A retired home can rescue no key, and its operator is about to destroy it. @throws Problem `REFUSED` */
 async function assertNoneLeftBehind(shares: string, current: CurrentEpoch): Promise<void> {
   const left = await findLeftBehind(shares, current.epoch);
   if (left.length === 0) return;
@@ -180,10 +180,10 @@ async function assertNoneLeftBehind(shares: string, current: CurrentEpoch): Prom
   const problem =
     `This home can export ${whole.map(keyName).join(', ')}, but that is not all it has. ${left.map(leftBehindText).join('. ')}. ` +
     `To export without such a key, first move its files to a safe place outside ${shares}, with a copy of home.key if there is one. Nothing was changed`;
-  throw new HomeError({ code: 'REFUSED', problem });
+  throw new Problem({ code: 'REFUSED', problem });
 }
 
-/** The home is not the place for the key: its operator is about to destroy it. @throws HomeError `USAGE` */
+/** The home is not the place for the key: its operator is about to destroy it. @throws Problem `USAGE` */
 async function assertOutside(home: string, out: string): Promise<void> {
   // The name of a new folder is durable only if the folder around it is.
   const around = await realpath(dirname(out)).catch(() => undefined);

@@ -37,7 +37,7 @@ interface Opening {
 /**
  * Opens the keys, and makes the content of the files.
  *
- * @throws KeystoreError; HomeError `REFUSED` for a key that does not fit the format
+ * @throws KeystoreError; Problem `REFUSED` for a key that does not fit the format
  */
 export async function openChains(
   { home, config, markOf }: StoppedSigner,

@@ -1,10 +1,10 @@
 /** The key to which the shares of one home are encrypted, and its passphrase. */
 
 import { resolve } from 'node:path';
+import { usageError } from '@quorumsign/base';
 import { assertNotRootIn } from '../checks/assert-not-root.js';
 import type { ConfiguredHome, HomeContext } from '../context.js';
 import { assertNothingThere } from '../create/fresh-folder.js';
-import { usageError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import { hasHomeKey, readHomeKey } from '../keystore/home-key.js';
 import { type OfflinePassphrase, readBackupKey } from '../keystore/offline-key.js';
@@ -24,7 +24,7 @@ export interface InitHomeKeyRequest {
  * Writes the key of a home that is not made yet.
  *
  * @returns the file, and the public key
- * @throws HomeError `USAGE`, `FILE`, `WOULD_OVERWRITE`; KeystoreError
+ * @throws Problem `USAGE`, `FILE`, `WOULD_OVERWRITE`; KeystoreError
  */
 export async function initHomeKey(
   context: HomeContext,
@@ -38,7 +38,7 @@ export async function initHomeKey(
   return { out, homeKey };
 }
 
-/** @returns the public key; undefined if the home has none. @throws HomeError `USAGE`; KeystoreError `KEY_FILE_LOCKED` */
+/** @returns the public key; undefined if the home has none. @throws Problem `USAGE`; KeystoreError `KEY_FILE_LOCKED` */
 export async function readHomeRecipient(
   context: HomeContext,
   { home, config, passphraseFile }: ConfiguredHome & { readonly passphraseFile: string | undefined },

@@ -1,10 +1,10 @@
 /** The public facts of the keys in a home. No share is opened. */
 
 import { createHash } from 'node:crypto';
+import { Problem } from '@quorumsign/base';
 import { chainOfKeyId } from '@quorumsign/sign-state';
 import { checkChainName } from '../checks/check-chain-name.js';
 import type { UsableConfig } from '../config/parse-config.js';
-import { HomeError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import { listDiskShares } from '../keystore/disk-shares.js';
 import { findSealedSeed } from '../keystore/seed-files.js';
@@ -42,7 +42,7 @@ export interface ListedKey {
 
 /**
  * @returns `notes` name the shares that are on disk, but not in use
- * @throws HomeError `HOME` for a newcomer; KeystoreError
+ * @throws Problem `HOME` for a newcomer; KeystoreError
  */
 export async function listKeys({
   home,
@@ -52,7 +52,7 @@ export async function listKeys({
 }: ListKeysRequest): Promise<{ keys: ListedKey[]; notes: string[] }> {
   const current = await readCurrentEpoch(home, config);
   if (current === undefined)
-    throw new HomeError({
+    throw new Problem({
       code: 'HOME',
       problem: `${config.cosigner} has no share yet: it gets one by the change of epoch that admits it`,
     });

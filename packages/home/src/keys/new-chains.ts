@@ -1,11 +1,11 @@
 /** Checks that a cluster can take more chains, before any share of theirs is made. */
 
+import { usageError } from '@quorumsign/base';
 import { chainOfKeyId } from '@quorumsign/sign-state';
 import { nodeAddressProblem } from '../config/node-entry.js';
 import { CHAINS_MAX } from '../config/ranges.js';
 import { type Config, chainIdText, NODES_MAX, typedNameProblem } from '../config/schema.js';
 import type { ConfiguredHome } from '../context.js';
-import { usageError } from '../errors.js';
 import { addressIn } from '../keystore/disk-shares.js';
 import { readCurrentEpoch } from '../shares/current-epoch.js';
 import { assertNotLeftBehind } from '../shares/keys-aside.js';
@@ -25,7 +25,7 @@ export interface ExistingChains {
   readonly onDisk: readonly string[];
 }
 
-/** @param isRescued - its entry may be there already. @throws HomeError `USAGE` */
+/** @param isRescued - its entry may be there already. @throws Problem `USAGE` */
 export function assertNewChain(
   { chainId, node: nodes }: WantedChain,
   { home, config, directory, onDisk }: ExistingChains,
@@ -49,7 +49,7 @@ export function assertNewChain(
 /**
  * A chain without an entry counts while it has shares, because every refresh passes them on.
  *
- * @throws HomeError `USAGE`
+ * @throws Problem `USAGE`
  */
 export function assertRoom(wanted: readonly WantedChain[], { config, onDisk }: ExistingChains): void {
   const idsOf = (chains: readonly { readonly chainId: string }[]) => chains.map(({ chainId }) => chainId);
@@ -60,7 +60,7 @@ export function assertRoom(wanted: readonly WantedChain[], { config, onDisk }: E
     );
 }
 
-/** @throws HomeError `HOME` if the chain has a key that was left behind */
+/** @throws Problem `HOME` if the chain has a key that was left behind */
 export async function assertNoOldKey({ home, config }: ConfiguredHome, chainId: string): Promise<void> {
   // The chain only seems to have no key. A second one would be another validator.
   const current = await readCurrentEpoch(home, config);

@@ -1,11 +1,11 @@
 /** Makes shares for the current members from t shares of an ended epoch, for `keys rescue --from`. */
 
 import { resolve } from 'node:path';
+import { refusedUnchanged, usageError } from '@quorumsign/base';
 import { type Frost, type GroupPublic, loadFrost, type SigningShare } from '@quorumsign/frost';
 import { loadUsableConfig } from '../config/load-config.js';
 import type { HomeContext } from '../context.js';
 import type { DealtKey } from '../create/deal-key.js';
-import { refused, usageError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import { type DiskShare, listDiskShares } from '../keystore/disk-shares.js';
 import { readHomeKey } from '../keystore/home-key.js';
@@ -34,7 +34,7 @@ export interface OldShares {
  * Opens no share.
  *
  * @param passphraseFiles - none, one for all directories, or one for each
- * @throws HomeError `USAGE`, `REFUSED`; KeystoreError
+ * @throws Problem `USAGE`, `REFUSED`; KeystoreError
  */
 export async function findOldShares(
   chainId: string,
@@ -47,7 +47,7 @@ export async function findOldShares(
   for (const [at, directory] of directories.entries()) {
     const found = (await listDiskShares(directory)).filter((share) => share.chainId === chainId);
     if (found.length === 0)
-      throw refused(`${directory} has no key share of ${chainId}. Give a copy of shares/ of a home`);
+      throw refusedUnchanged(`${directory} has no key share of ${chainId}. Give a copy of shares/ of a home`);
     for (const share of found) {
       const group = await readGroup(share.folder, chainId);
       // Only shares of one polynomial fit each other.
@@ -64,13 +64,13 @@ export async function findOldShares(
     const counts = all.map(
       (each) => `${holders(each)} of the ${each.group.threshold} needed in epoch ${each.shares[0]?.epoch.number}`,
     );
-    throw refused(
+    throw refusedUnchanged(
       `Too few key shares of ${chainId} fit each other: ${counts.join(', ')}. Add --from with the shares of another cosigner`,
     );
   }
   const other = others.find(({ address }) => address !== enough.address);
   if (other === undefined) return enough;
-  throw refused(
+  throw refusedUnchanged(
     `These directories have two keys of ${chainId}: ${enough.address} in ${enough.shares[0]?.folder}, and ${other.address} in ${other.shares[0]?.folder}. Give copies that have only the one that you want`,
   );
 }
@@ -87,7 +87,7 @@ export interface DealAgainRequest {
 /**
  * The new shares are for `writeSplit`, which destroys them.
  *
- * @throws HomeError `USAGE`, `REFUSED`; KeystoreError, FrostError
+ * @throws Problem `USAGE`, `REFUSED`; KeystoreError, FrostError
  */
 export async function dealAgain(
   context: HomeContext,
@@ -106,7 +106,7 @@ export async function dealAgain(
     }
     const byHolder = new Map(opened.map((share) => [share.identifier, share]));
     if (byHolder.size < group.threshold)
-      throw refused(
+      throw refusedUnchanged(
         `Some of these directories are of the same cosigner. The key needs ${group.threshold} different ones`,
       );
     const tools = { frost, randomBytes: (length: number) => context.randomBytes(length) };

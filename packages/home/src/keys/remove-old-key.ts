@@ -1,8 +1,8 @@
 /** Destroys the share of a chain's old key in a home whose cosigner is stopped. The next key takes its place. */
 
+import { Problem } from '@quorumsign/base';
 import { assertNotRootIn } from '../checks/assert-not-root.js';
 import type { ConfiguredHome, Warn } from '../context.js';
-import { HomeError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import { removeKeyOfChain } from '../keystore/remove-key.js';
 import { restoreKeys } from '../keystore/restore-keys.js';
@@ -22,7 +22,7 @@ export interface RemovalRequest extends ConfiguredHome {
   approve(keys: { readonly old: string; readonly next: string }): Promise<void>;
 }
 
-/** @throws HomeError `REFUSED`; KeystoreError; StoreError `STORE_LOCKED` while the cosigner runs */
+/** @throws Problem `REFUSED`; KeystoreError; StoreError `STORE_LOCKED` while the cosigner runs */
 export async function removeOldKey({ home, config, chainId, address, warn, approve }: RemovalRequest): Promise<void> {
   const current = await readCurrentEpoch(home, config);
   await assertNotRootIn(home);
@@ -30,10 +30,10 @@ export async function removeOldKey({ home, config, chainId, address, warn, appro
   for (const stale of await restoreKeys(homePaths(home).shares)) warn(restoredText(stale));
   const next = current && (await readNextKey(current.directory, chainId));
   if (current === undefined || next === undefined)
-    throw new HomeError({ code: 'REFUSED', problem: `this home has no second key of ${chainId}` });
+    throw new Problem({ code: 'REFUSED', problem: `this home has no second key of ${chainId}` });
   const old = addressOf((await readGroup(current.directory, chainId)).groupKey);
   if (address !== old)
-    throw new HomeError({
+    throw new Problem({
       code: 'REFUSED',
       problem: `--stopped removes only the old key, ${old}. To remove the next one, start the cosigner`,
     });

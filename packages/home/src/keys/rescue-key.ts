@@ -8,10 +8,10 @@
  * asks for no height of such a chain. Neither way removes a share.
  */
 
+import { refusedUnchanged } from '@quorumsign/base';
 import { assertNotRootIn } from '../checks/assert-not-root.js';
 import { groupProblem } from '../checks/check-group.js';
 import type { ConfiguredHome } from '../context.js';
-import { refused } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import { copyDiskShare, type DiskShare, listDiskShares } from '../keystore/disk-shares.js';
 import { readGroup } from '../keystore/share-files.js';
@@ -25,15 +25,15 @@ export interface RescuePlan extends ConfiguredHome {
   readonly current: CurrentEpoch;
 }
 
-/** @throws HomeError `RETIRED`, `REFUSED` */
+/** @throws Problem `RETIRED`, `REFUSED` */
 export async function planRescue({ home, config }: ConfiguredHome, chainId: string): Promise<RescuePlan> {
   await assertNotRetired(home);
   const current = await readCurrentEpoch(home, config);
-  if (current === undefined) throw refused('This cosigner is in no epoch yet. Run the command on a member');
+  if (current === undefined) throw refusedUnchanged('This cosigner is in no epoch yet. Run the command on a member');
   return { home, config, chainId, current };
 }
 
-/** A second run changes nothing. @returns the share. @throws HomeError `REFUSED`; KeystoreError */
+/** A second run changes nothing. @returns the share. @throws Problem `REFUSED`; KeystoreError */
 export async function rescueInPlace({ home, config, chainId, current }: RescuePlan): Promise<DiskShare> {
   await assertNotRootIn(home);
   const directory = homePaths(home).shares;
@@ -43,23 +43,23 @@ export async function rescueInPlace({ home, config, chainId, current }: RescuePl
   if (share === undefined) {
     if (inUse !== undefined) return inUse;
     const found = left.length === 0 ? '' : `, only of ${left.map(keyName).join(', ')}`;
-    throw refused(`This home has no old key share of ${chainId}${found}. ${fromOthers(chainId, 'enough')}`);
+    throw refusedUnchanged(`This home has no old key share of ${chainId}${found}. ${fromOthers(chainId, 'enough')}`);
   }
   if (inUse !== undefined)
-    throw refused(
+    throw refusedUnchanged(
       `This cosigner has another key for the chain: ${keyName(inUse)}. The old key, ${keyName(share)}, can go only to another cluster. ${fromOthers(chainId, 'enough')}`,
     );
   if (another !== undefined)
-    throw refused(
+    throw refusedUnchanged(
       `This home has old key shares of ${chainId} in ${share.folder} and in ${another.folder}. On every cosigner, leave those of the same epoch, and move the others to a safe place outside ${directory}`,
     );
   const group = await readGroup(share.folder, chainId);
   if (groupProblem(current, chainId, group) !== undefined)
-    throw refused(
+    throw refusedUnchanged(
       `The members or the threshold have changed since the key of ${keyName(share)} was left behind, so its shares do not fit. ${fromOthers(chainId, `${group.threshold}`)}`,
     );
   if (config.chains.find((each) => each.chainId === chainId)?.floor === undefined)
-    throw refused(
+    throw refusedUnchanged(
       `First add ${chainId} to quorumsign.yaml with a floor: a height above all that its key has signed, or "0" if it has never signed. Then run this command again`,
     );
   await copyDiskShare(share, current.directory);
@@ -73,7 +73,7 @@ export interface RescueSources extends RescuePlan {
   readonly passphraseFiles: readonly string[];
 }
 
-/** The old shares for `dealAgain`. It opens none. @throws HomeError `USAGE`, `REFUSED`; KeystoreError */
+/** The old shares for `dealAgain`. It opens none. @throws Problem `USAGE`, `REFUSED`; KeystoreError */
 export async function findRescuedKey({
   home,
   chainId,
@@ -84,7 +84,7 @@ export async function findRescuedKey({
   const old = await findOldShares(chainId, from, passphraseFiles);
   const { address } = old;
   const inUse = (await sharesOf(homePaths(home).shares, current)).find((each) => each.address === address);
-  if (inUse !== undefined) throw refused(`This cluster has that key already, as ${keyName(inUse)}`);
+  if (inUse !== undefined) throw refusedUnchanged(`This cluster has that key already, as ${keyName(inUse)}`);
   return old;
 }
 

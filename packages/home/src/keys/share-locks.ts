@@ -1,6 +1,6 @@
 /** What new key shares are encrypted to, and the checks of a home key that an operator gives. */
 
-import { usageError } from '../errors.js';
+import { usageError } from '@quorumsign/base';
 import { backupKeyProblem } from '../keystore/backup-keys.js';
 import { type PreparedHomeKey, readPreparedHomeKey } from '../keystore/prepared-home-key.js';
 
@@ -17,14 +17,14 @@ export const NEW_HOME_KEY_FORM =
 export const HOME_KEY_FORM =
   'NAME=age1… for each cosigner, as quorumsign keys show --home-key prints it on its machine';
 
-/** @param value - the file that `initHomeKey` has written. @throws HomeError `USAGE`; KeystoreError */
+/** @param value - the file that `initHomeKey` has written. @throws Problem `USAGE`; KeystoreError */
 export async function readKeyOfNewHome(value: string): Promise<PreparedHomeKey> {
   if (/^(age1[a-z0-9]{58}$|AGE-SECRET-KEY-)/i.test(value))
     throw usageError(`A new home needs more than a key on the command line. Give --home-key ${NEW_HOME_KEY_FORM}`);
   return await readPreparedHomeKey(value);
 }
 
-/** The public key of a home that exists. @throws HomeError `USAGE` */
+/** The public key of a home that exists. @throws Problem `USAGE` */
 export function parseKeyOfHome({
   name,
   recipient,

@@ -5,13 +5,13 @@
  */
 
 import { join, resolve } from 'node:path';
+import { Problem } from '@quorumsign/base';
 import { loadFrost } from '@quorumsign/frost';
 import type { Config } from '../config/schema.js';
 import type { ConfiguredHome, HomeContext } from '../context.js';
 import { type DealtKey, dealKey, type KeyPlan } from '../create/deal-key.js';
 import { assertNothingThere, writeFreshFolder } from '../create/fresh-folder.js';
 import { turnSharesIntoSecret } from '../create/helm-secrets.js';
-import { HomeError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import { makePrivateFolder, writePrivateFile } from '../keystore/private-file.js';
 import { keepSealedSeed } from '../keystore/seed-files.js';
@@ -37,7 +37,7 @@ export interface SplitTarget {
   readonly out: string;
 }
 
-/** @throws HomeError `USAGE`, `HOME`, `WOULD_OVERWRITE`; KeystoreError */
+/** @throws Problem `USAGE`, `HOME`, `WOULD_OVERWRITE`; KeystoreError */
 export async function planSplit(request: SplitRequest): Promise<SplitTarget> {
   const { home, config, chains } = request;
   const current = await epochForKey(home, config);
@@ -112,18 +112,18 @@ export async function writeSplit(
   }
 }
 
-/** Where the shares are written. @throws HomeError `WOULD_OVERWRITE` */
+/** Where the shares are written. @throws Problem `WOULD_OVERWRITE` */
 export async function freshOut(request: Pick<SplitRequest, 'home' | 'out'>): Promise<string> {
   const out = resolve(request.out);
   // In a home that has no key yet, the default folder is empty. It must not get everybody's shares.
-  if (out === resolve(homePaths(request.home).shares)) throw new HomeError({ code: 'WOULD_OVERWRITE', path: out });
+  if (out === resolve(homePaths(request.home).shares)) throw new Problem({ code: 'WOULD_OVERWRITE', path: out });
   await assertNothingThere(out);
   return out;
 }
 
-/** Shares are for the members of the current epoch. @throws HomeError `HOME` for a newcomer */
+/** Shares are for the members of the current epoch. @throws Problem `HOME` for a newcomer */
 export async function epochForKey(home: string, config: Config): Promise<CurrentEpoch> {
   const current = await readCurrentEpoch(home, config);
   if (current !== undefined) return current;
-  throw new HomeError({ code: 'HOME', problem: 'this cosigner is in no epoch yet; run this on another one' });
+  throw new Problem({ code: 'HOME', problem: 'this cosigner is in no epoch yet; run this on another one' });
 }

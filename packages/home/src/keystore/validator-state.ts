@@ -12,6 +12,7 @@
  * Heights are strings. Files of v0.33 and older write the round as a string too.
  */
 
+import { messageOf } from '@quorumsign/base';
 import { compareHrs, type Hrs, type ParsedSignBytes, parseSignBytes } from '@quorumsign/sign-state';
 import { z } from 'zod';
 import { base64Bytes } from './base64.js';
@@ -156,7 +157,7 @@ function parseLast(file: string, signbytes: string): ParsedSignBytes {
   try {
     return parseSignBytes(Uint8Array.from(Buffer.from(signbytes, 'hex')));
   } catch (cause) {
-    const problem = `sign bytes: ${cause instanceof Error ? cause.message : String(cause)}`;
+    const problem = `sign bytes: ${messageOf(cause)}`;
     throw new KeystoreError({ code: 'KEY_FILE_MALFORMED', file, problem }, { cause });
   }
 }

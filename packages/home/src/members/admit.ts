@@ -6,6 +6,7 @@
 
 import { mkdir, readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { Problem, usageError } from '@quorumsign/base';
 import { type EpochChange, type EpochMember, newcomerRecords } from '@quorumsign/core';
 import { type CertificateWithKey, issueCosignerCertificate, readNodeCertificates } from '@quorumsign/net/pki';
 import { readClusterAuthority } from '../certs/cluster-authority.js';
@@ -16,7 +17,6 @@ import { assertNothingThere, writeFreshFolder } from '../create/fresh-folder.js'
 import { checkObjectName, turnIntoSecrets } from '../create/helm-secrets.js';
 import { renderNewcomerValues } from '../create/helm-values.js';
 import { lockHome } from '../create/write-cluster.js';
-import { HomeError, usageError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import type { ShareLocks } from '../keys/share-locks.js';
 import type { OfflinePassphrase } from '../keystore/offline-key.js';
@@ -57,7 +57,7 @@ export interface NewcomersRequest {
   onWritten(cosigner: string): void;
 }
 
-/** Writes nothing. @throws HomeError `USAGE`, `FILE`, `WOULD_OVERWRITE` */
+/** Writes nothing. @throws Problem `USAGE`, `FILE`, `WOULD_OVERWRITE` */
 export async function planAdmission(request: AdmissionRequest): Promise<AdmissionPlan> {
   const { file, isHelm } = request;
   const admitted = await readChangeFile(file);
@@ -73,7 +73,7 @@ export async function planAdmission(request: AdmissionRequest): Promise<Admissio
 
 /**
  * @returns the settings that the operator must check, because the proposer has chosen them
- * @throws HomeError `USAGE`, `CONFIG`, `FILE`, `AUTHORITY_KEY_MISSING`; KeystoreError, PkiError, StoreError
+ * @throws Problem `USAGE`, `CONFIG`, `FILE`, `AUTHORITY_KEY_MISSING`; KeystoreError, PkiError, StoreError
  */
 export async function admitNewcomers(
   context: HomeContext,
@@ -118,7 +118,7 @@ export async function admitNewcomers(
 function assertUnaltered(path: string, found: string, expected: string): void {
   if (expected.toLowerCase() === found) return;
   const problem = `its SHA-256 is ${found}, not ${expected}; the file was altered, or is of another change. Copy it again. Nothing was written`;
-  throw new HomeError({ code: 'FILE', path, problem });
+  throw new Problem({ code: 'FILE', path, problem });
 }
 
 /** The members would refuse a certificate of another authority, but only when its machine runs. */

@@ -5,6 +5,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
+import { Problem } from '@quorumsign/base';
 import type { EpochMember } from '@quorumsign/core';
 import { parseListenAddress } from '@quorumsign/net/http';
 import { isLoopback } from '@quorumsign/privval';
@@ -16,13 +17,12 @@ import { peerListenOf } from '../config/peer-listen.js';
 import { isPlainEndpoint } from '../config/rpc-entry.js';
 import type { Config } from '../config/schema.js';
 import { withoutPassphraseCommand } from '../config/without-command.js';
-import { HomeError } from '../errors.js';
 import { keepPlainEndpoints } from './shared-endpoints.js';
 
 /**
  * The proposer's text, with its comments, and with what is different for a newcomer.
  *
- * @throws HomeError `CONFIG`
+ * @throws Problem `CONFIG`
  */
 export function renderNewcomerConfig(
   { change, configuration: given }: ChangeFile,
@@ -62,7 +62,7 @@ export function renderNewcomerConfig(
   // YAML has many ways to spell a key, and the lines above know only one. So the result decides.
   if (isDeepStrictEqual(parseConfig(text, file), wanted)) return text;
   const problem = `${file}: a YAML tag or merge hides a key in the settings of the change. The cosigner that proposed it may be compromised: look at its quorumsign.yaml. Nothing was written`;
-  throw new HomeError({ code: 'CONFIG', problems: [problem] });
+  throw new Problem({ code: 'CONFIG', problems: [problem] });
 }
 
 /** Lines for the operator. @param file - the name of the change's file, for messages */

@@ -3,12 +3,11 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { asUtf8 } from '@quorumsign/base';
+import { asUtf8, Problem } from '@quorumsign/base';
 import { readPemText } from '../certs/pem-files.js';
 import { type ChangeFile, checksumOf, renderChangeFile } from '../change-file.js';
 import { loadConfig } from '../config/load-config.js';
 import { withoutPassphraseCommand } from '../config/without-command.js';
-import { HomeError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import { writePrivateFile } from '../keystore/private-file.js';
 import { withPlainEndpoints } from './shared-endpoints.js';
@@ -19,7 +18,7 @@ export interface ProposalFilePlan {
   readonly settings: Pick<ChangeFile, 'configuration' | 'authorities'>;
 }
 
-/** Writes nothing. @throws HomeError `WOULD_OVERWRITE`, `CONFIG`, `FILE` */
+/** Writes nothing. @throws Problem `WOULD_OVERWRITE`, `CONFIG`, `FILE` */
 export async function planProposalFile({
   home,
   out,
@@ -27,7 +26,7 @@ export async function planProposalFile({
   readonly home: string;
   readonly out: string | undefined;
 }): Promise<ProposalFilePlan> {
-  if (out !== undefined && existsSync(out)) throw new HomeError({ code: 'WOULD_OVERWRITE', path: out });
+  if (out !== undefined && existsSync(out)) throw new Problem({ code: 'WOULD_OVERWRITE', path: out });
   return { out, settings: await readNewcomerSettings(home) };
 }
 

@@ -19,7 +19,7 @@ export function keepPlainEndpoints(document: Document, chains: Config['chains'])
   });
 }
 
-/** The text of a quorumsign.yaml for the file of a change. @throws HomeError `CONFIG` */
+/** The text of a quorumsign.yaml for the file of a change. @throws Problem `CONFIG` */
 export function withPlainEndpoints(configuration: string, file: string): string {
   const { chains } = parseConfig(configuration, file);
   const document = parseDocument(configuration);

@@ -4,7 +4,7 @@ import { homePaths } from '../home-paths.js';
 import { listDiskShares } from '../keystore/disk-shares.js';
 import { assertNotRetired } from '../retired.js';
 
-/** @throws HomeError `RETIRED`, which says where the key went */
+/** @throws Problem `RETIRED`, which says where the key went */
 export async function assertNotEmptied(home: string): Promise<void> {
   if ((await listDiskShares(homePaths(home).shares)).length === 0) await assertNotRetired(home);
 }

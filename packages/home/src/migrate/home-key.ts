@@ -7,8 +7,8 @@
 
 import { access, constants } from 'node:fs/promises';
 import { join } from 'node:path';
+import { Problem } from '@quorumsign/base';
 import type { KeyShareSet } from '@quorumsign/core';
-import { HomeError } from '../errors.js';
 import { listDiskShares } from '../keystore/disk-shares.js';
 import { KeystoreError } from '../keystore/errors.js';
 import type { HomeShares } from '../shares/home-shares.js';
@@ -48,7 +48,7 @@ export async function migrateHome({ directory, passphrase, shares, logger }: Mig
  *
  * @param isNeeded - whether a start fails if it cannot open this share file
  * @returns a warning; undefined if the home has its key, or needs none
- * @throws HomeError `HOME` if a start would fail; KeystoreError
+ * @throws Problem `HOME` if a start would fail; KeystoreError
  */
 export async function checkHomeKey(
   directory: string,
@@ -58,7 +58,7 @@ export async function checkHomeKey(
   if (missing === undefined) return undefined;
   if (missing.kind === 'lost') {
     const problem = lostText(directory, missing.files);
-    if (missing.files.some(isNeeded)) throw new HomeError({ code: 'HOME', problem });
+    if (missing.files.some(isNeeded)) throw new Problem({ code: 'HOME', problem });
     return `${problem}. ${NO_CHANGES} until then`;
   }
   return await access(directory, constants.W_OK).then(

@@ -1,8 +1,8 @@
 /** Reads the files that `notify` names. A bad one is a result and no error, because it must not stop a cosigner. */
 
 import { resolve } from 'node:path';
+import { Problem } from '@quorumsign/base';
 import { type NotifyConfig, receiverEntries } from '../config/notify-entry.js';
-import { HomeError } from '../errors.js';
 import { readTextFile } from '../text-file.js';
 import { secretProblem } from './secret.js';
 import type { Receiver, Service, Unusable } from './services.js';
@@ -31,7 +31,7 @@ async function readSecret(service: Service, path: string): Promise<{ secret: str
     const problem = secretProblem(service, secret);
     return problem === undefined ? { secret } : { problem };
   } catch (error) {
-    if (error instanceof HomeError && error.detail.code === 'FILE') return { problem: error.detail.problem };
+    if (error instanceof Problem && error.detail.code === 'FILE') return { problem: error.detail.problem };
     throw error;
   }
 }

@@ -1,8 +1,8 @@
 /** The flags of a recovery, as answers for the planner. */
 
+import { usageError } from '@quorumsign/base';
 import type { RecoveryAnswers, RecoveryDeps } from '@quorumsign/core';
 import type { HomeContext } from '../context.js';
-import { usageError } from '../errors.js';
 import { hashes } from '../hashes.js';
 import { parseHeight } from '../state/parse-height.js';
 import { createVerifier } from '../verifier.js';
@@ -49,7 +49,7 @@ function resetNumberOf(text: string): [string, number] {
   return [chainId, Number(number)];
 }
 
-/** @throws HomeError `USAGE` */
+/** @throws Problem `USAGE` */
 export function heightsOf(
   floors: readonly string[],
   { chains }: { readonly chains: readonly { readonly chainId: string }[] },

@@ -2,10 +2,9 @@
 
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { NewerFormatError } from '@quorumsign/base';
+import { NewerFormatError, Problem } from '@quorumsign/base';
 import { foldRecords, type ReadStore, StoreContentError } from '@quorumsign/core';
 import { MarkRecordError, SignBytesError } from '@quorumsign/sign-state';
-import { HomeError } from '../errors.js';
 import { publicStoreName } from '../hashes.js';
 import { StoreError } from '../store/errors.js';
 import { readStore } from '../store/node-store.js';
@@ -25,7 +24,7 @@ export interface Reading {
  * Stores that are missing, damaged or given up are left out.
  *
  * @param directory - of the current store
- * @throws HomeError `FILE` if a store may be whole, and cannot be read; StoreError `STORE_PLACE`
+ * @throws Problem `FILE` if a store may be whole, and cannot be read; StoreError `STORE_PLACE`
  */
 export async function readOldStores(directory: string, reading: Reading): Promise<ReadStore[]> {
   const folders = await retiredStores(directory);
@@ -57,10 +56,7 @@ export async function readOldStore(
     const problem = isDenied(error.cause)
       ? 'no permission to read what this store has signed; give it to this user (chown -R)'
       : `cannot read what this store has signed (${error.message}). Try again, with the newest release that ran here. Only if that fails too, add --unreadable ${directory}. Then nothing checks the height against this store, and a change of the members that only it knows is not counted`;
-    throw new HomeError(
-      { code: 'FILE', path: directory, problem: `${problem}. Nothing was changed` },
-      { cause: error },
-    );
+    throw new Problem({ code: 'FILE', path: directory, problem: `${problem}. Nothing was changed` }, { cause: error });
   }
 }
 

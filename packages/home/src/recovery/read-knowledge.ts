@@ -1,6 +1,6 @@
 /** Reads what the home of a stopped cosigner knows, for the planner of a recovery. No share is opened. */
 
-import { NewerFormatError } from '@quorumsign/base';
+import { NewerFormatError, Problem } from '@quorumsign/base';
 import {
   type ClaimedSignature,
   type HomeKnowledge,
@@ -12,7 +12,6 @@ import type { PeerAddress } from '@quorumsign/net/peer';
 import { chainOfKeyId } from '@quorumsign/sign-state';
 import { readBackedUp, standingBy } from '../backup/standings.js';
 import type { Config } from '../config/schema.js';
-import { HomeError } from '../errors.js';
 import { hashes } from '../hashes.js';
 import { lastSignedOfEach } from '../history/last-signed.js';
 import { homePaths } from '../home-paths.js';
@@ -43,7 +42,7 @@ export interface ReadHome {
   readonly peers: readonly PeerAddress[];
 }
 
-/** @throws HomeError `FILE` if something may be whole, and cannot be read; KeystoreError, StoreError */
+/** @throws Problem `FILE` if something may be whole, and cannot be read; KeystoreError, StoreError */
 export async function readKnowledge(recovering: RecoveringHome): Promise<ReadHome> {
   for (const stale of await restoreKeys(homePaths(recovering.home).shares))
     recovering.reading.warn(restoredText(stale));
@@ -122,6 +121,6 @@ async function signaturesIn(
       return [];
     }
     const problem = `cannot read what this history knows (${error instanceof NewerFormatError ? error.message : fileProblem(error)}). Only if you cannot fix that, add --unreadable ${history}. Nothing was changed`;
-    throw new HomeError({ code: 'FILE', path: history, problem }, { cause: error });
+    throw new Problem({ code: 'FILE', path: history, problem }, { cause: error });
   }
 }

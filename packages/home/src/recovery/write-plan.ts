@@ -1,8 +1,8 @@
 /** Writes what a plan of a recovery says of one home. Old shares stay until the next change of the members is over. */
 
+import { Problem } from '@quorumsign/base';
 import { encodeKnowledge, type HomeKnowledge, type RecoveryPlan, recoveredRecords } from '@quorumsign/core';
 import { equalBytes } from '@quorumsign/sign-state';
-import { HomeError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import { copyShareSet, listEpochs } from '../keystore/share-sets.js';
 import { membersOf } from '../shares/load-shares.js';
@@ -12,7 +12,7 @@ import { type RecoveringHome, readKnowledge } from './read-knowledge.js';
 /**
  * @param known - of this home, when the plan was made
  * @returns where the old store is now; undefined if there was none
- * @throws HomeError `REFUSED` if the home has changed since; StoreError, KeystoreError
+ * @throws Problem `REFUSED` if the home has changed since; StoreError, KeystoreError
  */
 export async function writePlan(
   { home, config, reading }: RecoveringHome,
@@ -32,7 +32,7 @@ export async function writePlan(
     const { knowledge } = await readKnowledge({ home, config, reading: { ...reading, warn: () => {} } });
     if (!equalBytes(encodeKnowledge(knowledge), encodeKnowledge(known))) {
       const problem = `${cosigner} had to stay stopped, but its store has changed meanwhile; nothing was changed. Stop every cosigner, and read a new height`;
-      throw new HomeError({ code: 'REFUSED', problem });
+      throw new Problem({ code: 'REFUSED', problem });
     }
     await copyShareSet(shares, sources, { cluster, threshold: plan.threshold, members, ...epoch }, chainIds);
     return recovered.records;

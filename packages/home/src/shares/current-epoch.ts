@@ -1,8 +1,8 @@
 /** The epoch that a home is in, for commands that read its files. The cosigner may be running. */
 
+import { Problem } from '@quorumsign/base';
 import { foldRecords, type KeyShareSet, StoreContentError } from '@quorumsign/core';
 import type { Config } from '../config/schema.js';
-import { HomeError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import { listDiskShares } from '../keystore/disk-shares.js';
 import { listEpochs, shareSetFolder } from '../keystore/share-sets.js';
@@ -19,7 +19,7 @@ export interface CurrentEpoch extends Omit<KeyShareSet, 'chains'> {
 /**
  * @returns undefined for a newcomer, which is in no epoch yet. Without a readable store, the latest
  *   epoch of which there are shares
- * @throws HomeError `REMOVED`; `HOME` if the shares of the epoch are missing; KeystoreError
+ * @throws Problem `REMOVED`; `HOME` if the shares of the epoch are missing; KeystoreError
  */
 export async function readCurrentEpoch(home: string, config: Config): Promise<CurrentEpoch | undefined> {
   const { store, shares } = homePaths(home);
@@ -39,7 +39,7 @@ export async function readCurrentEpoch(home: string, config: Config): Promise<Cu
   );
   if (epoch.number === 0 && left > 0) {
     const kept = (await listDiskShares(shares)).map(keptText);
-    throw new HomeError({ code: 'REMOVED', cosigner: config.cosigner, epoch: left, kept });
+    throw new Problem({ code: 'REMOVED', cosigner: config.cosigner, epoch: left, kept });
   }
   if (epoch.number === 0) return undefined;
   if (epoch.name === '') return { epoch, members: membersOf(config), threshold: config.threshold, directory: shares };
@@ -47,5 +47,5 @@ export async function readCurrentEpoch(home: string, config: Config): Promise<Cu
   const directory = shareSetFolder(shares, epoch);
   if (described !== undefined) return { ...described, directory };
   const problem = `the shares of epoch ${epoch.number} are missing from ${directory}; copy this directory from a backup, never store/`;
-  throw new HomeError({ code: 'HOME', problem });
+  throw new Problem({ code: 'HOME', problem });
 }

@@ -4,11 +4,11 @@
  * on it is a chain like any other.
  */
 
+import { Problem } from '@quorumsign/base';
 import type { Epoch, RestoredStore } from '@quorumsign/core';
 import { nextKeyId } from '@quorumsign/sign-state';
 import { type BadChains, forChain } from '../bad-chains.js';
 import type { Config } from '../config/schema.js';
-import { HomeError } from '../errors.js';
 import { type FurtherChain, groupKeyOf } from '../keystore/further-chain.js';
 import { listShares } from '../keystore/share-files.js';
 import { assertNotLeftBehind } from './keys-aside.js';
@@ -18,7 +18,7 @@ import { assertNotLeftBehind } from './keys-aside.js';
  *
  * @param folder - the shares of the current epoch
  * @param bad - takes the problems of one chain
- * @throws HomeError `HOME` if there is no share to take, or if the chain has another key;
+ * @throws Problem `HOME` if there is no share to take, or if the chain has another key;
  *   KeystoreError
  */
 export async function findFurtherChains(folder: string, { chains }: Config, bad?: BadChains): Promise<FurtherChain[]> {
@@ -44,11 +44,11 @@ async function isFurther(folder: string, known: readonly string[], { chainId, ke
   if (!known.includes(keyOf)) {
     for (const each of [chainId, keyOf]) await assertNotLeftBehind(folder, each);
     const problem = `chain ${chainId} has keyOf: ${keyOf}, but this home has no share of ${keyOf} (it has ${known.join(', ') || 'none'}); correct keyOf in quorumsign.yaml`;
-    throw new HomeError({ code: 'HOME', problem });
+    throw new Problem({ code: 'HOME', problem });
   }
   if (known.includes(nextKeyId(keyOf))) {
     const problem = `chain ${chainId} has keyOf: ${keyOf}, which has two keys. Remove the one that is not in use first: quorumsign keys remove`;
-    throw new HomeError({ code: 'HOME', problem });
+    throw new Problem({ code: 'HOME', problem });
   }
   return true;
 }
@@ -78,5 +78,5 @@ async function assertSameKey(folder: string, { chainId, keyOf }: FurtherChain): 
   const [own, other] = [await groupKeyOf(folder, chainId), await groupKeyOf(folder, keyOf)];
   if (own === undefined || other === undefined || own === other) return;
   const problem = `chain ${chainId} has keyOf: ${keyOf}, whose key is ${other}, but its share in ${folder} is of another key (${own}); take keyOf out of quorumsign.yaml if ${chainId} has a key of its own`;
-  throw new HomeError({ code: 'HOME', problem });
+  throw new Problem({ code: 'HOME', problem });
 }

@@ -5,12 +5,12 @@
  */
 
 import { basename, extname } from 'node:path';
+import { Problem } from '@quorumsign/base';
 import type { Epoch } from '@quorumsign/core';
 import type { Frost } from '@quorumsign/frost';
 import { chainOfKeyId } from '@quorumsign/sign-state';
 import { type BadChains, forChain } from '../bad-chains.js';
 import type { Config } from '../config/schema.js';
-import { HomeError } from '../errors.js';
 import { listDiskShares } from '../keystore/disk-shares.js';
 import { encryptShares, listAllShares, sharesWithoutBackup } from '../keystore/encrypt-shares.js';
 import { KeystoreError } from '../keystore/errors.js';
@@ -37,7 +37,7 @@ export interface HomeShares extends ShareFiles {
   homeKey(): HomeKey | undefined;
   /** Gives a home without a key one, for all shares from now on. @throws KeystoreError */
   createKey(passphrase: string): Promise<void>;
-  /** @throws HomeError `HOME` if new shares need the key of the home, and it has none */
+  /** @throws Problem `HOME` if new shares need the key of the home, and it has none */
   assertHasKey(): void;
   /**
    * From now on, shares are encrypted to these backup keys too. Those that are there are encrypted
@@ -91,11 +91,11 @@ export function createHomeShares(options: HomeSharesOptions): HomeShares {
     running = next.catch(() => undefined);
     return next;
   };
-  /** @throws HomeError `HOME` */
+  /** @throws Problem `HOME` */
   const lock = () => {
     // Never in the clear beside encrypted ones.
     if (homeKey === undefined && isEncrypted)
-      throw new HomeError({
+      throw new Problem({
         code: 'HOME',
         problem:
           'New key shares cannot be encrypted, because this cosigner has started without shares/home.key. Do what quorumsign config check says, and restart this cosigner',
@@ -185,7 +185,7 @@ function noSpareWarnings(error: unknown): string[] {
  * the setting `backup`, the keys are for `quorumsign backup`, which encrypts everything.
  *
  * @param directory - the `shares` folder of a home
- * @throws HomeError `HOME`; KeystoreError
+ * @throws Problem `HOME`; KeystoreError
  */
 export async function checkBackupKeys(directory: string, { keys, backup }: Config): Promise<void> {
   if (keys.backup.length === 0 || backup !== undefined) return;
@@ -194,5 +194,5 @@ export async function checkBackupKeys(directory: string, { keys, backup }: Confi
   if (clear === undefined && (shares.length > 0 || (await hasHomeKey(directory)))) return;
   const found = clear === undefined ? `there is no home.key in ${directory}` : `${clear} is not encrypted`;
   const problem = `keys.backup needs encrypted shares, but ${found}; take keys.backup out of quorumsign.yaml, or set backup.directory or backup.required too. Such shares are encrypted only by the command quorumsign backup`;
-  throw new HomeError({ code: 'HOME', problem });
+  throw new Problem({ code: 'HOME', problem });
 }

@@ -5,9 +5,8 @@
  */
 
 import { basename, dirname } from 'node:path';
-import { shellWord } from '@quorumsign/base';
+import { Problem, shellWord } from '@quorumsign/base';
 import { chainOfKeyId } from '@quorumsign/sign-state';
-import { HomeError } from '../errors.js';
 import { type DiskShare, listDiskShares } from '../keystore/disk-shares.js';
 import { isKeyRemoved } from '../keystore/key-records.js';
 import { listShares } from '../keystore/share-files.js';
@@ -78,14 +77,14 @@ export async function describeKeysAside(
  * For a chain without a share in the current epoch.
  *
  * @param folder - the shares of the current epoch
- * @throws HomeError `HOME` if an earlier epoch has its share; KeystoreError
+ * @throws Problem `HOME` if an earlier epoch has its share; KeystoreError
  */
 export async function assertNotLeftBehind(folder: string, chainId: string): Promise<void> {
   const epoch = epochOfFolder(basename(folder));
   if (epoch === undefined) return;
   const found = (await findLeftBehind(dirname(folder), epoch)).find((share) => share.chainId === chainId);
   if (found === undefined) return;
-  throw new HomeError({ code: 'HOME', problem: leftBehindText(found) });
+  throw new Problem({ code: 'HOME', problem: leftBehindText(found) });
 }
 
 export function leftBehindText(share: DiskShare): string {

@@ -6,6 +6,7 @@
  * its key on. Only listed chains are signed for.
  */
 
+import { Problem } from '@quorumsign/base';
 import {
   type Epoch,
   type EpochChange,
@@ -23,7 +24,6 @@ import { groupProblem } from '../checks/check-group.js';
 import { checkImported } from '../checks/check-imported.js';
 import { checkRoom } from '../checks/check-room.js';
 import type { Config } from '../config/schema.js';
-import { HomeError } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import { KeystoreError } from '../keystore/errors.js';
 import { heldShareFolder, listHeldShares } from '../keystore/held-shares.js';
@@ -74,7 +74,7 @@ export interface LoadedShares {
   readonly warnings: readonly string[];
 }
 
-/** Whether anything in this home needs a passphrase. @throws KeystoreError; HomeError `HOME` */
+/** Whether anything in this home needs a passphrase. @throws KeystoreError; Problem `HOME` */
 export async function needsPassphrase(home: string, config: Config, epoch: Epoch, bad?: BadChains): Promise<boolean> {
   const { shares } = homePaths(home);
   if (epoch.number === FIRST_EPOCH.number)
@@ -99,7 +99,7 @@ export async function needsPassphrase(home: string, config: Config, epoch: Epoch
   return false;
 }
 
-/** @throws KeystoreError, FrostError; HomeError `HOME` */
+/** @throws KeystoreError, FrostError; Problem `HOME` */
 export async function loadShares(given: LoadSharesOptions): Promise<LoadedShares> {
   const { home, passphrase, epoch, changes, workFactor, frost, bad } = given;
   const waiting = chainsThatWait(given.config, epoch, changes);
@@ -182,7 +182,7 @@ async function loadUnlisted(
     try {
       chains.push(await loadChain(options, keys, { ...first, directory }, chainId));
     } catch (error) {
-      if (!(error instanceof KeystoreError || error instanceof FrostError || error instanceof HomeError)) throw error;
+      if (!(error instanceof KeystoreError || error instanceof FrostError || error instanceof Problem)) throw error;
       options.bad?.add(chainId, error);
       if (options.bad === undefined) warnings.push(unopenedText(directory, { chainId, error }));
     }
@@ -209,19 +209,19 @@ function changeUnderWay({ agreed, changes }: RestoredStore['changes'], epoch: Ep
  * A change that this cosigner takes part in can end its epoch at any moment. A key that was added
  * since would be left behind in that epoch. A dealer needs its share of each key of the change.
  *
- * @throws HomeError `HOME`
+ * @throws Problem `HOME`
  */
 function assertPassedOn({ chains }: KeyShareSet, change: EpochChange, cosigner: string, folder: string): void {
   const missing = change.chains.find(({ chainId }) => !chains.some((each) => each.chainId === chainId));
   if (missing !== undefined && change.dealers.includes(cosigner)) {
     const problem = `the change to epoch ${change.epoch} is under way, and needs the share of ${missing.chainId}. Put the files of that chain back into ${folder}, and start again`;
-    throw new HomeError({ code: 'HOME', problem });
+    throw new Problem({ code: 'HOME', problem });
   }
   const passedOn = keysPassedOn(change);
   const left = chains.find(({ group }) => !passedOn.some((key) => Buffer.compare(key, group.groupKey) === 0));
   if (left === undefined) return;
   const problem = `the change to epoch ${change.epoch} is under way, and does not pass on the key of ${left.chainId}. Take that chain out of quorumsign.yaml, and start again. Keep its files in ${folder}: they may be all that is left of its key. When the change is over, quorumsign keys rescue brings the key back`;
-  throw new HomeError({ code: 'HOME', problem });
+  throw new Problem({ code: 'HOME', problem });
 }
 
 /**
@@ -263,17 +263,17 @@ export function membersOf({ cosigners }: Config): EpochMember[] {
   return cosigners.map(({ name, id, address }) => ({ name, identifier: id, address }));
 }
 
-/** This cosigner's share identifier in an epoch. @throws HomeError `HOME` */
+/** This cosigner's share identifier in an epoch. @throws Problem `HOME` */
 export function identifierIn({ members }: Pick<KeyShareSet, 'members'>, { cosigner }: Config): number {
   const own = members.find(({ name }) => name === cosigner);
   if (own !== undefined) return own.identifier;
   const problem = `${cosigner} is not among the members ${members.map(({ name }) => name).join(', ')}`;
-  throw new HomeError({ code: 'HOME', problem });
+  throw new Problem({ code: 'HOME', problem });
 }
 
 /**
  * @returns the chains that wait for a key
- * @throws HomeError `HOME` for any other chain of quorumsign.yaml of which the current epoch has no
+ * @throws Problem `HOME` for any other chain of quorumsign.yaml of which the current epoch has no
  *   share
  */
 async function checkChains(
@@ -289,7 +289,7 @@ async function checkChains(
     await forChain(bad, chainId, async () => {
       await checkChainName(folder, chainId);
       const problem = `quorumsign.yaml has the chain ${chainId}, but ${folder} has no share of it; make one with quorumsign keys generate --out DIR or keys split, or remove the chain`;
-      throw new HomeError({ code: 'HOME', problem });
+      throw new Problem({ code: 'HOME', problem });
     });
   }
   return keyless.map(({ chainId }) => chainId);
@@ -342,7 +342,7 @@ async function loadChain(
   const { group, transcript } = await readPublicPart(directory, chainId);
   frost.checkGroup(group);
   const problem = groupProblem({ members, threshold }, chainId, group);
-  if (problem !== undefined) throw new HomeError({ code: 'HOME', problem });
+  if (problem !== undefined) throw new Problem({ code: 'HOME', problem });
   const identifier = identifierIn({ members }, config);
   const share = await readShare({ directory, chainId, ...keys, identifier, group }, frost);
   return { chainId, group, share, transcript };

@@ -5,9 +5,9 @@
  * signed, or where the chain can be seen.
  */
 
+import { Problem } from '@quorumsign/base';
 import { floorMark } from '@quorumsign/sign-state';
 import type { HomeContext } from '../context.js';
-import { HomeError } from '../errors.js';
 import { type Floor, readStateFloor } from './state-file.js';
 
 export const STANDBY: Floor = { mark: undefined, warning: undefined, standBy: true };
@@ -27,7 +27,7 @@ export interface FloorRequest {
   readonly rpc: readonly string[];
 }
 
-/** @throws HomeError `USAGE`, `FLOOR_MISSING`; KeystoreError */
+/** @throws Problem `USAGE`, `FLOOR_MISSING`; KeystoreError */
 export async function chooseFloor(
   context: Pick<HomeContext, 'now'>,
   { chainId, keyFile, given, rpc }: FloorRequest,
@@ -37,5 +37,5 @@ export async function chooseFloor(
   if (given?.kind === 'height') return { mark: floorMark(given.height, chainId, now.getTime()), warning: undefined };
   if (keyFile === undefined || given?.kind === 'never-signed') return { mark: undefined, warning: undefined };
   if (rpc.length > 0) return STANDBY;
-  throw new HomeError({ code: 'FLOOR_MISSING', keyFile });
+  throw new Problem({ code: 'FLOOR_MISSING', keyFile });
 }

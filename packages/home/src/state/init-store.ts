@@ -13,7 +13,7 @@ export interface InitStoreRequest {
   readonly neverSigned: boolean;
 }
 
-/** @throws HomeError `USAGE`, `CHAIN_FLOOR_MISSING`; StoreError `STORE_EXISTS` */
+/** @throws Problem `USAGE`, `CHAIN_FLOOR_MISSING`; StoreError `STORE_EXISTS` */
 export async function initStore(
   context: Pick<HomeContext, 'now'>,
   { home, neverSigned }: InitStoreRequest,

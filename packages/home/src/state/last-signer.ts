@@ -4,12 +4,12 @@
  * that no cosigner starts here and signs more.
  */
 
+import { refusedUnchanged } from '@quorumsign/base';
 import { Admission, foldRecords, type RestoredStore, storedHandOver } from '@quorumsign/core';
 import { compareHrs, floorMark, type MarkRecord } from '@quorumsign/sign-state';
 import { assertNotRootIn } from '../checks/assert-not-root.js';
 import { loadConfig } from '../config/load-config.js';
 import type { Config } from '../config/schema.js';
-import { refused } from '../errors.js';
 import { homePaths } from '../home-paths.js';
 import { type CurrentEpoch, readCurrentEpoch } from '../shares/current-epoch.js';
 import { readStore } from '../store/node-store.js';
@@ -24,7 +24,7 @@ export interface StoppedSigner {
   markOf(chainId: string): MarkRecord | undefined;
 }
 
-/** @throws StoreError `STORE_LOCKED` while it runs, …; HomeError; and what `use` throws */
+/** @throws StoreError `STORE_LOCKED` while it runs, …; Problem; and what `use` throws */
 export async function withStoppedSigner<T>(
   home: string,
   now: Date,
@@ -57,7 +57,7 @@ function signerOf({ home, config, restored }: Omit<StoppedSigner, 'markOf'>, now
  * Checks that nobody else has the key, or knows more of what was signed.
  *
  * @returns the epoch, in which this cosigner signs alone
- * @throws HomeError `REFUSED`, `HOME`; KeystoreError
+ * @throws Problem `REFUSED`, `HOME`; KeystoreError
  */
 export async function assertLast(signer: StoppedSigner): Promise<CurrentEpoch> {
   const current = await epochOf(signer);
@@ -75,14 +75,15 @@ export async function assertMayBeLast(signer: StoppedSigner): Promise<CurrentEpo
 
 async function epochOf({ home, config }: StoppedSigner): Promise<CurrentEpoch> {
   const current = await readCurrentEpoch(home, config);
-  if (current === undefined) throw refused(`${config.cosigner} is in no epoch, and has no key; run this on a member`);
+  if (current === undefined)
+    throw refusedUnchanged(`${config.cosigner} is in no epoch, and has no key; run this on a member`);
   return current;
 }
 
 function assertAlone({ members, threshold }: CurrentEpoch, { cosigner }: Config): void {
   if (threshold === 1) return;
   const others = members.filter(({ name }) => name !== cosigner).map(({ name }) => `--remove ${name}`);
-  throw refused(
+  throw refusedUnchanged(
     `this cosigner does not sign alone: it is one of ${members.length}, and the key needs ${threshold} of them. First, with all of them running: ` +
       `quorumsign members change ${others.join(' ')} --threshold 1`,
   );
@@ -91,9 +92,9 @@ function assertAlone({ members, threshold }: CurrentEpoch, { cosigner }: Config)
 /** Another cosigner may have the key too, or know more of what was signed. */
 function assertSettled({ epoch, closedFor, changes, admission }: RestoredStore): void {
   if (closedFor !== '' || changes.changes.some(({ change }) => (change?.epoch ?? 0) > epoch.number))
-    throw refused(
+    throw refusedUnchanged(
       'a change of the members is under way; start this cosigner, and wait until the change is over. A withdrawn change is over only after another one: quorumsign keys refresh',
     );
   if (admission !== Admission.ADMITTED)
-    throw refused('this store does not take part in the cluster: it is new, or the others have refused it');
+    throw refusedUnchanged('this store does not take part in the cluster: it is new, or the others have refused it');
 }

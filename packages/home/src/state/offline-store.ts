@@ -18,7 +18,7 @@ import { assertStopped } from './assert-stopped.js';
  *
  * @param isForCopying - the home is to run elsewhere, so any file system will do
  * @returns a function that removes it again, for a first start that fails before it has signed
- * @throws StoreError `STORE_EXISTS`, `STORE_LOCKED`, …; HomeError `REFUSED`
+ * @throws StoreError `STORE_EXISTS`, `STORE_LOCKED`, …; Problem `REFUSED`
  */
 export async function createHomeStore(
   home: string,

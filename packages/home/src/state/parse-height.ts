@@ -1,11 +1,11 @@
+import { usageError } from '@quorumsign/base';
 import { HEIGHT_MAX } from '../config/height.js';
-import { usageError } from '../errors.js';
 
 /**
  * Reads a height from a flag.
  *
  * @param hint - what else the operator could give
- * @throws HomeError `USAGE`
+ * @throws Problem `USAGE`
  */
 export function parseHeight(
   text: string,

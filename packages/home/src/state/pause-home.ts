@@ -1,11 +1,11 @@
 /** Pauses a chain in the store of a stopped cosigner. `pauseStopped` decides what is written. */
 
+import { Problem, usageError } from '@quorumsign/base';
 import { pauseStopped, type StoppedPauseRefusal } from '@quorumsign/core';
 import type { MarkRecord } from '@quorumsign/sign-state';
 import { assertNotRootIn } from '../checks/assert-not-root.js';
 import { loadConfig } from '../config/load-config.js';
 import type { HomeContext } from '../context.js';
-import { HomeError, usageError } from '../errors.js';
 import { readCurrentEpoch } from '../shares/current-epoch.js';
 import { editHomeStore } from './offline-store.js';
 
@@ -26,7 +26,7 @@ export interface PausedHome {
   readonly mark: MarkRecord | undefined;
 }
 
-/** It opens no key share. @throws HomeError `USAGE`, `REFUSED`, …; StoreError `STORE_LOCKED` while the cosigner runs */
+/** It opens no key share. @throws Problem `USAGE`, `REFUSED`, …; StoreError `STORE_LOCKED` while the cosigner runs */
 export async function pauseHome(
   context: Pick<HomeContext, 'now'>,
   { home, chainId }: { readonly home: string; readonly chainId: string },
@@ -48,7 +48,7 @@ export async function pauseHome(
   });
 }
 
-function refused(code: StoppedPauseRefusal): HomeError {
+function refused(code: StoppedPauseRefusal): Problem {
   const problem = `${code}: ${REFUSALS[code]}. Nothing was changed, so this home does not count as paused`;
-  return new HomeError({ code: 'REFUSED', problem });
+  return new Problem({ code: 'REFUSED', problem });
 }

@@ -20,7 +20,7 @@ export interface StoredState {
   readonly holds: readonly { readonly chainId: string; readonly cause: string }[];
 }
 
-/** @throws HomeError `FILE`; StoreError */
+/** @throws Problem `FILE`; StoreError */
 export async function readState(home: string): Promise<StoredState> {
   // If the folder is no home, the operator needs the right folder, not a new store.
   await assertHome(home);

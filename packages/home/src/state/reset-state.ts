@@ -3,11 +3,11 @@
  * stays locked while the chain is looked at and the operator is asked.
  */
 
+import { usageError } from '@quorumsign/base';
 import { planReset, type ResetClaim, type ResetEvidence, type ResetPlan, type ResetVerdict } from '@quorumsign/core';
 import { assertNotRootIn } from '../checks/assert-not-root.js';
 import type { Config } from '../config/schema.js';
 import type { ConfiguredHome, HomeContext } from '../context.js';
-import { usageError } from '../errors.js';
 import { editHomeStore } from './offline-store.js';
 
 export interface ResetTarget extends ConfiguredHome {
@@ -23,7 +23,7 @@ export interface ResetRequest extends ResetTarget {
   approve(plan: ResetPlan, notes: readonly string[]): Promise<void>;
 }
 
-/** @throws HomeError `USAGE` */
+/** @throws Problem `USAGE` */
 export async function findResetTarget({ home, config }: ConfiguredHome, chainId: string): Promise<ResetTarget> {
   await assertNotRootIn(home);
   const { chains } = config;

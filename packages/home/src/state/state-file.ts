@@ -1,8 +1,8 @@
 /** The floor that follows from the sign state which another signer has left. */
 
+import { usageError } from '@quorumsign/base';
 import { floorMark, type MarkRecord } from '@quorumsign/sign-state';
 import type { HomeContext } from '../context.js';
-import { usageError } from '../errors.js';
 import { importValidatorState, type ValidatorState } from '../keystore/validator-state.js';
 
 export interface Floor {
@@ -26,7 +26,7 @@ export interface StateFileRequest {
 
 type StateFloor = Floor & { readonly mark: MarkRecord };
 
-/** @throws HomeError `USAGE` for the state of another chain, or of height 0; KeystoreError */
+/** @throws Problem `USAGE` for the state of another chain, or of height 0; KeystoreError */
 export async function readStateFloor(
   context: Pick<HomeContext, 'now'>,
   { file, name = file, chainId, stoppedCleanly }: StateFileRequest,
@@ -43,7 +43,7 @@ export async function readStateFloor(
   return { ...floorOfState(name, state, chainId, now), proof };
 }
 
-/** @throws HomeError `USAGE` for the state of another chain */
+/** @throws Problem `USAGE` for the state of another chain */
 function floorOfState(
   file: string,
   { writtenBy, height, floor, last }: ValidatorState,

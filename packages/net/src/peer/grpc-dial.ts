@@ -9,6 +9,7 @@
 import type { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import { Client, type ClientDuplexStream, type ServiceError } from '@grpc/grpc-js';
+import { messageOf } from '@quorumsign/base';
 import { CHANNEL_OPTIONS, EXCHANGE_PATH, passThrough } from './grpc-service.js';
 import type { PacketStream, PacketStreamEvents } from './packet-stream.js';
 import { PinnedCredentials } from './pinned-credentials.js';
@@ -56,7 +57,7 @@ class DialledStream implements PacketStream {
       checkPeer,
       opened: (socket) => this.#adopt(socket),
       failed: (error) => {
-        this.#failure ??= error instanceof Error ? error.message : String(error);
+        this.#failure ??= messageOf(error);
       },
     });
     this.#client = new Client(`dns:${address}`, credentials, CHANNEL_OPTIONS);

@@ -11,7 +11,7 @@ import type { X509Certificate } from 'node:crypto';
 import { type AddressInfo, isIPv6 } from 'node:net';
 import { createServer, type TLSSocket, type Server as TlsServer } from 'node:tls';
 import { Server, type ServerDuplexStream, status } from '@grpc/grpc-js';
-import { type Clock, type Logger, Throttle, ThrottledLog } from '@quorumsign/base';
+import { type Clock, type Logger, messageOf, Throttle, ThrottledLog } from '@quorumsign/base';
 import { guardStreams } from '../grpc-guard/guarded-streams.js';
 import { createSocketInjector } from '../grpc-guard/socket-injector.js';
 import { ConnectionPlaces, peerKey } from '../port-guard/connection-places.js';
@@ -172,7 +172,7 @@ export class PeerListener {
       this.#places.prove(peerKey(socket));
       return { name };
     } catch (error) {
-      const refusal = error instanceof Error ? error.message : String(error);
+      const refusal = messageOf(error);
       const from = socket.remoteAddress ?? '';
       this.#strangers.say('warn', from, { from, reason: refusal }, 'peer refused');
       return { refusal };

@@ -1,7 +1,7 @@
 /** Creates the server for nodes from its components: files, port, gRPC, calls. */
 
 import { Server, type ServerUnaryCall, type ServiceDefinition, status } from '@grpc/grpc-js';
-import { parseHostPort } from '@quorumsign/base';
+import { messageOf, parseHostPort } from '@quorumsign/base';
 import { createSocketInjector, guardStreams, type SocketInjector } from '@quorumsign/net/grpc-guard';
 import { DEFAULT_REQUEST_BYTES_MAX } from '../dialer/dialer-options.js';
 import { PrivvalError } from '../errors.js';
@@ -189,7 +189,7 @@ class GrpcNodeServer implements NodeServer {
     if (error instanceof CallRefusal && error.code !== status.INTERNAL) return error;
     const parsed = parseHostPort(peer, 'any');
     const from = 'host' in parsed ? parsed.host : peer;
-    const message = error instanceof Error ? error.message : String(error);
+    const message = messageOf(error);
     this.#listener?.refusals.failed('error', { from, reason: message }, 'a call of a node failed');
     return error instanceof CallRefusal
       ? error

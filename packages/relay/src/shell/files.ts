@@ -4,11 +4,11 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { link, mkdir, open, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { assertKnownVersion, readInput, versionKey, versionLine } from '@quorumsign/base';
+import { assertKnownVersion, messageOf, readInput, versionKey, versionLine } from '@quorumsign/base';
 import { KEY_BYTES, secretConnectionIdOf } from '@quorumsign/privval';
 import { parse } from 'yaml';
 import { type RelayConfig, relayConfigSchema, SERVICE_FILES } from '../config.js';
-import { RelayError, reasonOf } from '../errors.js';
+import { RelayError } from '../errors.js';
 
 const FILE_BYTES_MAX = 256 * 1024;
 
@@ -54,7 +54,7 @@ export async function loadConfig(file: string): Promise<ConfigFile> {
     document = parse(text, { logLevel: 'error' });
     assertKnownVersion('configuration', versionKey(document), 'it');
   } catch (cause) {
-    throw new RelayError('RELAY_CONFIG', `${file}: ${reasonOf(cause).split(':\n')[0]}. See docs/nodes/relay.md`, {
+    throw new RelayError('RELAY_CONFIG', `${file}: ${messageOf(cause).split(':\n')[0]}. See docs/nodes/relay.md`, {
       cause,
     });
   }
@@ -81,7 +81,7 @@ export async function ensureIdentity(file: string): Promise<string> {
     await storeIdentity(file).catch((cause: NodeJS.ErrnoException) => {
       // Another command was quicker, and its identity counts.
       if (cause.code === 'EEXIST' && existsSync(file)) return;
-      throw new RelayError('RELAY_IDENTITY', `cannot write ${file}: ${reasonOf(cause)}`, { cause });
+      throw new RelayError('RELAY_IDENTITY', `cannot write ${file}: ${messageOf(cause)}`, { cause });
     });
   return (await loadIdentity(file)).id;
 }
@@ -110,7 +110,7 @@ async function loadIdentity(file: string): Promise<Identity> {
     return { seed, id: secretConnectionIdOf(seed) };
   } catch (cause) {
     const next = existsSync(file) ? '' : '. Make it with quorumsign relay id, and give the cosigners that id';
-    throw new RelayError('RELAY_IDENTITY', `${file}: ${reasonOf(cause)}${next}`, { cause });
+    throw new RelayError('RELAY_IDENTITY', `${file}: ${messageOf(cause)}${next}`, { cause });
   }
 }
 

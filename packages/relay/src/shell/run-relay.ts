@@ -2,8 +2,8 @@
 
 import { unwatchFile, watchFile } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Logger, systemClock } from '@quorumsign/base';
-import { RelayError, reasonOf } from '../errors.js';
+import { type Logger, messageOf, systemClock } from '@quorumsign/base';
+import { RelayError } from '../errors.js';
 import { loadConfig, loadFiles, type RelayFiles, storeLoaded } from './files.js';
 import { Relay, type RelayDeps } from './relay.js';
 import { startWatchdog } from './watchdog.js';
@@ -76,6 +76,6 @@ async function reload(relay: Relay, files: RelayFiles, { logger }: RunDeps): Pro
 async function recordLoaded({ loaded }: RelayFiles, text: string, logger: Logger): Promise<void> {
   if (loaded === undefined) return;
   await storeLoaded(loaded, text).catch((error: unknown) =>
-    logger.warn({ reason: reasonOf(error) }, 'cannot record the settings in effect: cluster apply goes by relay.yaml'),
+    logger.warn({ reason: messageOf(error) }, 'cannot record the settings in effect: cluster apply goes by relay.yaml'),
   );
 }

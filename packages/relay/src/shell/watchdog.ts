@@ -5,8 +5,7 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { type Logger, Throttle, ThrottledLog } from '@quorumsign/base';
-import { reasonOf } from '../errors.js';
+import { type Logger, messageOf, Throttle, ThrottledLog } from '@quorumsign/base';
 
 const BEAT_MS = 500;
 /** The same file from the sources and from the build. */
@@ -23,7 +22,7 @@ export function startWatchdog(logger: Logger): () => void {
   let child: ChildProcess | undefined;
   const lost = (cause: unknown): void => {
     child = undefined;
-    log.say('warn', '', { reason: reasonOf(cause) }, 'the watchdog has ended, and is started again');
+    log.say('warn', '', { reason: messageOf(cause) }, 'the watchdog has ended, and is started again');
   };
   // The first beat starts it, so that it takes no CPU while the cosigners connect.
   const timer = setInterval(() => {

@@ -1,7 +1,8 @@
 /** The runner: it observes, plans, takes the first steps, and begins again until no step is left. */
 
+import { refused } from '@quorumsign/base';
 import { receiverEntries, tildeWarnings } from '@quorumsign/home';
-import { type ClusterContext, refused } from '../context.js';
+import type { ClusterContext } from '../context.js';
 import { assertNotInGit, ignoreSecrets } from '../file/git-ignore.js';
 import { loadFile, withAddresses, withTokens } from '../file/load.js';
 import type { Keyring } from '../offline/keyring.js';
@@ -36,12 +37,12 @@ export interface ApplyRequest extends PlanRequest {
   readonly keyring?: Keyring | undefined;
 }
 
-/** Changes nothing. @throws HomeError, KeystoreError */
+/** Changes nothing. @throws Problem, KeystoreError */
 export async function planFile(context: ClusterContext, request: PlanRequest): Promise<Plan> {
   return (await begin(context, request)).planNow(false);
 }
 
-/** @returns the steps that were taken, and what is left. @throws HomeError, KeystoreError, PkiError, MachineError */
+/** @returns the steps that were taken, and what is left. @throws Problem, KeystoreError, PkiError, MachineError */
 export async function applyFile(context: ClusterContext, request: ApplyRequest): Promise<Plan> {
   const { session, relays, look, planNow } = await begin(context, request);
   const { offline, backups, chains, notify } = session.wanted;

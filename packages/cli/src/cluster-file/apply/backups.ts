@@ -2,11 +2,11 @@
 
 import { rename, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import { refused } from '@quorumsign/base';
 import { loadFrost } from '@quorumsign/frost';
 import { checksumOfBackup, isOfEpoch, openBackup, parseBackupName } from '@quorumsign/home';
 import { type HomeKey, replacePrivateFile, syncFolder, unsealFile } from '@quorumsign/home/keystore';
 import { z } from 'zod';
-import { refused } from '../context.js';
 import { NO_PASSPHRASE } from '../offline/find.js';
 import { makeIgnoredDirectory } from './offline.js';
 import type { Session } from './session.js';
@@ -38,7 +38,7 @@ export async function fetchNewBackups(session: Session): Promise<void> {
   }
 }
 
-/** @throws HomeError `REFUSED`; BackupError, KeystoreError, MachineError */
+/** @throws Problem `REFUSED`; BackupError, KeystoreError, MachineError */
 export async function fetchBackup(session: Session, cosigner: string): Promise<void> {
   const { backups } = session.wanted;
   const { name, text } = await session.host(cosigner).part(answerSchema, { do: 'backup' });

@@ -3,13 +3,13 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { refused } from '@quorumsign/base';
 import { type Delivery, dealingOf } from '@quorumsign/daemon/apply';
 import { loadFrost } from '@quorumsign/frost';
 import { type DealtKey, dealKey, parseChangeFile, renderChangeFile } from '@quorumsign/home';
 import { backupKeyProblem, chainFileName, writeShare } from '@quorumsign/home/keystore';
 import { chainOfKeyId } from '@quorumsign/sign-state';
 import { stringify } from 'yaml';
-import { refused } from '../context.js';
 import { type Settings, serviceOf } from '../file/schema.js';
 import { owedKeys } from '../plan/keys.js';
 import { isWantedChange } from '../plan/members.js';
@@ -44,7 +44,7 @@ export async function deal(session: Session, { epoch, chainIds, homes }: StepOf<
 /**
  * A home has room for one delivery, and a new epoch leaves it behind.
  *
- * @throws HomeError `REFUSED` while only some members have taken their shares of a key
+ * @throws Problem `REFUSED` while only some members have taken their shares of a key
  */
 export function assertNothingOwed({ observed: { seen } }: Session): void {
   for (const machine of seen) {
@@ -59,7 +59,7 @@ export function assertNothingOwed({ observed: { seen } }: Session): void {
   }
 }
 
-/** No machine uses what it gets before all have theirs. @throws HomeError; KeystoreError, PkiError, MachineError */
+/** No machine uses what it gets before all have theirs. @throws Problem; KeystoreError, PkiError, MachineError */
 export async function deliver(session: Session, { epoch, keys: files, homes }: Dealing): Promise<void> {
   const { context, wanted, run } = session;
   assertNothingOwed(session);

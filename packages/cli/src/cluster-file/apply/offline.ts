@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { lstat, realpath, rename } from 'node:fs/promises';
 import { join } from 'node:path';
+import { refused } from '@quorumsign/base';
 import { readPemText, writeFreshFolder } from '@quorumsign/home';
 import {
   removePrivate,
@@ -14,7 +15,6 @@ import {
 } from '@quorumsign/home/keystore';
 import { type CertificateWithKey, createClusterAuthority, issueCosignerCertificate } from '@quorumsign/net/pki';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
-import { refused } from '../context.js';
 import { offlineKeys } from '../file/schema.js';
 import { backupKeyFile, caKeyFile } from '../offline/find.js';
 import { sharesCa } from '../plan/refusals.js';
@@ -65,7 +65,7 @@ export async function sealKeys({ wanted, keyring }: Session): Promise<void> {
   }
 }
 
-/** The names come from the file, never from a machine. @throws HomeError; KeystoreError, PkiError */
+/** The names come from the file, never from a machine. @throws Problem; KeystoreError, PkiError */
 export async function issueCertificate(
   { context, keyring, wanted: { offline, cluster, pin, caKey } }: Session,
   cosigner: string,

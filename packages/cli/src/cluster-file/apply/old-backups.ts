@@ -6,9 +6,9 @@
  */
 
 import { basename } from 'node:path';
+import { messageOf } from '@quorumsign/base';
 import { isOfEpoch, type OpenedBackup } from '@quorumsign/home';
 import { addressOf, removePrivate, seedFileName } from '@quorumsign/home/keystore';
-import { messageOf } from '../context.js';
 import { isSameEpoch } from '../plan/refusals.js';
 import type { Epoch } from '../plan/types.js';
 import { openNewest, storedBackups } from '../recover/backups.js';

@@ -4,10 +4,10 @@ import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { refused } from '@quorumsign/base';
 import { fileProblem } from '@quorumsign/home';
 import { writePrivateFile } from '@quorumsign/home/keystore';
 import { z } from 'zod';
-import { refused } from '../context.js';
 import { releaseOf } from '../file/schema.js';
 import type { Host } from '../machines/host.js';
 import { isSame } from '../plan/settings.js';
@@ -25,7 +25,7 @@ export { LOOK_MS, WAIT_MS_MAX } from './starts.js';
 /** An archive has about 40 MB. */
 export const UPLOAD_MS_MAX = 8 * 60_000;
 
-/** @throws HomeError, KeystoreError, PkiError, MachineError */
+/** @throws Problem, KeystoreError, PkiError, MachineError */
 export async function perform(session: Session, step: Step): Promise<void> {
   const { run, wanted } = session;
   const host = (): Host => session.host(step.name);
@@ -85,7 +85,7 @@ async function install({ wanted }: Session, host: Host): Promise<void> {
   await host.script('install', [name], { stdin: await readArchive(archive), timeoutMs: UPLOAD_MS_MAX });
 }
 
-/** @throws HomeError `REFUSED` */
+/** @throws Problem `REFUSED` */
 export async function readArchive(archive: string): Promise<Buffer> {
   const content = await readFile(archive).catch((error: unknown) => {
     throw refused(`The release ${archive} cannot be read: ${fileProblem(error)}`);

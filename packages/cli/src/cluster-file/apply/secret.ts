@@ -1,8 +1,8 @@
 /** Makes the secret of a new home, and tries that of an existing one. */
 
 import { join } from 'node:path';
+import { refused } from '@quorumsign/base';
 import { type PartRequest, PREPARED_KEY_FILE } from '@quorumsign/daemon/apply';
-import { refused } from '../context.js';
 import { passphraseCommandFor, releaseOf, serviceOf } from '../file/schema.js';
 import { type Host, MachineError } from '../machines/host.js';
 import type { Session } from './session.js';
@@ -27,7 +27,7 @@ export async function makeSecret({ wanted, run }: Session, host: Host): Promise<
  * Opens the home's key as the next start would.
  *
  * @param command - a `keys.passphraseCommand` that is not written yet
- * @throws HomeError `REFUSED`; MachineError
+ * @throws Problem `REFUSED`; MachineError
  */
 export async function trySecret(host: Host, command?: string[]): Promise<void> {
   if (serviceOf(host.entry) !== 'systemd') return;

@@ -1,8 +1,9 @@
 /** One run that changes machines. It has the lease of each, so that no second run works beside it. */
 
 import { hostname } from 'node:os';
+import { refused } from '@quorumsign/base';
 import { LEASE_MS } from '@quorumsign/daemon/apply';
-import { type ClusterContext, refused } from '../context.js';
+import type { ClusterContext } from '../context.js';
 import { type LocalReads, withLocalFiles } from '../file/load.js';
 import { serviceOf, type Wanted } from '../file/schema.js';
 import type { Host } from '../machines/host.js';
@@ -71,7 +72,7 @@ export class Session {
    * Takes the missing leases, in the order of the names, so that one of two runs gets them all.
    *
    * @returns whether it took any. Then the last observation may be out of date
-   * @throws HomeError `REFUSED`; MachineError
+   * @throws Problem `REFUSED`; MachineError
    */
   async lock(): Promise<boolean> {
     const open = this.observed.seen.filter((each) => canChange(each) && each.lease?.run !== this.run);

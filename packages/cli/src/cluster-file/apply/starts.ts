@@ -1,7 +1,7 @@
 /** Starts and restarts a cosigner. Settings with which it does not start are taken back. */
 
+import { messageOf, refused } from '@quorumsign/base';
 import { formerEntry } from '@quorumsign/daemon/apply';
-import { messageOf, refused } from '../context.js';
 import { releaseOf } from '../file/schema.js';
 import { MachineError } from '../machines/host.js';
 import { SERVICE } from '../machines/service.js';
@@ -19,7 +19,7 @@ interface Start {
   readonly stopBySeconds?: number | undefined;
 }
 
-/** A cosigner that runs is not stopped if it could not start again. @throws HomeError `REFUSED`; MachineError */
+/** A cosigner that runs is not stopped if it could not start again. @throws Problem `REFUSED`; MachineError */
 export async function assertStartsAgain(session: Session, name: string): Promise<void> {
   const host = session.host(name);
   await host.perform({ do: 'config check' }).catch(async (error: unknown) => {
@@ -30,7 +30,7 @@ export async function assertStartsAgain(session: Session, name: string): Promise
   await trySecret(host);
 }
 
-/** Returns when the cosigner answers. @throws HomeError `REFUSED`; MachineError */
+/** Returns when the cosigner answers. @throws Problem `REFUSED`; MachineError */
 export async function activate(session: Session, start: Start): Promise<void> {
   if (await comesUp(session, start)) return;
   const { name } = start;

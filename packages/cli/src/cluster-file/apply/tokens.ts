@@ -1,11 +1,11 @@
 /** Carries the URLs and tokens of `notify` to one machine, through the standard input of its program. */
 
+import { refused } from '@quorumsign/base';
 import { readReceivers } from '@quorumsign/home';
-import { refused } from '../context.js';
 import type { Step } from '../plan/types.js';
 import type { Session } from './session.js';
 
-/** @throws HomeError `REFUSED`; MachineError */
+/** @throws Problem `REFUSED`; MachineError */
 export async function carryTokens(session: Session, step: Extract<Step, { kind: 'tokens' }>): Promise<void> {
   const written = (await readReceivers('.', session.wanted.notify))
     .filter(({ service }) => step.write.includes(service))

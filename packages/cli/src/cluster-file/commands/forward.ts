@@ -1,9 +1,10 @@
 /** Runs an operation for the whole cluster: a look at the machines, the question, the answer, and new backups. */
 
+import { messageOf, refused } from '@quorumsign/base';
 import { fetchNewBackups } from '../apply/backups.js';
 import { deleteOldBackups } from '../apply/old-backups.js';
 import { Session } from '../apply/session.js';
-import { type ClusterContext, messageOf, refused } from '../context.js';
+import type { ClusterContext } from '../context.js';
 import { loadFile } from '../file/load.js';
 import { LATE } from '../observe.js';
 import { identityProblems } from '../plan/refusals.js';
@@ -13,7 +14,7 @@ import { type Forwarded, type Row, TABLE } from './table.js';
 /** A hung machine delays an urgent operation by this. */
 const PATIENCE_MS = 2000;
 
-/** @throws HomeError, KeystoreError, MachineError */
+/** @throws Problem, KeystoreError, MachineError */
 export async function forward(context: ClusterContext, request: ForwardRequest<Forwarded>): Promise<void> {
   const { operation } = request;
   const row = TABLE[operation.do] as Row;

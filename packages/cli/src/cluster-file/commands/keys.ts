@@ -1,12 +1,12 @@
 /** The key commands that need a word from every cosigner. */
 
+import { refused } from '@quorumsign/base';
 import { decodeChange } from '@quorumsign/home';
 import { chainOfKeyId, nextKeyId } from '@quorumsign/sign-state';
 import { z } from 'zod';
 import { approveOn, assertNothingOwed, settingsText } from '../apply/deliveries.js';
 import type { Session } from '../apply/session.js';
 import { LOOK_MS, WAIT_MS_MAX } from '../apply/starts.js';
-import { refused } from '../context.js';
 import { assertNotInGit, ignoreSecrets } from '../file/git-ignore.js';
 import { serviceOf } from '../file/schema.js';
 import { NO_ANSWER } from '../machines/machine.js';

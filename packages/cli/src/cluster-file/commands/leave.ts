@@ -7,13 +7,14 @@
 
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { messageOf, refused } from '@quorumsign/base';
 import { EXPORTED_STATE_FILE, prepareWholeKey, type WholeKeyRequest } from '@quorumsign/daemon/apply';
 import { type ExportedKeys, shellWord } from '@quorumsign/home';
 import { type MarkRecord, nextKeyId } from '@quorumsign/sign-state';
 import { z } from 'zod';
 import { fetchNewBackups } from '../apply/backups.js';
 import { Session } from '../apply/session.js';
-import { type ClusterContext, messageOf, refused } from '../context.js';
+import type { ClusterContext } from '../context.js';
 import { loadFile } from '../file/load.js';
 import { MachineError } from '../machines/host.js';
 import { identityProblems, isSameEpoch } from '../plan/refusals.js';
@@ -37,7 +38,7 @@ export interface LeaveRequest extends Omit<WholeKeyRequest, 'address' | 'backups
   show(exported: ExportedKeys & { readonly warnings: string[] }): void;
 }
 
-/** @throws HomeError; BackupError, KeystoreError, MachineError */
+/** @throws Problem; BackupError, KeystoreError, MachineError */
 export async function leave(context: ClusterContext, request: LeaveRequest): Promise<void> {
   const { chainId, file } = request;
   const out = resolve(request.out);
@@ -73,7 +74,7 @@ export async function leave(context: ClusterContext, request: LeaveRequest): Pro
   }
 }
 
-/** @returns the address on which all machines agree. @throws HomeError `REFUSED` */
+/** @returns the address on which all machines agree. @throws Problem `REFUSED` */
 function settledKey({ wanted, observed }: Session, chainId: string): string {
   const { seen, away, unreadable } = observed;
   const problems = identityProblems(wanted, seen);

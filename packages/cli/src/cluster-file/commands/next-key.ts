@@ -1,15 +1,15 @@
 /** `keys next --key` with `--file`. The key is split on this computer, and its shares travel as those of a new chain do. */
 
+import { refused } from '@quorumsign/base';
 import { nextKeyId } from '@quorumsign/sign-state';
 import { deliver } from '../apply/deliveries.js';
 import type { Session } from '../apply/session.js';
-import { refused } from '../context.js';
 import { addressIn } from '../file/load.js';
 import { isSameEpoch } from '../plan/refusals.js';
 import { isSame } from '../plan/settings.js';
 import type { Epoch } from '../plan/types.js';
 
-/** A second run finishes a killed one. @throws HomeError `REFUSED`; KeystoreError, MachineError */
+/** A second run finishes a killed one. @throws Problem `REFUSED`; KeystoreError, MachineError */
 export async function giveNextKey(
   session: Session,
   { chainId, keyFile, whileHeld }: { readonly chainId: string; readonly keyFile: string; readonly whileHeld: boolean },

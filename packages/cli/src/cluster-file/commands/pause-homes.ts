@@ -4,10 +4,10 @@
  * signature. So no more can be made, and the highest of their marks covers all that were.
  */
 
+import { refused } from '@quorumsign/base';
 import { compareHrs, decodeMarkRecord, equalBytes, type MarkRecord } from '@quorumsign/sign-state';
 import { z } from 'zod';
 import type { Session } from '../apply/session.js';
-import { refused } from '../context.js';
 import { MachineError } from '../machines/host.js';
 import { isSameEpoch } from '../plan/refusals.js';
 import type { Epoch, Seen } from '../plan/types.js';
@@ -25,7 +25,7 @@ export function hasTooFewRunning({ observed: { seen }, wanted }: Session): boole
   return seen.filter(({ status, epoch }) => status && epoch).length < (newestEpoch(seen) ?? wanted).threshold;
 }
 
-/** @throws HomeError `REFUSED` unless t members of the newest epoch have stored it */
+/** @throws Problem `REFUSED` unless t members of the newest epoch have stored it */
 export async function pauseHomes(session: Session, { operation, output }: Asking<'pause'>): Promise<Answer> {
   const answers = await Promise.all(
     session.observed.seen.map(({ name, status }) =>
@@ -42,7 +42,7 @@ export async function pauseHomes(session: Session, { operation, output }: Asking
   return countPaused(operation.chainId, seen, answers);
 }
 
-/** @param seen - after the answers. @throws HomeError `REFUSED` */
+/** @param seen - after the answers. @throws Problem `REFUSED` */
 export function countPaused(chainId: string, seen: readonly Seen[], answers: readonly Answer[]): Answer {
   const epoch = newestEpoch(seen);
   const resetOf = ({ resets, status }: Seen): number =>

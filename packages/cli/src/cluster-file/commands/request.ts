@@ -1,10 +1,10 @@
 /** An operation that the operator has given with the cluster's file, and how it runs on one machine. */
 
+import { refused } from '@quorumsign/base';
 import type { Operation, OperationOf } from '@quorumsign/daemon/channel';
 import { parseDurationMs, shellWord } from '@quorumsign/home';
 import type { MarkRecord } from '@quorumsign/sign-state';
 import type { Session } from '../apply/session.js';
-import { refused } from '../context.js';
 import type { Asked } from '../machines/host.js';
 import { NO_ANSWER } from '../machines/machine.js';
 import type { Seen } from '../plan/types.js';
@@ -104,7 +104,7 @@ export function ranked({ observed }: Session): string[] {
   return observed.seen.toSorted((a, b) => rank(b) - rank(a)).map(({ name }) => name);
 }
 
-/** @throws HomeError `REFUSED` */
+/** @throws Problem `REFUSED` */
 export function best(session: Session): string {
   const [name] = ranked(session);
   if (name === undefined) throw refused('No machine of the cluster can be used. Run the command on a cosigner itself');

@@ -1,16 +1,16 @@
 /** `state reset` for the whole cluster. It needs each cosigner stopped, so they take turns, and other chains sign on. */
 
+import { refused } from '@quorumsign/base';
 import type { OperationOf } from '@quorumsign/daemon/channel';
 import { type AskedStatus, mayStop } from '@quorumsign/daemon/status';
 import type { Session } from '../apply/session.js';
 import { assertStartsAgain, LOOK_MS, WAIT_MS_MAX } from '../apply/starts.js';
-import { refused } from '../context.js';
 import { serviceOf } from '../file/schema.js';
 import { SERVICE } from '../machines/service.js';
 import { statusesOf } from '../plan/quorum.js';
 import { type Answer, type ForwardRequest, runOn } from './request.js';
 
-/** The first refusal ends it. A second run forgets no vote. @throws HomeError `REFUSED`; MachineError */
+/** The first refusal ends it. A second run forgets no vote. @throws Problem `REFUSED`; MachineError */
 export async function reset(session: Session, request: ForwardRequest<'state reset'>): Promise<Answer[]> {
   const { operation, output } = request;
   assertNodesStopped(session, operation);

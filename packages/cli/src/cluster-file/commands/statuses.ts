@@ -1,15 +1,16 @@
 /** Asks the machines of a file how their cosigners are. */
 
+import { refused } from '@quorumsign/base';
 import type { AskedStatus } from '@quorumsign/daemon/status';
 import type { PlanRequest } from '../apply/apply.js';
 import { Session } from '../apply/session.js';
-import { type ClusterContext, refused } from '../context.js';
+import type { ClusterContext } from '../context.js';
 import { loadFile } from '../file/load.js';
 import { lockedOut } from '../plan/fitness.js';
 import { statusesOf } from '../plan/quorum.js';
 import { identityProblems } from '../plan/refusals.js';
 
-/** Changes nothing. @param leaver - is to stop. @throws HomeError, also if that one could not start again */
+/** Changes nothing. @param leaver - is to stop. @throws Problem, also if that one could not start again */
 export async function readStatuses(
   context: ClusterContext,
   { file, only }: PlanRequest,

@@ -1,10 +1,10 @@
 /** Where each operation runs when it is given for the whole cluster. */
 
+import { refused } from '@quorumsign/base';
 import type { Operation } from '@quorumsign/daemon/channel';
 import { fetchNewBackups } from '../apply/backups.js';
 import { deleteOldBackups } from '../apply/old-backups.js';
 import type { Session } from '../apply/session.js';
-import { refused } from '../context.js';
 import { recover } from '../recover/recover.js';
 import { offlineFindings, withCredential } from './doctor.js';
 import { pause, resume } from './holds.js';

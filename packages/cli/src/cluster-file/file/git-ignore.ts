@@ -4,8 +4,9 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { appendFile, readFile } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve } from 'node:path';
+import { refused } from '@quorumsign/base';
 import { fileProblem } from '@quorumsign/home';
-import { type ClusterContext, refused } from '../context.js';
+import type { ClusterContext } from '../context.js';
 
 const GIT_MS_MAX = 10_000;
 /** Secrets by their usual names, wherever they are put. A store is none, but a checkout must never bring an old one back. */
@@ -19,7 +20,7 @@ const ALWAYS: readonly string[] = [
  *
  * @param paths - secret files and directories. Those outside the file's directory are left out
  * @param patterns - further lines
- * @throws HomeError `REFUSED` if Git would take one of these, because its line cannot be written
+ * @throws Problem `REFUSED` if Git would take one of these, because its line cannot be written
  */
 export async function ignoreSecrets(
   { tell }: Pick<ClusterContext, 'tell'>,
@@ -48,7 +49,7 @@ export async function ignoreSecrets(
   }
 }
 
-/** No line of `.gitignore` holds back a file that Git has already. @throws HomeError `REFUSED` */
+/** No line of `.gitignore` holds back a file that Git has already. @throws Problem `REFUSED` */
 export function assertNotInGit(keyFile: string | undefined): void {
   if (keyFile === undefined || !existsSync(keyFile) || !isInGit(resolve(dirname(keyFile)))) return;
   const args = ['--literal-pathspecs', 'ls-files', '--error-unmatch', '--', basename(keyFile)];

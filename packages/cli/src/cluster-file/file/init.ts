@@ -3,10 +3,11 @@
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import { configSchema, HomeError, parseWritten } from '@quorumsign/home';
+import { Problem, refused } from '@quorumsign/base';
+import { configSchema, parseWritten } from '@quorumsign/home';
 import { Document, isMap, isScalar, visit } from 'yaml';
 import { z } from 'zod';
-import { type ClusterContext, refused } from '../context.js';
+import type { ClusterContext } from '../context.js';
 import { Host } from '../machines/host.js';
 import { readReport } from '../observe.js';
 import { isSame } from '../plan/settings.js';
@@ -57,10 +58,10 @@ interface Found {
   readonly members: readonly string[];
 }
 
-/** @throws HomeError `WOULD_OVERWRITE`, `REFUSED`, `CONFIG`; MachineError */
+/** @throws Problem `WOULD_OVERWRITE`, `REFUSED`, `CONFIG`; MachineError */
 export async function initFile(context: ClusterContext, request: InitRequest): Promise<void> {
   const { file, version, from } = request;
-  if (existsSync(file)) throw new HomeError({ code: 'WOULD_OVERWRITE', path: file });
+  if (existsSync(file)) throw new Problem({ code: 'WOULD_OVERWRITE', path: file });
   const sshConfig = request.sshConfig && resolve(request.sshConfig);
   const hosts = from
     .map((way) => ({ ...way, address: '' }))

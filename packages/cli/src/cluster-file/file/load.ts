@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
+import { refused } from '@quorumsign/base';
 import { tokenDigest } from '@quorumsign/daemon/apply';
 import { loadFrost } from '@quorumsign/frost';
 import {
@@ -16,13 +17,12 @@ import {
   readTextFile,
   withReceiverFiles,
 } from '@quorumsign/home';
-import { refused } from '../context.js';
 import { findOfflineKeys } from '../offline/find.js';
 import { clusterSchema, type Wanted } from './schema.js';
 
 const HOME = /^~(?=\/|$)/;
 
-/** No key is read. @throws HomeError `FILE`, `CONFIG`, `REFUSED` */
+/** No key is read. @throws Problem `FILE`, `CONFIG`, `REFUSED` */
 export async function loadFile(path: string): Promise<Wanted> {
   const file = parseWritten(clusterSchema, await readTextFile(path, CONFIG_BYTES_MAX), path);
   const at = (name: string): string => {
@@ -88,7 +88,7 @@ export interface LocalReads {
   readonly backups: boolean;
 }
 
-/** Looks again at the files that `apply` writes on this computer. @throws HomeError `FILE` */
+/** Looks again at the files that `apply` writes on this computer. @throws Problem `FILE` */
 export async function withLocalFiles(wanted: Wanted, reads: LocalReads): Promise<Wanted> {
   const fetched: Wanted['fetched'][number][] = [];
   for (const backup of reads.backups && existsSync(wanted.backups) ? await listBackups(wanted.backups) : [])

@@ -2,7 +2,7 @@
 
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readInput } from '@quorumsign/base';
+import { messageOf, readInput } from '@quorumsign/base';
 import {
   backupKeyProblem,
   KEY_FILE_BYTES_MAX,
@@ -10,7 +10,6 @@ import {
   parseBackupKey,
   unsealFile,
 } from '@quorumsign/home/keystore';
-import { messageOf } from '../context.js';
 import type { OfflineFile, Wanted } from '../file/schema.js';
 
 /** It begins with the name of a cosigner, and so never with the dot of a Mac's `._` file. */

@@ -7,6 +7,7 @@
 
 import { realpath } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
+import { messageOf, refused } from '@quorumsign/base';
 import { loadFrost } from '@quorumsign/frost';
 import {
   ASK_AT_TERMINAL,
@@ -17,7 +18,7 @@ import {
   openBackup,
 } from '@quorumsign/home';
 import { GIVE_OFFLINE_PASSPHRASE, type HomeKey, type OfflineSeal, parseBackupKey } from '@quorumsign/home/keystore';
-import { type ClusterContext, messageOf, refused } from '../context.js';
+import type { ClusterContext } from '../context.js';
 import { type OfflineFile, offlineKeys, type Wanted } from '../file/schema.js';
 import { NO_PASSPHRASE, readKeyText } from './find.js';
 
@@ -45,7 +46,7 @@ export class Keyring {
     return [...this.#problems.values()];
   }
 
-  /** Asks for the passphrase if a key is sealed. @throws HomeError if it opens none of them */
+  /** Asks for the passphrase if a key is sealed. @throws Problem if it opens none of them */
   async open(wanted: Wanted): Promise<void> {
     const sealed = offlineKeys(wanted).filter(({ isSealed }) => isSealed);
     for (const { file } of sealed.filter(({ file }) => !this.#texts.has(file) && !this.#problems.has(file))) {
@@ -68,7 +69,7 @@ export class Keyring {
     });
   }
 
-  /** With the passphrase of the keys that are sealed already, or else with a new one. @throws HomeError */
+  /** With the passphrase of the keys that are sealed already, or else with a new one. @throws Problem */
   async seal(wanted: Wanted): Promise<OfflineSeal> {
     await this.open(wanted);
     return { passphrase: await this.#find(wanted, true), workFactor: this.#context.shareWorkFactor };
@@ -79,7 +80,7 @@ export class Keyring {
     this.#texts.set(file, text);
   }
 
-  /** @throws HomeError `REFUSED`; KeystoreError */
+  /** @throws Problem `REFUSED`; KeystoreError */
   async text({ file, isSealed }: OfflineFile): Promise<string> {
     const text = this.#texts.get(file) ?? (isSealed ? undefined : await readKeyText(file));
     if (text !== undefined) return text;

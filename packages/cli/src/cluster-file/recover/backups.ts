@@ -1,13 +1,13 @@
 /** Finds and opens the backup of a lost home, in memory. */
 
 import { existsSync, statSync } from 'node:fs';
+import { messageOf } from '@quorumsign/base';
 import type { ChainStanding } from '@quorumsign/core';
 import { backedUpHome } from '@quorumsign/daemon/apply';
 import { configSchema, listBackups, type OpenedBackup, parseConfig, parseWritten } from '@quorumsign/home';
 import type { HomeKey } from '@quorumsign/home/keystore';
 import { settingsText } from '../apply/deliveries.js';
 import type { Session } from '../apply/session.js';
-import { messageOf } from '../context.js';
 import { type CosignerEntry, leavers, type Wanted } from '../file/schema.js';
 import { sharesCa } from '../plan/refusals.js';
 import { settingsFor } from '../plan/settings.js';
@@ -26,7 +26,7 @@ export interface Opened {
   readonly settings: string;
 }
 
-/** The newest first. @throws HomeError `FILE` */
+/** The newest first. @throws Problem `FILE` */
 export async function storedBackups({ backups }: Wanted): Promise<Stored[]> {
   const named = existsSync(backups) ? await listBackups(backups) : [];
   return named.filter(({ file }) => statSync(file, { throwIfNoEntry: false })?.isFile()).reverse();

@@ -1,12 +1,12 @@
 /** After the start: all members, new key shares, and their backups. */
 
+import { messageOf, refused } from '@quorumsign/base';
 import { shellWord } from '@quorumsign/home';
 import { applyFile } from '../apply/apply.js';
 import { fetchNewBackups } from '../apply/backups.js';
 import { deleteOldBackups } from '../apply/old-backups.js';
 import type { Session } from '../apply/session.js';
 import { LOOK_MS, WAIT_MS_MAX } from '../apply/starts.js';
-import { messageOf, refused } from '../context.js';
 import { isComplete, planText } from '../plan/text.js';
 import type { Plan, Step } from '../plan/types.js';
 import { canSign } from './plan/machines.js';
@@ -35,7 +35,7 @@ export interface Recovered {
   readonly later: readonly string[];
 }
 
-/** @throws HomeError `REFUSED`; and as `applyFile` */
+/** @throws Problem `REFUSED`; and as `applyFile` */
 export async function finish(session: Session, file: string, { epoch, takers, later }: Recovered): Promise<void> {
   const { context, wanted } = session;
   await session.look();

@@ -3,11 +3,11 @@
  * that same plan.
  */
 
+import { refused } from '@quorumsign/base';
 import { operationSchema } from '@quorumsign/daemon/channel';
 import { z } from 'zod';
 import type { Session } from '../apply/session.js';
 import { type Answer, type ForwardRequest, runOn } from '../commands/request.js';
-import { refused } from '../context.js';
 import type { Flags, RecoverPlan } from './plan/types.js';
 import { lookAndLock } from './steps.js';
 
@@ -32,7 +32,7 @@ type Written = z.infer<typeof writtenSchema>;
 /**
  * One machine gets the answers and makes the plan. The others compute it again.
  *
- * @throws HomeError `REFUSED` after a signal that came too late for the machines, so that no further step follows
+ * @throws Problem `REFUSED` after a signal that came too late for the machines, so that no further step follows
  */
 export async function meet(
   session: Session,
@@ -58,7 +58,7 @@ export async function meet(
   return answers;
 }
 
-/** Shows the machines' answers. @returns undefined if one has failed. @throws HomeError `REFUSED`; MachineError */
+/** Shows the machines' answers. @returns undefined if one has failed. @throws Problem `REFUSED`; MachineError */
 export async function makeStores(
   session: Session,
   request: ForwardRequest,

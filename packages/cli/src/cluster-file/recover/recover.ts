@@ -5,11 +5,11 @@
  * yet is recovered once more. So the same command finishes a run that was interrupted.
  */
 
+import { refused } from '@quorumsign/base';
 import { plannerDeps, shellWord } from '@quorumsign/home';
 import type { Session } from '../apply/session.js';
 import { LOOK_MS } from '../apply/starts.js';
 import type { ForwardRequest } from '../commands/request.js';
-import { refused } from '../context.js';
 import { ignoreSecrets } from '../file/git-ignore.js';
 import { finish } from './finish.js';
 import { makeStores, meet } from './meeting.js';
@@ -27,7 +27,7 @@ const SETTLING_LOOKS_MAX = 15;
 const UNFINISHED =
   '!! The recovery is not finished. Unless a message says otherwise, run the same command again, with a new height in each --floor';
 
-/** @param session - has looked. @throws HomeError, KeystoreError, PkiError, MachineError */
+/** @param session - has looked. @throws Problem, KeystoreError, PkiError, MachineError */
 export async function recover(session: Session, request: ForwardRequest<'recover'>): Promise<undefined> {
   const { do: _name, floor = [], lost = [], destroyed = [], restored = [], ...rest } = request.operation;
   const flags: Flags = { ...rest, floor, lost, destroyed, restored };

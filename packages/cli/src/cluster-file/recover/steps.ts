@@ -1,10 +1,10 @@
 /** The steps of a recovery that are no meeting. Each can be repeated, and most are those of `cluster apply`. */
 
+import { refused } from '@quorumsign/base';
 import { archiveFor } from '@quorumsign/daemon/apply';
 import { issueCertificate } from '../apply/offline.js';
 import { perform } from '../apply/perform.js';
 import type { Session } from '../apply/session.js';
-import { refused } from '../context.js';
 import { serviceOf } from '../file/schema.js';
 import { SERVICE } from '../machines/service.js';
 import { identityProblems } from '../plan/refusals.js';
@@ -17,7 +17,7 @@ import type { RecoverPlan } from './plan/types.js';
 /** The exit code of systemctl on a machine that has no unit yet. */
 const NOT_LOADED = 5;
 
-/** The operator may have read for an hour. @throws HomeError `REFUSED`; MachineError */
+/** The operator may have read for an hour. @throws Problem `REFUSED`; MachineError */
 export async function lookAndLock(session: Session): Promise<void> {
   await session.look();
   if (await session.lock()) await session.look();
@@ -25,7 +25,7 @@ export async function lookAndLock(session: Session): Promise<void> {
   if (problems.length > 0) throw refused(problems.join('\n'));
 }
 
-/** @throws HomeError `REFUSED`; MachineError */
+/** @throws Problem `REFUSED`; MachineError */
 export async function stopCosigners(session: Session, { stops, attendees, flags }: RecoverPlan): Promise<void> {
   await lookAndLock(session);
   const { wanted, observed } = session;
@@ -45,7 +45,7 @@ export async function stopCosigners(session: Session, { stops, attendees, flags 
   }
 }
 
-/** @throws HomeError `REFUSED`; KeystoreError, PkiError, MachineError */
+/** @throws Problem `REFUSED`; KeystoreError, PkiError, MachineError */
 export async function restoreHomes(
   session: Session,
   { attendees, restores }: RecoverPlan,
@@ -76,7 +76,7 @@ export async function restoreHomes(
   }
 }
 
-/** @throws HomeError `REFUSED`; MachineError */
+/** @throws Problem `REFUSED`; MachineError */
 export async function startCosigners(session: Session, takers: readonly string[]): Promise<void> {
   await onEach(
     session,

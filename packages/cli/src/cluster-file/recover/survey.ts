@@ -1,18 +1,18 @@
 /** Reads all that the plan of a recovery needs. It changes nothing, here or on a machine. */
 
 import { existsSync } from 'node:fs';
+import { messageOf } from '@quorumsign/base';
 import { lookAtChains } from '@quorumsign/daemon';
 import { type Told, toldSchema } from '@quorumsign/daemon/apply';
 import { checkTlsIdentity } from '@quorumsign/net/pki';
 import { issueCertificate } from '../apply/offline.js';
 import type { Session } from '../apply/session.js';
-import { messageOf } from '../context.js';
 import { releaseOf } from '../file/schema.js';
 import { type Opened, openNewest, readTestimonies, storedBackups } from './backups.js';
 import { emptyMachines, namedIn } from './plan/machines.js';
 import type { Flags, Survey } from './plan/types.js';
 
-/** @throws HomeError `FILE` */
+/** @throws Problem `FILE` */
 export async function takeSurvey(session: Session, flags: Flags): Promise<{ survey: Survey; opened: Opened[] }> {
   const { wanted, observed } = session;
   const keyProblems = await openKeys(session);

@@ -3,12 +3,12 @@
  * A machine that fails is left alone for the rest of the run, so that it keeps no cosigner from its steps.
  */
 
+import { messageOf } from '@quorumsign/base';
 import { type RelayConfig, relayConfigSchema } from '@quorumsign/relay/config';
 import { parse, stringify } from 'yaml';
 import { z } from 'zod';
 import { readArchive, UPLOAD_MS_MAX } from '../apply/perform.js';
 import type { Session } from '../apply/session.js';
-import { messageOf } from '../context.js';
 import { type RelayEntry, releaseOf } from '../file/schema.js';
 import { Host, MachineError } from '../machines/host.js';
 import type { RunOptions } from '../machines/machine.js';

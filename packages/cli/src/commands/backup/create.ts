@@ -1,8 +1,8 @@
 /** `backup create`: one encrypted file with everything that a new machine needs. The cosigner may be running. */
 
+import { messageOf, Problem } from '@quorumsign/base';
 import { backUpHome } from '@quorumsign/home';
 import { type CommandContext, type GlobalOptions, printAnswer, warnOn } from '../../context.js';
-import { CliError } from '../../errors.js';
 import { loadCommandConfig } from '../usable-config.js';
 
 export interface BackupFlags {
@@ -10,7 +10,7 @@ export interface BackupFlags {
   readonly passphraseFile?: string;
 }
 
-/** @throws CliError `FILE`, `HOME`; HomeError, KeystoreError */
+/** @throws Problem, KeystoreError */
 export async function backupCreate(flags: BackupFlags, options: GlobalOptions, context: CommandContext): Promise<void> {
   const { home } = options;
   const { config } = await loadCommandConfig(home, context);
@@ -35,13 +35,13 @@ export async function backupCreate(flags: BackupFlags, options: GlobalOptions, c
     });
   }
   // A script must not go on to delete the older backups.
-  if (made.incomplete !== undefined) throw new CliError({ code: 'HOME', problem: made.incomplete });
+  if (made.incomplete !== undefined) throw new Problem({ code: 'HOME', problem: made.incomplete });
 }
 
 async function print(text: string, { stdout }: CommandContext): Promise<void> {
   if (stdout.writeAndWait === undefined) return stdout.write(text);
   await stdout.writeAndWait(text).catch((cause: unknown) => {
-    const problem = `The backup could not be written (${cause instanceof Error ? cause.message : cause}), and does not count`;
-    throw new CliError({ code: 'FILE', path: 'standard output', problem }, { cause });
+    const problem = `The backup could not be written (${messageOf(cause)}), and does not count`;
+    throw new Problem({ code: 'FILE', path: 'standard output', problem }, { cause });
   });
 }

@@ -1,12 +1,12 @@
 /** `backup list`: what a directory has, without any key. */
 
 import { basename } from 'node:path';
+import { usageError } from '@quorumsign/base';
 import { listBackups, readIfWhole } from '@quorumsign/home';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
-import { usageError } from '../../errors.js';
 import { loadCommandConfig } from '../usable-config.js';
 
-/** @throws CliError `USAGE`; HomeError */
+/** @throws Problem */
 export async function backupList(
   given: string | undefined,
   options: GlobalOptions,

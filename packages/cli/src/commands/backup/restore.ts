@@ -1,6 +1,7 @@
 /** `backup restore`: a home without a store, from which a recovery can begin. */
 
 import { resolve } from 'node:path';
+import { usageError } from '@quorumsign/base';
 import {
   assertRestorable,
   certificateProblem,
@@ -10,7 +11,6 @@ import {
   restoreBackup,
 } from '@quorumsign/home';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
-import { usageError } from '../../errors.js';
 import { describeBackup, type OpenFlags, openWith } from './verify.js';
 
 export interface RestoreFlags extends OpenFlags {
@@ -20,7 +20,7 @@ export interface RestoreFlags extends OpenFlags {
 /**
  * A backup of which only some shares are good is restored too: it may be the last one.
  *
- * @throws CliError `USAGE`; BackupError, NewerFormatError, HomeError, KeystoreError
+ * @throws Problem; BackupError, NewerFormatError, KeystoreError
  */
 export async function backupRestore(
   file: string,

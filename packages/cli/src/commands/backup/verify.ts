@@ -1,7 +1,7 @@
 /** `backup verify`, and what `backup restore` does first: opens a backup, and says what is in it. */
 
+import { Problem, usageError } from '@quorumsign/base';
 import {
-  HomeError,
   isOfEpoch,
   loadUsableConfig,
   ONLY_PASSPHRASE,
@@ -14,7 +14,6 @@ import {
 } from '@quorumsign/home';
 import type { CheckedShare } from '@quorumsign/home/keystore';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
-import { CliError, usageError } from '../../errors.js';
 
 const STANDARD_INPUT = '/dev/stdin';
 
@@ -23,7 +22,7 @@ export interface OpenFlags {
   readonly passphraseFile?: string;
 }
 
-/** @throws CliError `CHECK_FAILED`, `USAGE`; BackupError, NewerFormatError, HomeError, KeystoreError */
+/** @throws Problem; BackupError, NewerFormatError, KeystoreError */
 export async function backupVerify(
   file: string,
   flags: OpenFlags,
@@ -35,7 +34,7 @@ export async function backupVerify(
   const { json, lines, errors } = describeBackup(backup);
   const text = [...lines, ...(errors === 0 ? ['The backup is good'] : [])].join('\n');
   printAnswer(context, options, { json: { ok: errors === 0, ...json }, text });
-  if (errors > 0) throw new CliError({ code: 'CHECK_FAILED', errors });
+  if (errors > 0) throw new Problem({ code: 'CHECK_FAILED', errors });
 }
 
 export async function openWith(
@@ -68,7 +67,7 @@ async function commandOfHome(options: GlobalOptions, context: CommandContext): P
       );
     return command;
   } catch (error) {
-    if (error instanceof HomeError || error instanceof CliError) return undefined;
+    if (error instanceof Problem) return undefined;
     throw error;
   }
 }

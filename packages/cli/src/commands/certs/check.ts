@@ -7,6 +7,7 @@
 
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { resolve } from 'node:path';
+import { Problem, usageError } from '@quorumsign/base';
 import { type NodeConfig, readChain, readPemText } from '@quorumsign/home';
 import {
   askOpenSsl,
@@ -20,7 +21,6 @@ import {
   warnOfNodeExpiry,
 } from '@quorumsign/net/pki';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
-import { CliError, usageError } from '../../errors.js';
 import { loadCommandConfig } from '../usable-config.js';
 import { openKey } from './node-files.js';
 
@@ -54,7 +54,7 @@ export interface Verdict {
 type Listening = Extract<NodeConfig, { kind: 'listen' }>;
 
 /**
- * @throws CliError `USAGE`, or `CHECK_FAILED` (exit 2) if anything would be refused; PkiError for
+ * @throws Problem `USAGE`, or `CHECK_FAILED` (exit 2) if anything would be refused; PkiError for
  *   files that cannot be read
  */
 export async function certsCheck(
@@ -80,7 +80,7 @@ export async function certsCheck(
   }
   const refused = verdicts.filter(({ accepted }) => !accepted).length;
   printAnswer(context, options, { json: { ok: refused === 0, verdicts }, text: verdicts.map(verdictText).join('\n') });
-  if (refused > 0) throw new CliError({ code: 'CHECK_FAILED', errors: refused });
+  if (refused > 0) throw new Problem({ code: 'CHECK_FAILED', errors: refused });
 }
 
 async function listeningEntries(

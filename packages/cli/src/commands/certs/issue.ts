@@ -3,10 +3,10 @@
  * a node and this signer.
  */
 
+import { usageError } from '@quorumsign/base';
 import { dialProblem, issueForNodes, isWildcardHost } from '@quorumsign/home';
 import type { NodeCertificateRole } from '@quorumsign/net/pki';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
-import { usageError } from '../../errors.js';
 import { wholeNumber } from '../whole-number.js';
 
 export interface IssueFlags {
@@ -19,7 +19,7 @@ export interface IssueFlags {
   readonly days: string | undefined;
 }
 
-/** @throws CliError `USAGE`; HomeError `WOULD_OVERWRITE`, `FILE`; KeystoreError, PkiError */
+/** @throws Problem `USAGE`, `WOULD_OVERWRITE`, `FILE`; KeystoreError, PkiError */
 export async function certsIssue(flags: IssueFlags, options: GlobalOptions, context: CommandContext): Promise<void> {
   const role = roleOf(flags.for);
   const ca = need(flags.ca, '--ca DIR, made with quorumsign certs node-ca');

@@ -13,7 +13,7 @@ export interface NodeCaFlags {
   readonly years: string | undefined;
 }
 
-/** @throws CliError `USAGE`; HomeError `WOULD_OVERWRITE`; KeystoreError, PkiError */
+/** @throws Problem `USAGE`, `WOULD_OVERWRITE`; KeystoreError, PkiError */
 export async function certsNodeCa(flags: NodeCaFlags, options: GlobalOptions, context: CommandContext): Promise<void> {
   const years = wholeNumber('--years', flags.years);
   const { certificate, key, subject, fingerprint, notAfter } = await createNodeCa(context, { ...flags, years });

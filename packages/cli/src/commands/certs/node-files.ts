@@ -20,7 +20,7 @@ export interface KeyPassphrase {
  * Reads a key. If the key needs a passphrase, takes it from the file, or asks for it at a terminal.
  *
  * @throws PkiError `NODE_KEY_MALFORMED`, `NODE_KEY_PASSPHRASE`, or `NODE_KEY_ENCRYPTED` if there is
- *   neither a file nor a terminal; CliError `FILE`
+ *   neither a file nor a terminal; Problem `FILE`
  */
 export async function openKey(
   file: string,

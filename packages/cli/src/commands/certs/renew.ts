@@ -1,6 +1,7 @@
 /** `certs renew`: chooses one of the three ways to renew the certificate of a cosigner, and says what comes next. */
 
 import { resolve } from 'node:path';
+import { usageError } from '@quorumsign/base';
 import {
   type ConfiguredHome,
   type InstalledCertificate,
@@ -10,7 +11,6 @@ import {
   renewInto,
 } from '@quorumsign/home';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
-import { usageError } from '../../errors.js';
 import { loadCommandConfig } from '../usable-config.js';
 import { wholeNumber } from '../whole-number.js';
 
@@ -23,7 +23,7 @@ export interface RenewFlags {
 }
 
 /**
- * @throws CliError `USAGE`; HomeError `CONFIG`, `FILE`, `AUTHORITY_KEY_MISSING`, `WOULD_OVERWRITE`; PkiError,
+ * @throws Problem `USAGE`, `CONFIG`, `FILE`, `AUTHORITY_KEY_MISSING`, `WOULD_OVERWRITE`; PkiError,
  *   KeystoreError
  */
 export async function certsRenew(flags: RenewFlags, options: GlobalOptions, context: CommandContext): Promise<void> {

@@ -7,6 +7,7 @@
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { Problem, usageError } from '@quorumsign/base';
 import { fileProblem, homePaths, readPemText } from '@quorumsign/home';
 import {
   type CertificateDescription,
@@ -23,7 +24,6 @@ import {
   unknownCritical,
 } from '@quorumsign/net/pki';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
-import { CliError, usageError } from '../../errors.js';
 import { chainOf } from './chain-of.js';
 import { type KeyPassphrase, openKey } from './node-files.js';
 import { certificateText, keyText, type ShownCertificate, type ShownKeyFile } from './show-text.js';
@@ -39,7 +39,7 @@ const DAY_MS = 86_400_000;
 /**
  * Shows the given files, or those in the home's `tls/` if none are given.
  *
- * @throws CliError `FILE`, `USAGE`; PkiError for a file without a certificate or key, or for a
+ * @throws Problem `FILE`, `USAGE`; PkiError for a file without a certificate or key, or for a
  *   wrong passphrase
  */
 export async function certsShow(
@@ -77,7 +77,7 @@ async function homeFiles(home: string): Promise<string[]> {
     const names = (await readdir(tls)).filter((name) => name.endsWith('.pem')).sort();
     return names.map((name) => join(tls, name));
   } catch (cause) {
-    throw new CliError({ code: 'FILE', path: tls, problem: fileProblem(cause) }, { cause });
+    throw new Problem({ code: 'FILE', path: tls, problem: fileProblem(cause) }, { cause });
   }
 }
 

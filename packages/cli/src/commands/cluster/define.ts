@@ -1,11 +1,10 @@
 /** The flags of the commands that take cluster.yaml. */
 
 import { resolve } from 'node:path';
-import { shellWord } from '@quorumsign/base';
+import { shellWord, usageError } from '@quorumsign/base';
 import { type Command, CommanderError, type Option } from 'commander';
 import type { Forwarded } from '../../cluster-file/commands/table.js';
 import { type CommandContext, withoutControls } from '../../context.js';
-import { usageError } from '../../errors.js';
 import type { ExitCode } from '../../exit-code.js';
 import { nextStepLines } from '../../next-steps.js';
 import { onDemand } from '../../on-demand.js';

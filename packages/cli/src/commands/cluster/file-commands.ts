@@ -2,6 +2,7 @@
 
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Problem, usageError } from '@quorumsign/base';
 import type { AskedStatus } from '@quorumsign/daemon/status';
 import { applyFile, type PlanRequest, planFile } from '../../cluster-file/apply/apply.js';
 import { readStatuses } from '../../cluster-file/commands/statuses.js';
@@ -11,7 +12,6 @@ import { connect } from '../../cluster-file/machines/machine.js';
 import { isComplete, planJson, planText } from '../../cluster-file/plan/text.js';
 import type { Plan } from '../../cluster-file/plan/types.js';
 import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../../context.js';
-import { CliError, usageError } from '../../errors.js';
 import { EXIT_FAILED, EXIT_OK, EXIT_SAFETY, type ExitCode } from '../../exit-code.js';
 import { VERSION } from '../../version.js';
 
@@ -68,7 +68,7 @@ export async function apply(flags: PlanFlags, options: GlobalOptions, context: C
     if (options.yes) return;
     if (context.prompt === undefined) throw usageError('there is no terminal to ask at; give --yes');
     if (!/^y(es)?$/i.test(await context.prompt('Take these steps? [y/N] ')))
-      throw new CliError({ code: 'REFUSED', problem: 'these steps were not taken' });
+      throw new Problem({ code: 'REFUSED', problem: 'these steps were not taken' });
   };
   const done = await applyFile(cluster, { ...flags, approve });
   printAnswer(context, options, { json: planJson(done), text: planText({ ...done, steps: [] }) });

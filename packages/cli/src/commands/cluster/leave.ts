@@ -1,8 +1,8 @@
 /** `keys export` with the cluster's file: its question, and what to do with the files. */
 
+import { usageError } from '@quorumsign/base';
 import { leave } from '../../cluster-file/commands/leave.js';
 import { type CommandContext, type GlobalOptions, printAnswer, warnOn } from '../../context.js';
-import { usageError } from '../../errors.js';
 import { confirm } from '../confirm.js';
 import { type ExportFlags, formatOf, handOverText, SIGNERS, TMKMS_LIMIT } from '../keys/export.js';
 import { clusterContext } from './file-commands.js';
@@ -12,7 +12,7 @@ export interface LeaveFlags extends ExportFlags {
   readonly only: readonly string[];
 }
 
-/** @throws CliError `USAGE`; and as `leave` */
+/** @throws Problem `USAGE`; and as `leave` */
 export async function leaveCluster(flags: LeaveFlags, options: GlobalOptions, context: CommandContext): Promise<void> {
   const { chainId, file, to } = flags;
   if (chainId === undefined) throw usageError('Name the chain that leaves, with --chain-id');

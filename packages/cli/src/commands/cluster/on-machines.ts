@@ -1,5 +1,6 @@
 /** A command for the whole cluster: its question is asked here, and the machines' answers are printed here. */
 
+import { Problem } from '@quorumsign/base';
 import { type Operation, parseJson } from '@quorumsign/daemon/channel';
 import type { Command } from 'commander';
 import { z } from 'zod';
@@ -7,7 +8,6 @@ import { forward } from '../../cluster-file/commands/forward.js';
 import type { Answer } from '../../cluster-file/commands/request.js';
 import type { Forwarded } from '../../cluster-file/commands/table.js';
 import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../../context.js';
-import { CliError } from '../../errors.js';
 import { EXIT_FAILED, EXIT_OK, EXIT_UNREACHABLE, type ExitCode } from '../../exit-code.js';
 import { confirm } from '../confirm.js';
 import { printPaused } from '../pause.js';
@@ -16,7 +16,7 @@ import { doctorText } from './doctor-text.js';
 import { clusterContext } from './file-commands.js';
 import { operationOf } from './operation-of.js';
 
-/** @throws CliError `USAGE`, `REFUSED`; and as `forward` */
+/** @throws Problem `USAGE`, `REFUSED`; and as `forward` */
 export async function onMachines(
   name: Forwarded,
   command: Command,
@@ -76,7 +76,7 @@ function showFindings(answers: readonly Answer[], options: Printing, context: Co
   const uncounted = answers.map((each) => (each.result === undefined ? each : { ...each, refusal: undefined }));
   if (options.output === 'json') show(uncounted, true, options, context);
   else printAnswer(context, options, { json: null, text });
-  if (errors > 0) context.stderr.write(`quorumsign: ${new CliError({ code: 'CHECK_FAILED', errors }).message}\n`);
+  if (errors > 0) context.stderr.write(`quorumsign: ${new Problem({ code: 'CHECK_FAILED', errors }).message}\n`);
   return errors;
 }
 

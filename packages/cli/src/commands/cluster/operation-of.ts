@@ -2,13 +2,13 @@
 
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { usageError } from '@quorumsign/base';
 import { EXPORTED_STATE_FILE } from '@quorumsign/daemon/apply';
 import { type OperationOf, operationSchema } from '@quorumsign/daemon/channel';
 import { readTextFile, sealedSeedText } from '@quorumsign/home';
 import type { Command } from 'commander';
 import type { ForwardRequest } from '../../cluster-file/commands/request.js';
 import type { Forwarded } from '../../cluster-file/commands/table.js';
-import { usageError } from '../../errors.js';
 
 const STATE_BYTES_MAX = 1024 * 1024;
 /** These flags are used on this computer, and do not travel. */
@@ -27,7 +27,7 @@ export function inputForAHome(name: Forwarded, command: Command): string | undef
   )?.long;
 }
 
-/** @throws CliError `USAGE`; HomeError `FILE`; KeystoreError */
+/** @throws Problem `USAGE`, `FILE`; KeystoreError */
 export async function operationOf(
   name: Forwarded,
   command: Command,

@@ -7,7 +7,7 @@ export interface AddSeedFlags extends SeedSource {
   readonly out?: string;
 }
 
-/** @throws HomeError `USAGE`, `REFUSED`, `RETIRED`; KeystoreError */
+/** @throws Problem `USAGE`, `REFUSED`, `RETIRED`; KeystoreError */
 export async function keysAddSeed(flags: AddSeedFlags, options: GlobalOptions, context: CommandContext): Promise<void> {
   const { out } = flags;
   if (out !== undefined) {

@@ -1,8 +1,8 @@
 /** The flags of `quorumsign keys …`. */
 
+import { usageError } from '@quorumsign/base';
 import { type Command, Option } from 'commander';
 import type { CommandContext } from '../../context.js';
-import { usageError } from '../../errors.js';
 import { onDemand } from '../../on-demand.js';
 import { type CommandMaker, listOption } from '../command-maker.js';
 import { withVariable } from '../variables.js';

@@ -24,7 +24,7 @@ export const SIGNERS: Readonly<Record<StateForm, string>> = {
 export const TMKMS_LIMIT =
   'Check your version of tmkms first: tmkms 0.15.0 cannot sign for a chain with vote extensions.';
 
-/** @throws CliError `USAGE`; and as `exportKeys` */
+/** @throws Problem `USAGE`; and as `exportKeys` */
 export async function keysExport(flags: ExportFlags, options: GlobalOptions, context: CommandContext): Promise<void> {
   const request: Request = {
     ...flags,
@@ -77,7 +77,7 @@ async function rehearse(request: Request, options: GlobalOptions, context: Comma
 
 type Format = Pick<Request, 'to' | 'shards' | 'threshold'>;
 
-/** @throws CliError `USAGE` */
+/** @throws Problem `USAGE` */
 export function formatOf({ to, shards, threshold }: ExportFlags): Required<Format> {
   return { to, shards: wholeNumber('--shards', shards), threshold: wholeNumber('--threshold', threshold) };
 }

@@ -3,10 +3,10 @@
  * nobody ever has it whole.
  */
 
+import { usageError } from '@quorumsign/base';
 import { assertNoOldKey, publicKeyForms } from '@quorumsign/home';
 import { z } from 'zod';
 import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../../context.js';
-import { usageError } from '../../errors.js';
 import { ask } from '../admin.js';
 import { loadCommandConfig } from '../usable-config.js';
 
@@ -20,7 +20,7 @@ const madeSchema = z.object({ publicKey: z.string() });
  * Decides who makes the key if the operator has named no folder for shares. If it is this machine,
  * the operator is told so: the chain may have been left out of quorumsign.yaml by mistake.
  *
- * @throws CliError `HOME` if the chain has a key that was left behind, `USAGE` if it is listed
+ * @throws Problem `HOME` if the chain has a key that was left behind, `USAGE` if it is listed
  *   without `key: generate`
  */
 export async function isMadeTogether(
@@ -44,7 +44,7 @@ export async function isMadeTogether(
 }
 
 /**
- * @throws CliError `REFUSED` with the reason why there is no key; ConsoleError `ADMIN_UNREACHABLE`
+ * @throws Problem `REFUSED` with the reason why there is no key; ConsoleError `ADMIN_UNREACHABLE`
  */
 export async function keysGenerate(chainId: string, options: GlobalOptions, context: CommandContext): Promise<void> {
   const body = await ask(options, {

@@ -1,10 +1,10 @@
 /** `keys init` and `keys show --home-key`: the key to which the shares of one home are encrypted. */
 
+import { Problem } from '@quorumsign/base';
 import { type InitHomeKeyRequest, initHomeKey, readHomeRecipient } from '@quorumsign/home';
 import { ConsoleError } from '@quorumsign/net/http';
 import { z } from 'zod';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
-import { CliError } from '../../errors.js';
 import { ask } from '../admin.js';
 import { loadCommandConfig } from '../usable-config.js';
 
@@ -12,7 +12,7 @@ export type InitFlags = InitHomeKeyRequest;
 
 const answerSchema = z.object({ homeKey: z.string().nullable() });
 
-/** It needs no home. @throws HomeError `USAGE`, `FILE`, `WOULD_OVERWRITE`; KeystoreError */
+/** It needs no home. @throws Problem `USAGE`, `FILE`, `WOULD_OVERWRITE`; KeystoreError */
 export async function keysInit(flags: InitFlags, options: GlobalOptions, context: CommandContext): Promise<void> {
   const { out, homeKey } = await initHomeKey(context, flags);
   printAnswer(context, options, {
@@ -30,7 +30,7 @@ export async function keysInit(flags: InitFlags, options: GlobalOptions, context
  * The public key is stored nowhere: a copy could be outdated, or be replaced without the
  * passphrase. It comes from the running cosigner, or else from the opened key.
  *
- * @throws CliError `USAGE`, `HOME`; KeystoreError `KEY_FILE_LOCKED`
+ * @throws Problem `USAGE`, `HOME`; KeystoreError `KEY_FILE_LOCKED`
  */
 export async function showHomeKey(
   passphraseFile: string | undefined,
@@ -43,7 +43,7 @@ export async function showHomeKey(
   const { cosigner } = config;
   if (homeKey === undefined) {
     const problem = `${cosigner} has no shares/home.key. If its key shares are encrypted, quorumsign config check says what to do`;
-    throw new CliError({ code: 'HOME', problem });
+    throw new Problem({ code: 'HOME', problem });
   }
   printAnswer(context, options, { json: { cosigner, homeKey }, text: `${cosigner}=${homeKey}` });
 }

@@ -14,7 +14,7 @@ export interface ImportPublicFlags {
   readonly out: string | undefined;
 }
 
-/** @throws HomeError `USAGE`, `FILE`; KeystoreError, FrostError */
+/** @throws Problem `USAGE`, `FILE`; KeystoreError, FrostError */
 export async function importPublic(
   { folder, keyDir, chainId, out }: ImportPublicFlags,
   options: Pick<GlobalOptions, 'output'>,

@@ -21,7 +21,7 @@ export interface ImportShareFlags extends Pick<ImportRequest, 'folder' | 'keyDir
   readonly plaintextShares: boolean;
 }
 
-/** @throws CliError `USAGE`; and as `importShards` */
+/** @throws Problem `USAGE`; and as `importShards` */
 export async function importShare(
   flags: ImportShareFlags,
   options: GlobalOptions,

@@ -8,7 +8,7 @@ import { loadCommandConfig } from '../usable-config.js';
 import { describeNextKey } from './rotation.js';
 import type { SplitFlags } from './split.js';
 
-/** @throws CliError `USAGE`; HomeError `USAGE`, `WOULD_OVERWRITE`, `FILE`; KeystoreError */
+/** @throws Problem `USAGE`, `WOULD_OVERWRITE`, `FILE`; KeystoreError */
 export async function keysNextFromFile(
   flags: SplitFlags & { readonly chainId: string },
   options: GlobalOptions,

@@ -4,7 +4,7 @@ import { readNodeKey } from '@quorumsign/home';
 import { peerIdOf } from '@quorumsign/privval';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 
-/** @throws HomeError `FILE` */
+/** @throws Problem `FILE` */
 export async function keysNodeId(file: string, options: GlobalOptions, context: CommandContext): Promise<void> {
   const seed = await readNodeKey(file);
   const peerId = peerIdOf(seed);

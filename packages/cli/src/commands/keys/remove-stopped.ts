@@ -6,7 +6,7 @@ import { confirm } from '../confirm.js';
 import { loadCommandConfig } from '../usable-config.js';
 import { describeRemoval } from './removed-text.js';
 
-/** @throws DaemonError `REFUSED`; HomeError, KeystoreError; StoreError `STORE_LOCKED` while the cosigner runs */
+/** @throws Problem, KeystoreError; StoreError `STORE_LOCKED` while the cosigner runs */
 export async function removeStopped(
   {
     chainId,

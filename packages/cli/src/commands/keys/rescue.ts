@@ -1,8 +1,8 @@
 /** `keys rescue`: the flags, the question and the words for a key that a change of epoch has left behind. */
 
+import { usageError } from '@quorumsign/base';
 import { dealAgain, findRescuedKey, keyName, planRescue, type RescuePlan, rescueInPlace } from '@quorumsign/home';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
-import { usageError } from '../../errors.js';
 import { confirm } from '../confirm.js';
 import { loadCommandConfig } from '../usable-config.js';
 import { keysSplit, type SplitFlags } from './split.js';
@@ -16,7 +16,7 @@ export interface RescueFlags extends Omit<SplitFlags, 'chainId' | 'key' | 'state
   readonly out: string | undefined;
 }
 
-/** @throws CliError `USAGE`; HomeError `REFUSED`, `RETIRED`; KeystoreError; and as `keysSplit` */
+/** @throws Problem `USAGE`, `REFUSED`, `RETIRED`; KeystoreError; and as `keysSplit` */
 export async function keysRescue(flags: RescueFlags, options: GlobalOptions, context: CommandContext): Promise<void> {
   const { config } = await loadCommandConfig(options.home, context, [flags.chainId]);
   const rescue = await planRescue({ home: options.home, config }, flags.chainId);

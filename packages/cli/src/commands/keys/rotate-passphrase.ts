@@ -1,5 +1,6 @@
 /** `keys rotate-passphrase`: another passphrase for the shares of a home. */
 
+import { usageError } from '@quorumsign/base';
 import {
   changePassphrase,
   findPassphrase,
@@ -8,7 +9,6 @@ import {
   passphraseCommandOf,
 } from '@quorumsign/home';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
-import { usageError } from '../../errors.js';
 import { loadCommandConfig } from '../usable-config.js';
 
 export interface RotateFlags {
@@ -21,7 +21,7 @@ export interface RotateFlags {
 /**
  * The cosigner may be running, unless the old passphrase is lost.
  *
- * @throws CliError `USAGE`, `FILE`, `CONFIG`; KeystoreError `KEY_FILE_LOCKED` for a wrong
+ * @throws Problem `USAGE`, `FILE`, `CONFIG`; KeystoreError `KEY_FILE_LOCKED` for a wrong
  *   passphrase or key; StoreError `STORE_LOCKED`
  */
 export async function keysRotatePassphrase(

@@ -1,5 +1,6 @@
 /** `keys next`, `keys switch` and `keys remove`: a chain gets another consensus key (ADR 28). */
 
+import { usageError } from '@quorumsign/base';
 import { publicKeyForms } from '@quorumsign/home';
 import { z } from 'zod';
 import {
@@ -9,7 +10,6 @@ import {
   printAnswer,
   withoutControls,
 } from '../../context.js';
-import { usageError } from '../../errors.js';
 import { ask } from '../admin.js';
 import { confirm } from '../confirm.js';
 import { removeStopped } from './remove-stopped.js';
@@ -22,7 +22,7 @@ const REMOVE_MS_MAX = 40_000;
 /** Heights are 64-bit integers with a sign. */
 const HEIGHT_MAX = 2n ** 63n - 1n;
 
-/** All cosigners make the key together. @throws CliError `REFUSED`; ConsoleError `ADMIN_UNREACHABLE` */
+/** All cosigners make the key together. @throws Problem `REFUSED`; ConsoleError `ADMIN_UNREACHABLE` */
 export async function keysNext(chainId: string, options: GlobalOptions, context: CommandContext): Promise<void> {
   const body = await ask(options, {
     method: 'POST',
@@ -58,7 +58,7 @@ export function describeNextKey(chainId: string, key: Uint8Array): CommandAnswer
   return { json: { chainId, address, publicKey, cosmosPublicKey }, text: lines.join('\n'), next };
 }
 
-/** @throws CliError `USAGE`, `REFUSED`; ConsoleError `ADMIN_UNREACHABLE` */
+/** @throws Problem `USAGE`, `REFUSED`; ConsoleError `ADMIN_UNREACHABLE` */
 export async function keysSwitch(
   { chainId, height: given }: { readonly chainId: string; readonly height: string },
   options: GlobalOptions,
@@ -94,7 +94,7 @@ export interface RemoveFlags {
   readonly stopped?: boolean;
 }
 
-/** @throws CliError `USAGE`, `REFUSED`; ConsoleError `ADMIN_UNREACHABLE` */
+/** @throws Problem `USAGE`, `REFUSED`; ConsoleError `ADMIN_UNREACHABLE` */
 export async function keysRemove(flags: RemoveFlags, options: GlobalOptions, context: CommandContext): Promise<void> {
   const { chainId, withoutVotes = false } = flags;
   const address = flags.address.toUpperCase();

@@ -3,6 +3,7 @@
  * cosigner's identities towards nodes.
  */
 
+import { usageError } from '@quorumsign/base';
 import { noKeyYet } from '@quorumsign/daemon/status';
 import {
   homePaths,
@@ -15,7 +16,6 @@ import {
 import { peerIdOf, secretConnectionIdOf, secretConnectionKeyOf } from '@quorumsign/privval';
 import { bech32 } from '@scure/base';
 import { type CommandContext, type GlobalOptions, printAnswer, withoutControls } from '../../context.js';
-import { usageError } from '../../errors.js';
 import { loadCommandConfig } from '../usable-config.js';
 
 export interface KeysShowFlags {

@@ -5,6 +5,7 @@
  */
 
 import { join } from 'node:path';
+import { usageError } from '@quorumsign/base';
 import { type DealtKey, dealToMembers, planSplit, type SplitTarget, writeSplit } from '@quorumsign/home';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
 import { blameEntry, forEachListed, readChainList } from '../../create/chain-list.js';
@@ -12,7 +13,6 @@ import type { CreateFlags, ListedChain } from '../../create/create-options.js';
 import { grantedFloor } from '../../create/floor.js';
 import { planRpc } from '../../create/plan-rpc.js';
 import { locksForHomes } from '../../create/share-locks.js';
-import { usageError } from '../../errors.js';
 import { loadCommandConfig } from '../usable-config.js';
 import { renderEntry, splitReadme } from './split-words.js';
 
@@ -40,7 +40,7 @@ export type SplitFlags = Pick<
 /**
  * @param rescue - deals a key that was left behind, in place of a new one or one from a file. Its
  *   chain may be listed already
- * @throws CliError `USAGE`; HomeError `USAGE`, `FLOOR_MISSING`, `WOULD_OVERWRITE`, `FILE`; KeystoreError
+ * @throws Problem `USAGE`, `FLOOR_MISSING`, `WOULD_OVERWRITE`, `FILE`; KeystoreError
  */
 export async function keysSplit(
   flags: SplitFlags,

@@ -22,7 +22,7 @@ export interface AdmitFlags {
   readonly plaintextShares: boolean;
 }
 
-/** @throws CliError `USAGE`; and as `planAdmission` and `admitNewcomers` */
+/** @throws Problem `USAGE`; and as `planAdmission` and `admitNewcomers` */
 export async function membersAdmit(
   file: string,
   flags: AdmitFlags,

@@ -3,6 +3,7 @@
  * cosigner.
  */
 
+import { Problem, usageError } from '@quorumsign/base';
 import { proposalSchema } from '@quorumsign/daemon';
 import {
   decodeChange,
@@ -13,7 +14,6 @@ import {
   writeProposalFile,
 } from '@quorumsign/home';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
-import { CliError, usageError } from '../../errors.js';
 import { ask } from '../admin.js';
 import { describeChange, ID_SHOWN } from './describe-change.js';
 import { follow, readMembers } from './follow-change.js';
@@ -40,7 +40,7 @@ export async function membersShow(options: GlobalOptions, context: CommandContex
 /**
  * Proposes a change. Nothing begins before operators apply it.
  *
- * @throws CliError `USAGE`, `REFUSED`
+ * @throws Problem `USAGE`, `REFUSED`
  */
 export async function membersChange(
   flags: ChangeFlags,
@@ -60,7 +60,7 @@ export async function membersChange(
   await propose({ remove, add, renew, threshold }, out, newcomers, options, context);
 }
 
-/** Proposes new shares for the same members. @throws CliError `REFUSED` */
+/** Proposes new shares for the same members. @throws Problem `REFUSED` */
 export async function keysRefresh(options: GlobalOptions, context: CommandContext): Promise<void> {
   await propose({}, undefined, [], options, context);
 }
@@ -116,7 +116,7 @@ async function propose(
  * This machine's yes to a change. Then shows how far it is, until it is over.
  *
  * @param what - the beginning of the change's id, or the file of `members change --out`
- * @throws CliError `USAGE`, `REFUSED`, `FILE`
+ * @throws Problem `USAGE`, `REFUSED`, `FILE`
  */
 export async function membersApply(
   what: string,
@@ -129,7 +129,7 @@ export async function membersApply(
     if (context.prompt === undefined) throw usageError('there is no terminal to ask at; give --yes');
     context.stderr.write(`${describeChange(id, change)}\n`);
     const answer = await context.prompt('Does this cosigner take part? [y/N] ');
-    if (!/^y(es)?$/i.test(answer.trim())) throw new CliError({ code: 'REFUSED', problem: 'nothing was changed' });
+    if (!/^y(es)?$/i.test(answer.trim())) throw new Problem({ code: 'REFUSED', problem: 'nothing was changed' });
   }
   const body = { change: encodeChange(change) };
   const approve = () => ask(options, { method: 'POST', path: '/members/apply', body, timeoutMs: COMMAND_MS_MAX });
@@ -144,7 +144,7 @@ export async function membersApply(
   await follow({ id, change, before }, options, context);
 }
 
-/** @throws CliError `REFUSED` */
+/** @throws Problem `REFUSED` */
 export async function membersWithdraw(options: GlobalOptions, context: CommandContext): Promise<void> {
   await ask(options, { method: 'POST', path: '/members/withdraw', body: {}, timeoutMs: COMMAND_MS_MAX });
   printAnswer(context, options, {
@@ -159,7 +159,7 @@ async function findProposal(start: string, options: GlobalOptions) {
   const all = [...(current === null ? [] : [current]), ...proposals.filter(({ id }) => id !== current?.id)];
   const [found, other] = all.filter(({ id }) => id.startsWith(start));
   if (found === undefined && epochName.startsWith(start.slice(0, ID_SHOWN)))
-    throw new CliError({
+    throw new Problem({
       code: 'REFUSED',
       problem: `change ${start} is over: this cosigner is in epoch ${epoch}. Nothing is left to do here`,
     });

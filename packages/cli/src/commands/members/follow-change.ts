@@ -1,11 +1,11 @@
 /** The wait of `members apply`. It reports only an end that the cosigner or its store has shown. */
 
+import { Problem } from '@quorumsign/base';
 import type { EpochChange } from '@quorumsign/core';
 import { type MembersJson, membersSchema } from '@quorumsign/daemon';
-import { HomeError, loadUsableConfig, readCurrentEpoch } from '@quorumsign/home';
+import { loadUsableConfig, readCurrentEpoch } from '@quorumsign/home';
 import { ConsoleError } from '@quorumsign/net/http';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
-import { CliError } from '../../errors.js';
 import { ask } from '../admin.js';
 import { repeatUntilStopped } from '../repeat.js';
 import { ENDING, endText, notDestroyedText, OUT, partiesText } from './members-text.js';
@@ -26,7 +26,7 @@ export async function readMembers(options: GlobalOptions): Promise<MembersJson> 
 /**
  * Shows each step until this cosigner needs nothing more for the change.
  *
- * @throws CliError `REFUSED` if it is interrupted, or old shares stay on the disk; ConsoleError
+ * @throws Problem `REFUSED` if it is interrupted, or old shares stay on the disk; ConsoleError
  */
 export async function follow(
   { id, change, before }: Approved,
@@ -76,10 +76,10 @@ async function isOut(home: string): Promise<boolean> {
   const { config } = await loadUsableConfig(home);
   return await readCurrentEpoch(home, config).then(
     () => false,
-    (error: unknown) => error instanceof HomeError && error.detail.code === 'REMOVED',
+    (error: unknown) => error instanceof Problem && error.detail.code === 'REMOVED',
   );
 }
 
-function unconfirmed(problem: string): CliError {
-  return new CliError({ code: 'REFUSED', problem, reason: 'UNCONFIRMED' });
+function unconfirmed(problem: string): Problem {
+  return new Problem({ code: 'REFUSED', problem, reason: 'UNCONFIRMED' });
 }

@@ -1,12 +1,12 @@
 /** Plans once more with what the endpoints show. That comes last, because the operator's answers take time. */
 
+import { Problem } from '@quorumsign/base';
 import { planRecovery, type RecoveryInput, type RecoveryOutcome } from '@quorumsign/core';
 import { lookAtChains } from '@quorumsign/daemon';
 import { loweredFloors, plannerDeps, type RecoveringHome, uncheckedText } from '@quorumsign/home';
 import type { CommandContext } from '../../context.js';
-import { CliError } from '../../errors.js';
 
-/** @throws CliError `REFUSED` if the plan lowers a floor without `--accept-floor` */
+/** @throws Problem `REFUSED` if the plan lowers a floor without `--accept-floor` */
 export async function checkedPlan(
   input: RecoveryInput,
   home: RecoveringHome,
@@ -20,7 +20,6 @@ export async function checkedPlan(
   if (unchecked.length > 0) home.reading.warn(uncheckedText(unchecked));
   const checked = shown.size === 0 ? outcome : planRecovery({ ...input, shown }, plannerDeps(context));
   const lowered = checked.kind === 'plan' ? loweredFloors(checked.plan, input.answers) : [];
-  if (lowered.length > 0)
-    throw new CliError({ code: 'REFUSED', problem: `${lowered.join('. ')}. Nothing was changed` });
+  if (lowered.length > 0) throw new Problem({ code: 'REFUSED', problem: `${lowered.join('. ')}. Nothing was changed` });
   return checked;
 }

@@ -1,14 +1,14 @@
 /** `recover` on the other machines: each computes the plan again, and its operator approves it. */
 
+import { refused } from '@quorumsign/base';
 import { approveRecovery, epochLabel, type RecoveryAnswers, type RecoveryPlan } from '@quorumsign/core';
 import { inputOf, lookAtChains, type Proposal, reasonOf } from '@quorumsign/daemon';
 import { answersOf, heightsOf, plannerDeps, writePlan } from '@quorumsign/home';
-import { CliError } from '../../errors.js';
 import { type Preview, previewOf } from './preview.js';
 import { refusalError } from './refusal-error.js';
 import { approve, type Recovered, type Recovering, until } from './session.js';
 
-/** @throws CliError `USAGE`, `REFUSED`; HomeError, StoreError, KeystoreError */
+/** @throws Problem, StoreError, KeystoreError */
 export async function follow(leader: string, proposal: Proposal, recovering: Recovering): Promise<Recovered | Preview> {
   const { meeting, own, context } = recovering;
   const name = proposal.plan;
@@ -84,8 +84,4 @@ async function from(
     if (meeting.present().every(({ name }) => name !== leader)) throw refused(`${leader} has left. ${otherwise}`);
     return { waitsFor: kind === 'write' ? 'the approval of the others' : 'the others to finish' };
   });
-}
-
-function refused(problem: string): CliError {
-  return new CliError({ code: 'REFUSED', problem });
 }

@@ -21,7 +21,7 @@ interface Incomplete {
   readonly missing: readonly string[];
 }
 
-/** @throws CliError `REFUSED` if the others do not come */
+/** @throws Problem `REFUSED` if the others do not come */
 export async function gather(recovering: Recovering): Promise<Gathered> {
   const { lost, destroyed, restored } = recovering.flags;
   const notAwaited = [...lost, ...destroyed.filter((name) => !restored.includes(name))];

@@ -1,5 +1,6 @@
 /** The second step of `recover`, on one machine: the operator says what no machine can know. */
 
+import { Problem, usageError } from '@quorumsign/base';
 import {
   planRecovery,
   type RecoveryAnswers,
@@ -13,14 +14,12 @@ import {
   answerText,
   draftText,
   HEIGHT_ADVICE,
-  HomeError,
   halfRemovedTexts,
   heightsOf,
   parseHeight,
   plannerDeps,
   refusalText,
 } from '@quorumsign/home';
-import { type CliError, usageError } from '../../errors.js';
 import { warn } from './answers.js';
 import { checkedPlan } from './checked-plan.js';
 import { readHeights } from './read-heights.js';
@@ -33,7 +32,7 @@ const TRIES_MAX = 5;
 
 type Prompt = (question: string) => Promise<string>;
 
-/** @throws CliError `USAGE` if an answer is missing and nobody can be asked; any refusal of the planner */
+/** @throws Problem `USAGE` if an answer is missing and nobody can be asked; any refusal of the planner */
 export async function askUntilPlanned(
   given: Omit<RecoveryInput, 'answers'>,
   recovering: Recovering,
@@ -127,7 +126,7 @@ function heightIn(typed: string): bigint | undefined {
   try {
     return parseHeight(/^[0-9]{1,3}([, ][0-9]{3})+$/.test(typed) ? typed.replace(/[, ]/g, '') : typed);
   } catch (error) {
-    if (error instanceof HomeError) return undefined;
+    if (error instanceof Problem) return undefined;
     throw error;
   }
 }
@@ -140,7 +139,7 @@ async function askFor<T>(question: string, prompt: Prompt, read: (typed: string)
   throw usageError('the question was not answered. Nothing was changed');
 }
 
-function unanswered(questions: readonly RecoveryQuestion[], draft: RecoveryDraft): CliError {
+function unanswered(questions: readonly RecoveryQuestion[], draft: RecoveryDraft): Problem {
   const needs = questions.map((each) => `  ${answerText(each)}`);
   return usageError(
     `${draftText(draft)}\nNothing was changed. Run this at a terminal and without --yes, or answer with flags on one machine:\n${needs.join('\n')}\n${HEIGHT_ADVICE}`,

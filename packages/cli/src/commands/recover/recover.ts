@@ -4,12 +4,12 @@
  * operator for the rest, and each approves the plan.
  */
 
+import { usageError } from '@quorumsign/base';
 import { epochLabel } from '@quorumsign/core';
 import { openMeeting } from '@quorumsign/daemon';
 import { homePaths, parseDurationMs, planJson, readKnowledge, writtenLines } from '@quorumsign/home';
 import { loadTlsIdentity } from '@quorumsign/net/pki';
 import { type CommandContext, type GlobalOptions, printAnswer } from '../../context.js';
-import { usageError } from '../../errors.js';
 import { rankOf, stoppedHome } from './answers.js';
 import { follow } from './follow.js';
 import { gather } from './gather.js';
@@ -17,7 +17,7 @@ import { lead } from './lead.js';
 import { refusalError } from './refusal-error.js';
 import type { Recovered, RecoverFlags } from './session.js';
 
-/** @throws CliError `USAGE`, `REFUSED`; HomeError, StoreError, KeystoreError, PkiError, PeerError */
+/** @throws Problem, StoreError, KeystoreError, PkiError, PeerError */
 export async function recover(flags: RecoverFlags, options: GlobalOptions, context: CommandContext): Promise<void> {
   if (flags.rehearse) throw usageError('--rehearse needs --file');
   const waitMs = parseDurationMs(flags.wait);

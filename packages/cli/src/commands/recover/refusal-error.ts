@@ -1,8 +1,8 @@
 /** A refusal of the planner, with its exit code. */
 
+import { Problem } from '@quorumsign/base';
 import type { RecoveryRefusal } from '@quorumsign/core';
 import { refusalText } from '@quorumsign/home';
-import { CliError } from '../../errors.js';
 
 /** Something is wrong with what was typed, and not with the homes. */
 const MISTYPED: readonly RecoveryRefusal['kind'][] = [
@@ -14,7 +14,7 @@ const MISTYPED: readonly RecoveryRefusal['kind'][] = [
   'no-such-chain',
 ];
 
-export function refusalError(refusal: RecoveryRefusal): CliError {
+export function refusalError(refusal: RecoveryRefusal): Problem {
   const code = MISTYPED.includes(refusal.kind) ? 'USAGE' : 'REFUSED';
-  return new CliError({ code, problem: `${refusalText(refusal)}. Nothing was changed` });
+  return new Problem({ code, problem: `${refusalText(refusal)}. Nothing was changed` });
 }

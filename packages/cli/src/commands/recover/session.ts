@@ -1,11 +1,10 @@
 /** What the steps of `recover` share on one machine. */
 
-import { systemClock } from '@quorumsign/base';
+import { Problem, systemClock } from '@quorumsign/base';
 import type { HomeKnowledge, RecoveryAnswers, RecoveryPlan } from '@quorumsign/core';
 import type { Meeting } from '@quorumsign/daemon';
 import type { AnswerFlags, RecoveringHome } from '@quorumsign/home';
 import { type CommandContext, type GlobalOptions, withoutControls } from '../../context.js';
-import { CliError } from '../../errors.js';
 import { confirm } from '../confirm.js';
 import { previewOf } from './preview.js';
 
@@ -54,7 +53,7 @@ export function promptOf({ options, context }: Recovering): ((question: string) 
  * Looks until there is something to go on with. Each new reason to wait is told once.
  *
  * @param ifLate - what the operator should know if the time runs out
- * @throws CliError `REFUSED` then
+ * @throws Problem `REFUSED` then
  */
 export async function until<T extends object>(
   recovering: Recovering,
@@ -69,18 +68,18 @@ export async function until<T extends object>(
     if (!told.has(found.waitsFor)) say(`waiting for ${found.waitsFor}`, recovering);
     told.add(found.waitsFor);
     if (systemClock.nowMs() >= endMs)
-      throw new CliError({ code: 'REFUSED', problem: `gave up waiting for ${found.waitsFor}. ${ifLate}` });
+      throw new Problem({ code: 'REFUSED', problem: `gave up waiting for ${found.waitsFor}. ${ifLate}` });
     await new Promise<void>((resolve) => systemClock.setTimer(LOOK_MS, resolve));
   }
 }
 
-/** Shows the plan, and asks for this machine's approval. @throws CliError `USAGE` if it is not given; `REFUSED` */
+/** Shows the plan, and asks for this machine's approval. @throws Problem `USAGE` if it is not given; `REFUSED` */
 export async function approve(plan: RecoveryPlan, answers: RecoveryAnswers, recovering: Recovering): Promise<void> {
   const { own, home, flags, options, context } = recovering;
   const { planId, text } = previewOf(plan, answers, home.config);
   say(`\n${text}`, recovering);
   if (flags.planId !== undefined && flags.planId !== planId)
-    throw new CliError({
+    throw new Problem({
       code: 'REFUSED',
       problem: 'this is not the plan that was shown before. Nothing was changed. Begin again, and read the new plan',
     });

@@ -1,8 +1,9 @@
 /** What the checks of a home are given, and the forms of their results. */
 
+import { messageOf } from '@quorumsign/base';
 import { type BadChain, type Config, type CurrentEpoch, readCurrentEpoch } from '@quorumsign/home';
 import type { DaemonContext } from '../../context.js';
-import { type Found, messageOf } from '../found.js';
+import type { Found } from '../found.js';
 
 export interface HomeFacts extends Pick<DaemonContext, 'environment'> {
   readonly home: string;

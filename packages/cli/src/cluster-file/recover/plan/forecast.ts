@@ -36,7 +36,7 @@ interface Meeting {
   readonly shown: Told['shown'] | undefined;
 }
 
-/** @throws HomeError `USAGE` for a malformed flag */
+/** @throws Problem `USAGE` for a malformed flag */
 export function forecastOf(
   survey: Survey,
   meeting: Meeting,

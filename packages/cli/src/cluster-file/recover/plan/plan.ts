@@ -10,7 +10,7 @@ import { chooseBackups } from './restores.js';
 import { withTestimony } from './testimony.js';
 import type { Findings, Flags, RecoverPlan, Survey } from './types.js';
 
-/** @throws HomeError `USAGE` for a malformed flag */
+/** @throws Problem `USAGE` for a malformed flag */
 export function planRecover(survey: Survey, deps: RecoveryDeps): RecoverPlan {
   const { wanted, observed, told, caProblem } = survey;
   const found: Findings = {

@@ -1,6 +1,9 @@
-/** What can be wrong with a home. No message contains a passphrase or key material. */
+/**
+ * What ends a command, or a request to a running cosigner. Each message begins with its code, and says
+ * what to do. No message contains a passphrase or key material.
+ */
 
-export type HomeErrorDetail =
+export type ProblemDetail =
   /** Something that the operator has given is wrong. */
   | { readonly code: 'USAGE'; readonly problem: string }
   /** quorumsign.yaml has problems. Each one has its line. */
@@ -25,25 +28,39 @@ export type HomeErrorDetail =
   | { readonly code: 'RETIRED'; readonly at: string; readonly to: string }
   /** `keys.passphraseCommand` gave no passphrase, and may give one later. */
   | { readonly code: 'PASSPHRASE_COMMAND'; readonly problem: string; readonly isStopped: boolean }
+  /** Node's debugger was already open before anything secret was read. */
+  | { readonly code: 'DEBUGGER_OPEN'; readonly url: string }
+  /** `config check` or `certs check` found errors, and has already printed them. */
+  | { readonly code: 'CHECK_FAILED'; readonly errors: number }
   /** It would not be safe, or the cosigner is not in the state for it. */
   | { readonly code: 'REFUSED'; readonly problem: string; readonly reason?: string | undefined };
 
-export class HomeError extends Error {
-  override readonly name = 'HomeError';
-  readonly detail: HomeErrorDetail;
+export class Problem extends Error {
+  override readonly name = 'Problem';
+  readonly detail: ProblemDetail;
 
-  constructor(detail: HomeErrorDetail, options?: ErrorOptions) {
-    super(describeHomeError(detail), options);
+  constructor(detail: ProblemDetail, options?: ErrorOptions) {
+    super(describe(detail), options);
     this.detail = detail;
   }
 }
 
 /** An error about what the operator has given. */
-export function usageError(problem: string): HomeError {
-  return new HomeError({ code: 'USAGE', problem });
+export function usageError(problem: string): Problem {
+  return new Problem({ code: 'USAGE', problem });
 }
 
-export function describeHomeError(detail: HomeErrorDetail): string {
+/** It would not be safe, or the cosigner is not in the state for it. */
+export function refused(problem: string): Problem {
+  return new Problem({ code: 'REFUSED', problem });
+}
+
+/** The text of anything that was thrown. */
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
+
+function describe(detail: ProblemDetail): string {
   switch (detail.code) {
     case 'USAGE':
     case 'HOME':
@@ -75,6 +92,13 @@ export function describeHomeError(detail: HomeErrorDetail): string {
         (detail.kept?.length ? `. ${detail.kept.join('. ')}. ` : ', and its shares are destroyed. Nothing needs it. ') +
         'To take this machine in again, give it a new name and home: quorumsign members change --add on a member'
       );
+    case 'DEBUGGER_OPEN':
+      return (
+        `DEBUGGER_OPEN: others could read this process through Node's debugger at ${detail.url}, which SIGUSR1 opens; nothing ` +
+        'secret was read yet. Start again, with the command `quorumsign` instead of node and a file'
+      );
+    case 'CHECK_FAILED':
+      return `CHECK_FAILED: ${detail.errors} error${detail.errors === 1 ? '' : 's'} found; see above what to do about each`;
     case 'RETIRED':
       return (
         `RETIRED: the key of this home was exported on ${detail.at} to ${detail.to}. This home never signs again, because two signers with one key ` +
@@ -84,6 +108,6 @@ export function describeHomeError(detail: HomeErrorDetail): string {
 }
 
 /** For a refusal that comes before the first write. */
-export function refused(problem: string): HomeError {
-  return new HomeError({ code: 'REFUSED', problem: `${problem}. Nothing was changed` });
+export function refusedUnchanged(problem: string): Problem {
+  return new Problem({ code: 'REFUSED', problem: `${problem}. Nothing was changed` });
 }
