@@ -585,23 +585,23 @@ export const MUTANTS = [
   {
     rule: 'a recovery counts the old machine of a restored cosigner',
     file: 'packages/core/src/recovery/attendance.ts',
-    from: '!answers.restored.includes(name) &&',
+    from: 'copy === undefined && ',
     to: '',
-    tests: ['packages/core/test/recovery/alone.test.ts'],
+    tests: ['packages/core/test/recovery/outside.test.ts'],
   },
   {
     rule: 'a recovery counts the liars of an old epoch',
     file: 'packages/core/src/recovery/outside.ts',
     from: 'unseen.length + margin - threshold',
     to: 'unseen.length - threshold',
-    tests: ['packages/core/test/recovery/alone.test.ts'],
+    tests: ['packages/core/test/recovery/outside.test.ts'],
   },
   {
     rule: 'a second recovery counts the change that was under way before the first',
     file: 'packages/core/src/recovery/known-epochs.ts',
     from: 'number >= from.epoch.number',
     to: 'false',
-    tests: ['packages/core/test/recovery/alone.test.ts'],
+    tests: ['packages/core/test/recovery/outside.test.ts'],
   },
   {
     rule: 'no key is lost: the share of an unlisted chain is opened',

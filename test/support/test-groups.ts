@@ -28,7 +28,7 @@ const SLOW: Record<string, string[]> = {
   scenarios: [
     // An operator's procedures, with a new running cluster for each.
     ...files('cli', 'backup', 'backup-running', 'keys-export', 'keys-rescue', 'keys-rotation', 'later-epochs'),
-    ...files('cli', 'members-recover', 'migrate-home', 'pause-stopped', 'reset-and-recover', 'resume'),
+    ...files('cli', 'recover-by-hand', 'migrate-home', 'pause-stopped', 'reset-and-recover', 'resume'),
     ...files('cli', 'old-heights', 'recovered-marks', 'unlisted-keys', 'way-out'),
     ...files('testkit/chaos', 'command'),
     // Many seeds, or hours of simulated time.

@@ -93,7 +93,7 @@ const NEED_A_PRIVATE_PART = {
     'backup-keys.test.ts',
     'backup-running.test.ts',
     'later-epochs.test.ts',
-    'members-recover.test.ts',
+    'recover-by-hand.test.ts',
   ],
   'it compares the text of status with the page': ['on-chain.test.ts'],
 };

@@ -41,7 +41,7 @@ export const TARGETS = {
       'recovered-marks',
       'recovered-records',
     ]),
-    tests: tests('core/test/recovery', ['rules', 'alone', 'next-key', 'marks', 'pooled', 'standings']),
+    tests: tests('core/test/recovery', ['rules', 'outside', 'next-key', 'marks', 'pooled', 'standings']),
   },
   reset: {
     mutate: sources('core/src/recovery', ['reset', 'reset-evidence', 'reset-record']),

@@ -1,14 +1,11 @@
-/**
- * Who takes part in a recovery, and which machines stay outside. Homes that pool their knowledge see
- * that themselves. A home that is alone has only the operator's word.
- */
+/** Who takes part in a recovery, and which machines stay outside. The homes see that by comparing what they know. */
 
-import { copyOf, hasSeat, restoredEarlier } from './copies.js';
+import { copyOf, hasSeat } from './copies.js';
 import { epochLabel, foldersOf, type UsableShares } from './held-shares.js';
 import { currentStore } from './knowledge.js';
 import { distinct } from './lists.js';
 import type { CopiedHome, RecoveryRefusal } from './outcome.js';
-import type { HomeKnowledge, KnownEpoch, KnownMember, RecoveryAnswers, RecoveryInput } from './types.js';
+import type { HomeKnowledge, KnownEpoch, KnownMember, RecoveryInput } from './types.js';
 
 /**
  * Where the store of a member is. `inside`: it never signs in that epoch again. `bystander`: it is
@@ -24,27 +21,6 @@ export interface Attendance {
 }
 
 export function attendanceOf(input: RecoveryInput, from: UsableShares): Attendance {
-  return input.isPooled ? asSeen(input, from) : asSaid(input.answers, from);
-}
-
-function asSaid(answers: RecoveryAnswers, from: KnownEpoch): Attendance {
-  const gone = absentOf(answers);
-  const left = from.members.filter(({ name }) => !gone.includes(name));
-  return {
-    takers: left.map(({ name }) => name),
-    copies: distinct(answers.restored)
-      .sort()
-      .map((cosigner) => ({ cosigner, reason: 'said' })),
-    gone,
-    // A member that got a new store has another identifier. Its old disk is another machine.
-    whereIs: ({ name, identifier }) =>
-      !answers.restored.includes(name) && left.some((each) => each.name === name && each.identifier === identifier)
-        ? 'inside'
-        : 'unseen',
-  };
-}
-
-function asSeen(input: RecoveryInput, from: UsableShares): Attendance {
   const takers = from.shares.map(({ cosigner }) => cosigner);
   const found = new Map(input.homes.map((home) => [home.cosigner, { home, copy: copyOf(home, input) }]));
   const copies = [...found.values()].flatMap(({ home, copy }): CopiedHome[] => {
@@ -74,43 +50,14 @@ function canSignIn(home: HomeKnowledge, of: KnownEpoch): boolean {
 
 /** Checks what the operator says of the machines against what the homes know. */
 export function problemOfAnswers(
-  input: RecoveryInput,
-  from: KnownEpoch,
-  { takers, copies, gone }: Attendance,
+  { homes, answers: { lost, destroyed, restored } }: RecoveryInput,
   counted: readonly KnownEpoch[],
 ): RecoveryRefusal | undefined {
-  const { homes, answers, isPooled } = input;
-  const { lost, restored } = answers;
   const here = homes.map(({ cosigner }) => cosigner);
-  const unnamed = isPooled ? undefined : unnamedCopy(input);
-  if (unnamed !== undefined) return unnamed;
   const members = [...homes.flatMap(foldersOf), ...counted].flatMap((each) => each.members);
-  const known = distinct([...members.map(({ name }) => name), ...(isPooled ? here : [])]);
-  const stranger = [...absentOf(answers), ...distinct(restored)].find((name) => !known.includes(name));
+  const known = distinct([...members.map(({ name }) => name), ...here]);
+  const stranger = [...lost, ...destroyed, ...restored].find((name) => !known.includes(name));
   if (stranger !== undefined) return { kind: 'stranger', cosigner: stranger, known };
-  if (isPooled) {
-    const absent = restored.find((name) => !here.includes(name));
-    return absent === undefined ? undefined : { kind: 'restored-but-absent', cosigner: absent };
-  }
-  const both = lost.find((name) => copies.some(({ cosigner }) => cosigner === name));
-  if (both !== undefined) return { kind: 'lost-and-restored', cosigner: both };
-  const own = here.find((name) => gone.includes(name));
-  if (own !== undefined) return { kind: 'gone-but-here', cosigner: own };
-  return takers.length < from.threshold ? { kind: 'too-few-left', threshold: from.threshold, left: takers } : undefined;
-}
-
-/** Only this machine can see that its home is a copy. The name of the epoch tells the others. */
-function unnamedCopy({ homes, answers }: RecoveryInput): RecoveryRefusal | undefined {
-  const copy = homes.find((home) => !home.hasStore || currentStore(home)?.admission === 'refused')?.cosigner;
-  if (copy !== undefined && !answers.restored.includes(copy))
-    return { kind: 'copy-not-named', cosigner: copy, isEarlier: false };
-  const earlier = restoredEarlier(homes).find((name) => ![...answers.restored, ...absentOf(answers)].includes(name));
-  return earlier === undefined ? undefined : { kind: 'copy-not-named', cosigner: earlier, isEarlier: true };
-}
-
-/** Those that take no part by the operator's word, sorted. */
-function absentOf({ lost, destroyed, restored }: RecoveryAnswers): string[] {
-  return distinct([...lost, ...destroyed])
-    .filter((name) => !restored.includes(name))
-    .sort();
+  const absent = restored.find((name) => !here.includes(name));
+  return absent === undefined ? undefined : { kind: 'restored-but-absent', cosigner: absent };
 }

@@ -28,7 +28,7 @@ export function copyOf(home: HomeKnowledge, { homes, answers }: RecoveryInput): 
 }
 
 /** Such a home has a store by now, and is a copy all the same. */
-export function restoredEarlier(homes: readonly HomeKnowledge[]): string[] {
+function restoredEarlier(homes: readonly HomeKnowledge[]): string[] {
   return homes.flatMap(({ shareSets }) => shareSets.flatMap(({ restored = [] }) => restored));
 }
 

@@ -16,7 +16,6 @@ import {
 import { countedEpochs } from './known-epochs.js';
 import type { RecoveryDraft, RecoveryRefusal, RecoveryWarning } from './outcome.js';
 import { bystandersSuffice } from './outside.js';
-import { marginOf } from './recovered-chains.js';
 import { carriedHold } from './recovered-holds.js';
 import { inLastLife, signedBy, type Witness } from './recovered-marks.js';
 import type { KnownEpoch, RecoveryInput } from './types.js';
@@ -28,15 +27,14 @@ export interface Choice {
 }
 
 export function chooseShares(input: RecoveryInput): Choice | RecoveryRefusal {
-  const { homes, answers, isPooled } = input;
+  const { homes, answers } = input;
   const all = heldShares(homes);
   const epochs = all.map(heldEpoch);
   if (all.length === 0) return { kind: 'no-shares' };
   const wanted = answers.epoch === undefined ? all : sharesNamed(all, answers.epoch);
   if (wanted.length === 0) return { kind: 'no-such-epoch', wanted: answers.epoch ?? '', epochs };
-  if (!isPooled && wanted.length > 1) return { kind: 'several-epochs', epochs };
   const choices = latestFirst(wanted, homes).flatMap((held): Choice[] => {
-    const from = usableShares(held, isPooled ? held.threshold : 1);
+    const from = usableShares(held);
     if (from === undefined) return [];
     return [{ from, attendance: attendanceOf(input, from), counted: countedEpochs(input, from) }];
   });
@@ -54,7 +52,7 @@ export function draftOf(
   const { from, attendance } = choice;
   const { takers, copies, gone } = attendance;
   const here = input.homes.map(({ cosigner }) => cosigner);
-  const carrying = { margin: marginOf(input, from), wallMs: 0 };
+  const carrying = { margin: safetyMargin(from.threshold, from.members.length), wallMs: 0 };
   return {
     cluster: input.homes[0]?.cluster ?? '',
     from: from.epoch,
@@ -74,7 +72,7 @@ export function draftOf(
       lacking: from.shares.flatMap(({ cosigner }) => (holders.includes(cosigner) ? [] : cosigner)),
     })),
     leftOut: from.leftOut,
-    warnings: [...keysLeftBehind(input, from), ...(input.isPooled ? laterEpochs(input, choice) : [])],
+    warnings: [...keysLeftBehind(input, from), ...laterEpochs(input, choice)],
   };
 }
 

@@ -111,7 +111,7 @@ export function latestFirst(all: readonly HeldShares[], homes: readonly HomeKnow
  * @param needed - so many homes must have a share of a chain
  * @returns undefined if they have of none
  */
-export function usableShares({ holders, ...described }: HeldShares, needed: number): UsableShares | undefined {
+export function usableShares({ holders, ...described }: HeldShares): UsableShares | undefined {
   const isMember = ({ home }: Holder) => described.members.some(({ name }) => name === home.cosigner);
   const held = holders.filter(isMember).flatMap(({ home, folders }) => {
     // As in the new folder: of two files for one chain, the later one counts.
@@ -123,7 +123,7 @@ export function usableShares({ holders, ...described }: HeldShares, needed: numb
     const [most = []] = [...fitting.values()].sort((a, b) => b.length - a.length);
     return most[0] === undefined ? [] : { ...most[0], holders: most.map(({ cosigner }) => cosigner) };
   });
-  const kept = found.filter((each) => each.holders.length >= needed);
+  const kept = found.filter((each) => each.holders.length >= described.threshold);
   if (kept.length === 0) return undefined;
   const all = holders.map(({ home: { cosigner }, folders }) => ({
     cosigner,
@@ -132,7 +132,7 @@ export function usableShares({ holders, ...described }: HeldShares, needed: numb
   }));
   // A member that lacks a chain cannot lead for it, and stops every change until it is renewed.
   const whole = all.filter(({ chainIds }) => chainIds.length === kept.length);
-  const shares = whole.length >= needed ? whole : all.filter(({ chainIds }) => chainIds.length > 0);
+  const shares = whole.length >= described.threshold ? whole : all.filter(({ chainIds }) => chainIds.length > 0);
   const takers = holders.filter(({ home }) => shares.some(({ cosigner }) => cosigner === home.cosigner));
   const names = takers.map(({ home }) => home.cosigner);
   // A chain with `keyOf` gets its share at the next start, also if the backup is older than it.
@@ -140,7 +140,7 @@ export function usableShares({ holders, ...described }: HeldShares, needed: numb
     home.furtherChains.flatMap(({ chainId, keyOf }) => {
       const source = kept.find((each) => each.chainId === keyOf);
       // A home that recovers alone cannot tell what the others have. It asks for all heights.
-      if (source === undefined && needed > 1) return [];
+      if (source === undefined && described.threshold > 1) return [];
       return { chainId, key: source?.key ?? NOTHING, holders: source?.holders ?? names };
     }),
   );

@@ -1,6 +1,6 @@
 /**
  * What a home knows, as it goes to another machine: JSON in UTF-8, with bytes in base64. The same
- * knowledge always gives the same bytes, because the name of a pooled epoch is a hash of them.
+ * knowledge always gives the same bytes, because the name of a recovered epoch is a hash of them.
  */
 
 import { assertKnownVersion, FORMATS, type Origin, versionKey } from '@quorumsign/base';

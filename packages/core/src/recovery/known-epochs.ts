@@ -12,8 +12,8 @@ import type { HomeKnowledge, KnownEpoch, RecoveryInput } from './types.js';
  * Homes may describe one epoch differently. Then each description counts, so a liar can only add
  * machines to the count.
  */
-export function countedEpochs({ homes, isPooled }: RecoveryInput, from: KnownEpoch): KnownEpoch[] {
-  const ofShares = homes.flatMap(foldersOf).filter((each) => !(isPooled && isOver(each, from, homes)));
+export function countedEpochs({ homes }: RecoveryInput, from: KnownEpoch): KnownEpoch[] {
+  const ofShares = homes.flatMap(foldersOf).filter((each) => !isOver(each, from, homes));
   const ofStores = homes.flatMap((home) =>
     home.stores.flatMap(({ isCurrent, epoch, changes }) => {
       // A recovered store knows of no change. So a second run finds it in the store that the first
@@ -21,7 +21,7 @@ export function countedEpochs({ homes, isPooled }: RecoveryInput, from: KnownEpo
       const counts = ({ number }: Epoch) => isCurrent || number >= from.epoch.number;
       // While a change is under way, both epochs can sign.
       const underWay = changes.flatMap((change) => (counts(change.to.epoch) ? [change.to, change.from] : []));
-      return [...underWay, ...(isPooled && counts(epoch) ? describedBy(home, epoch) : [])];
+      return [...underWay, ...(counts(epoch) ? describedBy(home, epoch) : [])];
     }),
   );
   return distinct([...ofShares, from, ...ofStores], descriptionOf);
@@ -38,14 +38,14 @@ export function describedBy({ shareSets, stores }: HomeKnowledge, epoch: Epoch):
  * that epoch, they cannot be counted, and they may still sign.
  */
 export function uncountedEpoch(
-  { homes, isPooled }: RecoveryInput,
+  { homes }: RecoveryInput,
   from: Epoch,
   counted: readonly KnownEpoch[],
 ): RecoveryRefusal | undefined {
   for (const { cosigner, stores } of homes) {
     // A change after a recovery has destroyed the folders that describe the retired stores. That
     // recovery has counted their epochs.
-    const hasChanged = isPooled && stores.some(({ isCurrent, ended }) => isCurrent && ended.length > 0);
+    const hasChanged = stores.some(({ isCurrent, ended }) => isCurrent && ended.length > 0);
     // Shares of a withdrawn change have the number of the change that followed. So has a recovery
     // that was given up, but its store is retired.
     const later = stores

@@ -93,7 +93,6 @@ export interface PlannedShares {
 export interface RecoveryPlan extends RecoveryDraft {
   /** The epoch that begins. */
   readonly epoch: Epoch;
-  readonly isPooled: boolean;
   /** Wall clock of the machine that has computed this plan, ms since 1970. */
   readonly timeMs: number;
   /** The names of the copies, sorted. */
@@ -136,9 +135,9 @@ export type RecoveryWarning =
       readonly knownMs: number;
       readonly reachable: bigint;
     }
-  /** Pooled only. A home is or was in a later epoch, whose shares cannot be used. */
+  /** A home is or was in a later epoch, whose shares cannot be used. */
   | { readonly kind: 'older-shares'; readonly latest: Epoch }
-  /** Pooled only. So many stores are missing that the members may have changed without any of these homes. */
+  /** So many stores are missing that the members may have changed without any of these homes. */
   | { readonly kind: 'later-epochs-unknown'; readonly witnesses: readonly string[] };
 
 /** The shares of one epoch, and the homes that have them. */
@@ -152,10 +151,8 @@ export interface HeldEpoch {
 
 export type RecoveryRefusal =
   | { readonly kind: 'no-shares' }
-  /** Not pooled only. The operator must name one. */
-  | { readonly kind: 'several-epochs'; readonly epochs: readonly HeldEpoch[] }
   | { readonly kind: 'no-such-epoch'; readonly wanted: string; readonly epochs: readonly HeldEpoch[] }
-  /** Pooled only. Of no epoch do enough homes have shares that fit together. */
+  /** Of no epoch do enough homes have shares that fit together. */
   | { readonly kind: 'too-few-shares'; readonly epochs: readonly HeldEpoch[] }
   /** A store was in a later epoch than `from`, and no home knows its members. */
   | {
@@ -165,17 +162,11 @@ export type RecoveryRefusal =
       readonly later: Epoch;
       readonly from: Epoch;
     }
-  /** Not pooled only. `isEarlier`: an earlier run had it; otherwise this home has no store that counts. */
-  | { readonly kind: 'copy-not-named'; readonly cosigner: string; readonly isEarlier: boolean }
   | { readonly kind: 'stranger'; readonly cosigner: string; readonly known: readonly string[] }
-  /** Not pooled only. */
-  | { readonly kind: 'lost-and-restored'; readonly cosigner: string }
-  /** Not pooled only. The answers say that this very home is gone. */
+  /** The answers say that this very home is gone. */
   | { readonly kind: 'gone-but-here'; readonly cosigner: string }
-  /** Pooled only. The answers say that this cosigner runs from a copy, and its home is not there. */
+  /** The answers say that this cosigner runs from a copy, and its home is not there. */
   | { readonly kind: 'restored-but-absent'; readonly cosigner: string }
-  /** Not pooled only. */
-  | { readonly kind: 'too-few-left'; readonly threshold: number; readonly left: readonly string[] }
   /**
    * `outside` could sign in `epoch` beside the recovered cosigners. The disks of `atLeast` of them
    * must be destroyed. `bystanders` are those of them that are here with their stores. No answer
@@ -208,8 +199,6 @@ export type RecoveryRefusal =
       readonly isVerified: boolean;
       readonly isBeforeReset: boolean;
     }
-  /** Not pooled only. These answers have made an epoch that has taken part since. `attempt` is free. */
-  | { readonly kind: 'attempt-used'; readonly attempt: number }
   | { readonly kind: 'other-cluster'; readonly cosigner: string; readonly cluster: string; readonly expected: string }
   | { readonly kind: 'home-twice'; readonly cosigner: string }
   | { readonly kind: 'home-omitted'; readonly cosigner: string }

@@ -12,7 +12,7 @@ import type { KnownEpoch, RecoveryInput } from './types.js';
 
 /** @returns a refusal, or the cosigners on whose disks it depends; none: no other epoch can sign */
 export function judgeOutside(
-  { answers: { destroyed, lost, restored }, isPooled }: RecoveryInput,
+  { answers: { destroyed, lost, restored } }: RecoveryInput,
   { whereIs, takers }: Attendance,
   counted: readonly KnownEpoch[],
 ): RecoveryRefusal | string[] {
@@ -26,7 +26,7 @@ export function judgeOutside(
     const margin = safetyMargin(threshold, of.members.length);
     const atLeast = bystanders.length + unseen.length + margin - threshold + 1;
     if (atLeast <= 0) continue;
-    const open = isPooled ? unseen.filter((name) => !lost.includes(name) && !restored.includes(name)) : [];
+    const open = unseen.filter((name) => !lost.includes(name) && !restored.includes(name));
     const members = of.members.map(({ name }) => name);
     const outside = members.filter((name) => bystanders.includes(name) || unseen.includes(name));
     if (open.length < atLeast)

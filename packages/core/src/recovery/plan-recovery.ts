@@ -15,7 +15,7 @@ import { distinct, sortedBy } from './lists.js';
 import type { PlannedChain, RecoveryDraft, RecoveryOutcome, RecoveryQuestion, RecoveryRefusal } from './outcome.js';
 import { judgeOutside } from './outside.js';
 import { carriedChains } from './recovered-chains.js';
-import { pooledEpoch, typedEpoch } from './recovered-epoch.js';
+import { epochAfter } from './recovered-epoch.js';
 import { inLastLife, markAfter, tooLow, type Witness, warningsOf, witnessesByChain } from './recovered-marks.js';
 import type { HomeKnowledge, RecoveryDeps, RecoveryInput } from './types.js';
 
@@ -28,12 +28,10 @@ interface Settled extends Choice {
 /**
  * The same homes and answers give the same epoch, in any order and at any time.
  *
- * @throws KnowledgeError if a pooled home cannot be encoded; RangeError without a home, or with
- *   several that are not pooled
+ * @throws KnowledgeError if a home cannot be encoded; RangeError without a home
  */
 export function planRecovery(given: RecoveryInput, deps: RecoveryDeps): RecoveryOutcome {
-  if (given.homes.length === 0 || (!given.isPooled && given.homes.length > 1))
-    throw new RangeError(`a recovery cannot be planned with ${given.homes.length} homes`);
+  if (given.homes.length === 0) throw new RangeError('a recovery cannot be planned without a home');
   const input = { ...given, homes: sortedBy(given.homes, ({ cosigner }) => cosigner) };
   const choice = problemOfHomes(input.homes) ?? chooseShares(input);
   if ('kind' in choice) return refused(choice);
@@ -41,7 +39,7 @@ export function planRecovery(given: RecoveryInput, deps: RecoveryDeps): Recovery
   const { heights, olderShares } = input.answers;
   const disks =
     (olderShares === true ? undefined : uncountedEpoch(input, from.epoch, counted)) ??
-    problemOfAnswers(input, from, attendance, counted) ??
+    problemOfAnswers(input, counted) ??
     judgeOutside(input, attendance, counted);
   if ('kind' in disks) return refused(disks);
   const witnesses = witnessesByChain(input.homes);
@@ -74,7 +72,7 @@ export function approveRecovery(own: HomeKnowledge, input: RecoveryInput, deps: 
 }
 
 function planWith(input: RecoveryInput, settled: Settled, deps: RecoveryDeps): RecoveryOutcome {
-  const { answers, isPooled } = input;
+  const { answers } = input;
   const { from, counted, draft, witnesses } = settled;
   const wallMs = deps.wallMs();
   const chains: PlannedChain[] = [];
@@ -86,20 +84,18 @@ function planWith(input: RecoveryInput, settled: Settled, deps: RecoveryDeps): R
     if (problem !== undefined) return refused(problem);
     const { mark, served } = markAfter(chain, height, known, deps);
     // These go into the log, which must be the same in all stores.
-    chains.push({ ...drafted, height, mark, served: isPooled ? served : [] });
+    chains.push({ ...drafted, height, mark, served });
   }
   const terms = { ...draft, chains, restored: draft.copies.map(({ cosigner }) => cosigner) };
-  const epoch = isPooled ? pooledEpoch(input, terms, counted, deps) : typedEpoch(input, terms, deps);
-  if ('kind' in epoch) return refused(epoch);
+  const epoch = epochAfter(input, terms, counted, deps);
   const carried = carriedChains(input, from, witnesses, deps);
   if ('kind' in carried) return refused(carried);
-  const warnings = chains.flatMap((each) => warningsOf(each, witnesses.get(each.chainId) ?? [], { isPooled, wallMs }));
+  const warnings = chains.flatMap((each) => warningsOf(each, witnesses.get(each.chainId) ?? [], wallMs));
   const plan = {
     ...terms,
     epoch,
-    isPooled,
     timeMs: wallMs,
-    recoveredFrom: epochsThatEnd(input, settled).filter(({ name }) => name !== epoch.name),
+    recoveredFrom: epochsThatEnd(input, settled),
     ...carried,
     shares: from.shares,
     warnings: [...draft.warnings, ...warnings],
@@ -131,9 +127,9 @@ function problemOfHomes(homes: readonly HomeKnowledge[]): RecoveryRefusal | unde
 }
 
 /** Operators give the heights of all their chains. They cannot know beforehand which are left out. */
-function unknownChain({ answers, homes, isPooled }: RecoveryInput, draft: RecoveryDraft): RecoveryRefusal | undefined {
+function unknownChain({ answers, homes }: RecoveryInput, draft: RecoveryDraft): RecoveryRefusal | undefined {
   const chainIds = draft.chains.map(({ chainId }) => chainId);
-  const others = isPooled ? homes.flatMap(({ chains }) => chains.map(({ chainId }) => chainId)) : [];
+  const others = homes.flatMap(({ chains }) => chains.map(({ chainId }) => chainId));
   const isUnknown = (each: string): boolean => !chainIds.includes(each) && !others.includes(each);
   // A backup also tells of chains that are left out, and have never signed.
   const shared = homes

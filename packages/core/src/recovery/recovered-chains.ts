@@ -16,14 +16,9 @@ import { carriedHold, recoveredRecord } from './recovered-holds.js';
 import { type Carrying, recoveredLives } from './recovered-lives.js';
 import { inLastLife, type Witness } from './recovered-marks.js';
 import { highestVote } from './reset-evidence.js';
-import type { KnownEpoch, RecoveryDeps, RecoveryInput } from './types.js';
+import type { RecoveryDeps, RecoveryInput } from './types.js';
 
 type Witnesses = ReadonlyMap<string, readonly Witness[]>;
-
-/** A home that recovers alone believes itself. */
-export function marginOf({ isPooled }: RecoveryInput, { threshold, members }: KnownEpoch): number {
-  return isPooled ? safetyMargin(threshold, members.length) : 0;
-}
 
 export function carriedChains(
   input: RecoveryInput,
@@ -32,7 +27,7 @@ export function carriedChains(
   deps: RecoveryDeps,
 ): Pick<RecoveryPlan, 'lives' | 'records' | 'otherMarks'> | RecoveryRefusal {
   const { answers } = input;
-  const [margin, wallMs] = [marginOf(input, from), deps.wallMs()];
+  const [margin, wallMs] = [safetyMargin(from.threshold, from.members.length), deps.wallMs()];
   const recovered = new Map(signedChains(from).map((chain) => [chain.chainId, chain]));
   const others = otherChains(new Map([...witnesses].filter(([chainId]) => !recovered.has(chainId))), margin);
   const lives = new Map<string, ChainLives>();

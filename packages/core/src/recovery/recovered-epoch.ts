@@ -2,9 +2,8 @@
 
 import { bytesToHex } from '../signing/bytes.js';
 import { type Epoch, recoveredEpoch } from '../signing/epoch.js';
-import { epochLabel } from './held-shares.js';
 import { encodeKnowledge } from './knowledge-codec.js';
-import type { RecoveryPlan, RecoveryRefusal } from './outcome.js';
+import type { RecoveryPlan } from './outcome.js';
 import type { KnowledgeDeps, KnownEpoch, RecoveryInput } from './types.js';
 
 /** A liar must not use up the numbers of epochs. A refresh every day needs years for so many. */
@@ -17,7 +16,7 @@ type Terms = Pick<RecoveryPlan, 'cluster' | 'from' | 'gone' | 'restored' | 'chai
  * then on, so no name is used twice. Machines that were told different things never meet. The
  * number is above those of all known epochs, so that a later recovery can tell which is the latest.
  */
-export function pooledEpoch(
+export function epochAfter(
   { homes, answers, nonce = '' }: RecoveryInput,
   terms: Terms,
   counted: readonly KnownEpoch[],
@@ -26,27 +25,12 @@ export function pooledEpoch(
   const said = homes.map((home) => bytesToHex(sha256(encodeKnowledge(home))));
   said.push(...[...(answers.resetNumbers ?? [])].map(([chainId, life]) => `${chainId}=${life}`).sort());
   said.push(...(answers.held ?? []).map((chainId) => `${chainId} is held`).sort());
-  const { name } = recoveredEpoch(terms.from, JSON.stringify(['pooled', textOf(terms, 1), said, nonce]), sha256);
+  const { name } = recoveredEpoch(terms.from, JSON.stringify(['pooled', textOf(terms), said, nonce]), sha256);
   const latest = counted.reduce((most, { epoch }) => Math.max(most, epoch.number), terms.from.number);
   return { number: Math.min(latest, terms.from.number + NUMBERS_SKIPPED_MAX) + 1, name };
 }
 
-/** Named by what the operator has typed, as every release names it. */
-export function typedEpoch(
-  { homes, answers: { attempt = 1 } }: RecoveryInput,
-  terms: Terms,
-  { sha256 }: KnowledgeDeps,
-): Epoch | RecoveryRefusal {
-  const used = homes.flatMap(({ stores }) => stores.filter(({ admission }) => admission === 'admitted'));
-  const epochAt = (at: number) => recoveredEpoch(terms.from, textOf(terms, at), sha256);
-  const isUsed = (at: number) => used.some(({ epoch }) => epochLabel(epoch) === epochLabel(epochAt(at)));
-  let free = attempt;
-  while (free < attempt + used.length && isUsed(free)) free++;
-  return free === attempt ? epochAt(free) : { kind: 'attempt-used', attempt: free };
-}
-
-/** @param attempt - tells a second recovery from the first, on a chain that has stood still since */
-function textOf({ cluster, chains, gone, restored }: Terms, attempt: number): string {
+function textOf({ cluster, chains, gone, restored }: Terms): string {
   const heights = chains.map(({ chainId, height }) => `${chainId}=${height}`).sort();
-  return JSON.stringify([cluster, heights, gone, restored, ...(attempt === 1 ? [] : [attempt])]);
+  return JSON.stringify([cluster, heights, gone, restored]);
 }

@@ -153,15 +153,14 @@ export function markAfter(
   };
 }
 
-/** @param isPooled - otherwise the other homes do not get the bytes of the mark */
 export function warningsOf(
   { chainId, height, mark }: PlannedChain,
   witnesses: readonly Witness[],
-  { isPooled, wallMs }: { readonly isPooled: boolean; readonly wallMs: number },
+  wallMs: number,
 ): RecoveryWarning[] {
   const warnings: RecoveryWarning[] = [];
   const { round, step } = mark;
-  const isServed = isPooled && mark.signBytes !== undefined;
+  const isServed = mark.signBytes !== undefined;
   if (mark.height > height)
     warnings.push({ kind: 'signed-at-next-height', chainId, height: mark.height, round, step, isServed });
   for (const { cosigner, floor } of witnesses)

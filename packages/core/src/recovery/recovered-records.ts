@@ -36,16 +36,15 @@ export function recoveredRecords(plan: RecoveryPlan, cosigner: string): Recovere
   ];
   return {
     shares: { sources: own.sources, chainIds: own.chainIds, epoch, recoveredFrom, restored },
-    records: plan.isPooled ? asPooled(records, plan) : records,
+    records: begun(records, plan),
   };
 }
 
 /**
- * Both additions are records that every release reads. Only a pooled recovery says when its epoch
- * began, and the cosigners then refresh their shares. All logs begin with the same snapshot, which
- * has the signatures that a halted chain may ask for again.
+ * The store says when its epoch began, and the cosigners then refresh their shares. All logs begin with
+ * the same snapshot, which has the signatures that a halted chain may ask for again.
  */
-function asPooled(records: readonly CoreRecord[], { chains, timeMs }: RecoveryPlan): CoreRecord[] {
+function begun(records: readonly CoreRecord[], { chains, timeMs }: RecoveryPlan): CoreRecord[] {
   const store = { ...foldRecords(records), begunMs: Math.max(1, timeMs) };
   const results = chains.flatMap(({ chainId, served }) =>
     served.map((each) => ({

@@ -167,14 +167,14 @@ export interface HomeKnowledge extends Omit<HomeContents, 'stores' | 'history' |
 export interface RecoveryAnswers {
   /** By chain: a height that it has committed after the last cosigner had stopped. */
   readonly heights: ReadonlyMap<string, bigint>;
-  /** Their old stores may still come back. Unless the homes are pooled, they take no part. */
+  /** Their old stores may still come back. */
   readonly lost: readonly string[];
   /** Their old disks do not exist any more. */
   readonly destroyed: readonly string[];
   /** They take part from a copy. Their old machines may come back, unless they are destroyed. */
   readonly restored: readonly string[];
   /**
-   * Pooled only. They take part from a copy too, but nothing is said of their old disks yet. Once
+   * They take part from a copy too, but nothing is said of their old disks yet. Once
    * there is a plan, the same names in `restored` give the same one.
    */
   readonly copies?: readonly string[] | undefined;
@@ -188,7 +188,6 @@ export interface RecoveryAnswers {
   readonly accepted?: readonly bigint[] | undefined;
   /** Beginning of the label of the epoch whose shares are used. */
   readonly epoch?: string | undefined;
-  readonly attempt?: number | undefined;
   /** No epoch after that of the shares can sign. */
   readonly olderShares?: boolean | undefined;
 }
@@ -196,10 +195,8 @@ export interface RecoveryAnswers {
 export interface RecoveryInput {
   readonly homes: readonly HomeKnowledge[];
   readonly answers: RecoveryAnswers;
-  /** Otherwise there is one home, and the operator types the same answers on every machine. */
-  readonly isPooled: boolean;
   /**
-   * Drawn once for a pooled recovery, and the same on all machines. Without it, two recoveries from
+   * Drawn once for a recovery, and the same on all machines. Without it, two recoveries from
    * the same backups with the same answers would begin the same epoch.
    */
   readonly nonce?: string | undefined;

@@ -135,17 +135,14 @@ export function logOf(
 
 export type Said = Partial<RecoveryAnswers> & { readonly height?: bigint };
 
-export function inputOf(homes: readonly HomeContents[], said: Said = {}, isPooled = true): RecoveryInput {
+export function inputOf(homes: readonly HomeContents[], said: Said = {}): RecoveryInput {
   const { height = 77n, ...rest } = said;
   const answers = { heights: new Map([['one', height]]), lost: [], destroyed: [], restored: [], ...rest };
-  return { homes: homes.map((home) => knowledgeOf(home, deps)), answers, isPooled };
+  return { homes: homes.map((home) => knowledgeOf(home, deps)), answers };
 }
 
 export const pooled = (homes: readonly HomeContents[], said: Said = {}): RecoveryOutcome =>
   planRecovery(inputOf(homes, said), deps);
-
-export const alone = (home: HomeContents, said: Said = {}): RecoveryOutcome =>
-  planRecovery(inputOf([home], said, false), deps);
 
 export function planOf(outcome: RecoveryOutcome): RecoveryPlan {
   if (outcome.kind === 'plan') return outcome.plan;

@@ -10,7 +10,6 @@ import { FIRST_LIFE } from '../../src/signing/resets/chain-lives.js';
 import { beginBudget } from '../../src/signing/signer/height-budget.js';
 import type { RestoredStore } from '../../src/signing/storage/records.js';
 import {
-  alone,
   deps,
   epochWith,
   inputOf,
@@ -69,15 +68,20 @@ describe('a height below what any home has signed is refused:', () => {
 
   it('also when a forged signature above it hides the true one', () => {
     const forged = { ...signatureOf(markAt(500n)), signature: new Uint8Array(64) };
-    expect(alone(inHistory(survivor('a'), signatureOf(prevote), forged))).toMatchObject({ refusal: { signed: 90n } });
+    expect(pooled([inHistory(survivor('a'), signatureOf(prevote), forged), survivor('b')])).toMatchObject({
+      refusal: { signed: 90n },
+    });
   });
 
   it('also after an earlier recovery, but not if the current store has signed since a reset', () => {
     const before = survivor('a', { marks: [prevote] });
-    const after = written(before, planOf(alone(before, { height: 95n })));
-    expect(alone(after)).toMatchObject({ refusal: { kind: 'height-too-low', place: 'store.retired-1' } });
+    const gone = { destroyed: ['a', 'b', 'c'] };
+    const after = written(before, planOf(pooled([before, survivor('b')], { height: 95n })));
+    expect(pooled([after, survivor('b')], gone)).toMatchObject({
+      refusal: { kind: 'height-too-low', place: 'store.retired-1' },
+    });
     const stores = [...after.stores.slice(0, 1), ...survivor('a', { marks: [markAt(7n)] }).stores];
-    expect(alone({ ...before, stores }).kind).toBe('plan');
+    expect(pooled([{ ...before, stores }, survivor('b')], gone).kind).toBe('plan');
   });
 });
 
@@ -153,10 +157,6 @@ describe('at a halted height', () => {
     const a = survivor('a', logOf([signatureOf(prevote)]));
     const warning = { kind: 'signed-at-next-height', chainId: 'one', height: 90n, round: 0, step: 'prevote' };
     expect(planOf(pooled([a, survivor('b')], { height: 89n })).warnings).toEqual([{ ...warning, isServed: true }]);
-    expect(planOf(alone(a, { height: 89n }))).toMatchObject({
-      warnings: [{ ...warning, isServed: false }],
-      chains: [{ served: [] }],
-    });
   });
 });
 

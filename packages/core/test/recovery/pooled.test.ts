@@ -7,7 +7,6 @@ import { approveRecovery, planRecovery } from '../../src/recovery/plan-recovery.
 import { recoveredRecords } from '../../src/recovery/recovered-records.js';
 import type { HomeContents } from '../../src/recovery/types.js';
 import {
-  alone,
   backup,
   begunBy,
   changeOf,
@@ -369,18 +368,6 @@ describe('a further recovery', () => {
     const later = planOf(pooled([survivor('a'), survivor('c')]));
     const own = knowledgeOf(written(survivor('a'), later), deps);
     expect(approveRecovery(own, inputOf(homes, said), deps)).toMatchObject({ refusal: { kind: 'home-misstated' } });
-  });
-
-  it('can follow one that was typed on each machine, and the other way round', () => {
-    const typed = { restored: ['b'], destroyed: ['b'], lost: ['c'] };
-    expect(
-      pooled(
-        homes.map((home) => written(home, planOf(alone(home, typed)))),
-        said,
-      ).kind,
-    ).toBe('plan');
-    const [a, b] = homes.map((home) => planOf(alone(written(home, first, 'started'), typed)).epoch);
-    expect(a).toEqual(b);
   });
 });
 

@@ -8,7 +8,6 @@ import { copyOf, hasSeat } from '../../src/recovery/copies.js';
 import { knowledgeOf } from '../../src/recovery/knowledge.js';
 import { digestOf } from '../../src/recovery/known-chains.js';
 import { bystandersSuffice, judgeOutside } from '../../src/recovery/outside.js';
-import { planRecovery } from '../../src/recovery/plan-recovery.js';
 import { carriedChains } from '../../src/recovery/recovered-chains.js';
 import { type RecordCarrying, recoveredRecord } from '../../src/recovery/recovered-holds.js';
 import { recoveredLives } from '../../src/recovery/recovered-lives.js';
@@ -26,7 +25,6 @@ import type { ChainStanding, KnownStore } from '../../src/recovery/types.js';
 import { NO_EPOCH } from '../../src/signing/epoch.js';
 import { foldRecords } from '../../src/signing/storage/replay.js';
 import {
-  alone,
   backup,
   deps,
   epochWith,
@@ -42,7 +40,6 @@ import {
   sharesOf,
   signatureOf,
   survivor,
-  written,
 } from './homes.js';
 
 const chainId = 'one';
@@ -287,9 +284,7 @@ describe('the votes of the homes', () => {
     ],
   ])('%s', (_, witnesses, mark, warnings) => {
     const planned = planOf(pooled([survivor('a'), survivor('b')])).chains[0] ?? expect.fail();
-    expect(warningsOf({ ...planned, height: FAR, mark }, witnesses, { isPooled: true, wallMs: NOW_MS })).toMatchObject(
-      warnings,
-    );
+    expect(warningsOf({ ...planned, height: FAR, mark }, witnesses, NOW_MS)).toMatchObject(warnings);
   });
 });
 
@@ -348,17 +343,8 @@ describe('the planner', () => {
     ).toEqual(['a', 'b', 'c']);
   });
 
-  it('needs one home, or several that are pooled', () => {
+  it('needs a home', () => {
     expect(() => pooled([])).toThrow(RangeError);
-    expect(() => planRecovery(inputOf([survivor('a'), survivor('b')], {}, false), deps)).toThrow(RangeError);
-  });
-
-  it('does not end its own epoch when it is run again', () => {
-    const first = planOf(alone(survivor('a')));
-    expect(planOf(alone(written(survivor('a'), first)))).toMatchObject({
-      epoch: first.epoch,
-      recoveredFrom: [FIRST.epoch],
-    });
   });
 
   it('ends no epoch for a newcomer', () => {

@@ -17,7 +17,6 @@ import { type ChainRecord, NO_RECORD } from '../../src/signing/storage/chain-rec
 import type { RestoredStore } from '../../src/signing/storage/records.js';
 import { foldRecords } from '../../src/signing/storage/replay.js';
 import {
-  alone,
   backup,
   deps,
   epochWith,
@@ -75,8 +74,8 @@ it('the operator gives the number that the backups are too old to know', () => {
   expect(reset(store, { life: 1 })).toMatchObject({ mark: { height: 77n } });
 });
 
-it('a home that has recovered alone takes the number of the others only with its floor', () => {
-  const store = storeOf(alone(survivor('a')));
+it('a store of `members recover`, which has no date, takes the number of the others only with its floor', () => {
+  const store = { ...storeOf(pooled([survivor('a'), survivor('b')])), begunMs: 0 };
   expect(reset(store, { life: 1 })).toMatchObject({ refusal: { code: 'HIDDEN_VOTES', height: 77n } });
   expect(reset(store, { life: 1, floor: 77n })).toMatchObject({ life: 1, mark: { height: 77n } });
   expect(reset(store, { life: 1, forgets: 77n })).toMatchObject({ life: 1, mark: undefined });

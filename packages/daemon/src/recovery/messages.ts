@@ -103,7 +103,6 @@ export function proposalOf(
 /** @throws KnowledgeError, NewerFormatError */
 export function inputOf({ homes, answers, nonce }: Proposal): RecoveryInput {
   return {
-    isPooled: true,
     nonce,
     homes: homes.map((home) => decodeKnowledge(Buffer.from(home, 'base64'))),
     answers: {

@@ -7,8 +7,7 @@ import { hashes } from '../hashes.js';
 import { parseHeight } from '../state/parse-height.js';
 import { createVerifier } from '../verifier.js';
 
-export interface AnswerFlags
-  extends Omit<RecoveryAnswers, 'heights' | 'attempt' | 'copies' | 'accepted' | 'resetNumbers'> {
+export interface AnswerFlags extends Omit<RecoveryAnswers, 'heights' | 'copies' | 'accepted' | 'resetNumbers'> {
   readonly acceptFloor?: readonly string[] | undefined;
   /** CHAIN=NUMBER. */
   readonly resetNumber?: readonly string[] | undefined;

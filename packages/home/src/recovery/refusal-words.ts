@@ -9,8 +9,6 @@ export function refusalText(refusal: RecoveryRefusal): string {
   switch (refusal.kind) {
     case 'no-shares':
       return 'there are no key shares here. Restore the newest backup of this home, never its store/';
-    case 'several-epochs':
-      return `this home has shares of several epochs: ${labelsOf(refusal.epochs)}. Give --epoch, on every machine the same: the latest one of which enough machines have shares`;
     case 'no-such-epoch':
       return `--epoch must name one of ${labelsOf(refusal.epochs)}, not ${refusal.wanted}`;
     case 'too-few-shares':
@@ -20,23 +18,12 @@ export function refusalText(refusal: RecoveryRefusal): string {
         `these shares are of epoch ${epochLabel(refusal.from)}, but ${refusal.place} of ${refusal.cosigner} was in epoch ${epochLabel(refusal.later)}. The machines of later epochs can still sign, and cannot be counted here. ` +
         `Use a newer backup. If there is none, follow ${OLD_BACKUPS}. Keep this store: it knows what was signed`
       );
-    case 'copy-not-named': {
-      const { cosigner, isEarlier } = refusal;
-      const why = isEarlier
-        ? 'an earlier run had it'
-        : 'this home has no store, or one that the others have refused. If only its volume is not mounted, mount it';
-      return `give --restored ${cosigner}, on every machine, because ${why}. The old machine of ${cosigner} has the same share, and may come back. If its store does not exist any more, give --destroyed ${cosigner} too`;
-    }
     case 'stranger':
       return `--lost, --destroyed, --restored: ${refusal.cosigner} is none of ${refusal.known.join(', ')}. If ${refusal.cosigner} was ever a member, these shares are older than the cluster, and its later members can still sign. Leave the name out only after you have followed ${OLD_BACKUPS}`;
-    case 'lost-and-restored':
-      return `${refusal.cosigner} cannot be both --lost and --restored`;
     case 'gone-but-here':
       return `--lost, --destroyed: this is the home of ${refusal.cosigner}, so it is not gone`;
     case 'restored-but-absent':
       return `--restored ${refusal.cosigner}: that machine is not here. Run quorumsign recover there too`;
-    case 'too-few-left':
-      return `${refusal.threshold} cosigners with their shares are needed, and only ${refusal.left.join(', ')} would be left. Restore the backup of another one into a home of its own`;
     case 'quorum-outside':
       return outsideText(refusal);
     case 'no-such-chain':
@@ -58,8 +45,6 @@ export function refusalText(refusal: RecoveryRefusal): string {
         ? `${found.height} is not the newest height of ${chainId}: an RPC endpoint shows a signature of the validator at ${found.signed.height}. Stop every cosigner and every other signer, then read the height again. Only if that endpoint is of a chain that has ended, take it out of quorumsign.yaml`
         : gateText(chainId, found);
     }
-    case 'attempt-used':
-      return 'this cosigner was recovered with this plan already, and has taken part since. Run the command again on every machine';
     case 'other-cluster':
       return `${refusal.cosigner} is of the cluster ${refusal.cluster}, not ${refusal.expected}`;
     case 'home-twice':

@@ -102,7 +102,7 @@ export class Recovery {
         copies,
         olderShares: this.#olderShares,
       };
-      const answered = this.#answer({ homes, answers, isPooled: true, nonce: `${random.next()}` }, isStale);
+      const answered = this.#answer({ homes, answers, nonce: `${random.next()}` }, isStale);
       if (!('kind' in answered)) return answered;
       estate.say(`the planner refuses: ${answered.kind}`);
       if (answered.kind === 'height-too-low' && isStale) isStale = false;

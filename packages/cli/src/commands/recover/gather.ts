@@ -64,7 +64,7 @@ function look(
   const isMissing = (name: string) => !notAwaited.includes(name) && homes.every(({ cosigner }) => cosigner !== name);
   const missing = [...new Set([...members.map(({ name }) => name), ...flags.restored])].filter(isMissing);
   if (missing.length === 0) return { kind: 'leads', homes };
-  const outcome = planRecovery({ homes, answers: answersOf(flags), isPooled: true }, plannerDeps(context));
+  const outcome = planRecovery({ homes, answers: answersOf(flags) }, plannerDeps(context));
   if (outcome.kind === 'refused' && outcome.refusal.kind === 'too-few-shares')
     return {
       waitsFor: `${missingText(missing, recovering)}: so far ${[refusalText(outcome.refusal), ...halfRemovedTexts(homes)].join('. ')}`,

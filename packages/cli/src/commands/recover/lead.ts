@@ -18,7 +18,7 @@ const HALF_WRITTEN = 'Some machines may have their new stores. Start no cosigner
 export async function lead(homes: readonly HomeKnowledge[], recovering: Recovering): Promise<Recovered | Preview> {
   const { meeting, own, flags, context } = recovering;
   const nonce = Buffer.from(context.randomBytes(NONCE_BYTES)).toString('hex');
-  const { plan, answers } = await askUntilPlanned({ homes, isPooled: true, nonce }, recovering);
+  const { plan, answers } = await askUntilPlanned({ homes, nonce }, recovering);
   if (!flags.dryRun) await approve(plan, answers, recovering);
   const name = epochLabel(plan.epoch);
   const tell = (message: MeetingMessage): void => {

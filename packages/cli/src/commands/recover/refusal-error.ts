@@ -6,9 +6,7 @@ import { refusalText } from '@quorumsign/home';
 
 /** Something is wrong with what was typed, and not with the homes. */
 const MISTYPED: readonly RecoveryRefusal['kind'][] = [
-  'copy-not-named',
   'stranger',
-  'lost-and-restored',
   'gone-but-here',
   'restored-but-absent',
   'no-such-chain',

@@ -87,7 +87,7 @@ export function* recover({ stage, fleet, ledger, judge }: Scene, from: 'stores' 
   const homes = fleet.hosts.map(({ site, entry }) =>
     knowledgeOf({ ...site.contents(), standBy: entry?.standBy ? [CHAIN] : [] }, deps),
   );
-  const outcome = planRecovery({ homes, answers, isPooled: true, nonce: `${stage.wallMs}` }, deps);
+  const outcome = planRecovery({ homes, answers, nonce: `${stage.wallMs}` }, deps);
   if (outcome.kind !== 'plan')
     return stage.fail(
       'no dead end',

@@ -46,7 +46,7 @@ export function forecastOf(
   const { homes, flags, restores, shown = survey.shownHere } = meeting;
   const answers = answersOf(flags);
   found.warnings.push(...halfRemovedTexts(homes));
-  const first = planRecovery({ homes, answers, isPooled: true }, deps);
+  const first = planRecovery({ homes, answers }, deps);
   if (first.kind !== 'asks') return void found.refusals.push(...refusalsOf(first));
   const { draft } = first;
   // A cluster that signs refutes every height.
@@ -54,7 +54,7 @@ export function forecastOf(
   const open = draft.chains.map(({ chainId }) => chainId).filter((chainId) => !given.has(chainId));
   const heights = new Map([...open.map((chainId) => [chainId, standIn(chainId, homes, shown)] as const), ...given]);
   const evidence = new Map([...shown].filter(([chainId]) => given.has(chainId)));
-  const outcome = planRecovery({ homes, answers: { ...answers, heights }, isPooled: true, shown: evidence }, deps);
+  const outcome = planRecovery({ homes, answers: { ...answers, heights }, shown: evidence }, deps);
   found.refusals.push(...refusalsOf(outcome));
   checkEndpoints(survey, meeting, open, found);
   const unseen = [...given.keys()].filter((chainId) => shown.get(chainId)?.tip === undefined);

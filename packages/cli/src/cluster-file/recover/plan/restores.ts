@@ -59,7 +59,7 @@ function takersAmong(
     .flatMap(({ shareSets }) => shareSets.filter(({ chains }) => chains.length > 0))
     .flatMap(({ members }) => members.map(({ name }) => name));
   const answers = { heights: new Map(), lost: [], restored: [], destroyed, epoch: flags.epoch, olderShares: true };
-  const outcome = planRecovery({ homes, answers, isPooled: true }, deps);
+  const outcome = planRecovery({ homes, answers }, deps);
   return outcome.kind === 'asks' ? outcome.draft.takers : undefined;
 }
 
