@@ -1,4 +1,4 @@
-/** What this package needs from the outside. */
+/** What the runner of cluster.yaml needs from the outside. */
 
 import type { HomeContext } from '@quorumsign/home';
 import type { CosignerEntry, Wanted } from './file/schema.js';

@@ -109,10 +109,9 @@ export interface Cosigner {
    * Asks all other cosigners something about themselves, see `CosignerDeps.answer`.
    *
    * @param msMax - the longest wait for each cosigner; default 4,000
-   * @param only - the one cosigner to ask; default all
    * @returns each cosigner's answer, or the reason why it gave none
    */
-  askOthers(question: Uint8Array, msMax?: number, only?: string): Promise<readonly OthersAnswer[]>;
+  askOthers(question: Uint8Array, msMax?: number): Promise<readonly OthersAnswer[]>;
   /** Resolves when the process must end. */
   readonly fatal: Promise<FatalReason>;
 }

@@ -402,8 +402,8 @@ class CosignerShell implements Cosigner {
     return this.#core.status();
   }
 
-  askOthers(question: Uint8Array, msMax = ANSWER_MS_MAX, only?: string): Promise<OthersAnswer[]> {
-    return this.#peers.askAll(question, msMax, only);
+  askOthers(question: Uint8Array, msMax = ANSWER_MS_MAX): Promise<OthersAnswer[]> {
+    return this.#peers.askAll(question, msMax);
   }
 
   #perform(effect: OutsideEffect): void {

@@ -95,10 +95,9 @@ export class Peers {
   }
 
   /** See `Cosigner.askOthers`. */
-  askAll(question: Uint8Array, msMax: number, only?: string): Promise<OthersAnswer[]> {
-    const asked = this.#all().filter(({ name }) => name === (only ?? name));
+  askAll(question: Uint8Array, msMax: number): Promise<OthersAnswer[]> {
     return Promise.all(
-      asked.map(async ({ name }) => {
+      this.#all().map(async ({ name }) => {
         try {
           return { name, answer: await this.transport.ask(name, question, msMax), problem: undefined };
         } catch (error) {

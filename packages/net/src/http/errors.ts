@@ -1,5 +1,5 @@
 /**
- * Errors of the two things that this package owns: listening addresses and the admin socket. Each
+ * Errors of listening addresses and the admin socket. Each
  * message says what was expected, what was found and what to do. The caller reports
  * `ADMIN_UNREACHABLE` and `ADMIN_SILENT` as "cannot reach the running cosigner".
  */

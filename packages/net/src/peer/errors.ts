@@ -19,7 +19,7 @@ export type PeerErrorDetail =
 
 export type PeerErrorCode = PeerErrorDetail['code'];
 
-/** A failure of this package; see {@link PeerErrorDetail} for the codes. */
+/** A failure of the transport; see {@link PeerErrorDetail} for the codes. */
 export class PeerError extends Error {
   override readonly name = 'PeerError';
   readonly detail: PeerErrorDetail;

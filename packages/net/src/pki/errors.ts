@@ -1,5 +1,5 @@
 /**
- * The possible problems with a certificate, a key or their files. Every failure of this package is
+ * The possible problems with a certificate, a key or their files. Every failure here is
  * a `PkiError`. Its `code` is stable, because operators search for it. Its message says what was
  * expected, what was found, and what to do. It never contains key material.
  */
@@ -60,7 +60,7 @@ export type PkiErrorDetail =
 
 export type PkiErrorCode = PkiErrorDetail['code'];
 
-/** A failure of this package; see {@link PkiErrorDetail} for the codes. */
+/** A problem with a certificate; see {@link PkiErrorDetail} for the codes. */
 export class PkiError extends Error {
   override readonly name = 'PkiError';
   readonly detail: PkiErrorDetail;
