@@ -137,14 +137,14 @@ export class Twin {
   }
 
   async #meaning(home) {
-    const { epoch, marks, pauses, lives, changes } = foldRecords((await readStore(join(home, 'store'))).records);
+    const { epoch, marks, chainRecords, lives, changes } = foldRecords((await readStore(join(home, 'store'))).records);
     const { keys } = await listKeys({ home, ...(await loadUsableConfig(home)), onKeyless: () => {} });
     const meaning = {
       epoch: epoch.number,
       approved: changes.changes.map((each) => (each.authorised ? 'open' : 'withdrawn')).join(),
     };
     for (const { chainId, groupKey, next, waysOut, epoch: sharesOf } of keys) {
-      const record = pauses?.get(chainId);
+      const record = chainRecords?.get(chainId);
       meaning[chainId] = {
         mark: stepOf(marks.find((each) => each.chainId === chainId)),
         hold: record?.hold,

@@ -12,13 +12,13 @@ const START_SECONDS_MAX = 60;
 
 /** @param {string} release - the built tree */
 export async function makeClusterDirectory(release) {
-  // Those machines are TypeScript that no build compiles.
+  // Those machines are TypeScript that no build compiles. The paths are those of releases 0.3.0 and 0.4.0.
   const server = { middlewareMode: true, ws: false, watch: null };
   const loader = await createViteServer({ root: release, configFile: false, logLevel: 'error', server });
   let lab;
   try {
-    const { Lab, VERSION } = await loader.ssrLoadModule('/packages/cli/test/cluster-file/lab.ts');
-    const { initFile, isComplete, planText } = await loader.ssrLoadModule('/packages/cli/src/cluster-file/index.ts');
+    const { Lab, VERSION } = await loader.ssrLoadModule('/packages/cluster-file/test/lab.ts');
+    const { initFile, isComplete, planText } = await loader.ssrLoadModule('/packages/cluster-file/src/index.ts');
     lab = await Lab.create();
     // Its own way to wait works only inside Vitest.
     lab.cluster.logs = (name, text) => untilLogged(lab.cluster, name, text);

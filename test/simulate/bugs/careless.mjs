@@ -2,9 +2,9 @@
 
 import { bug } from './bug.mjs';
 
-const PERMISSION = 'packages/core/src/signing/holds';
+const HOLDS = 'packages/core/src/signing/holds';
 
-const patch = (name, from, to) => ({ file: `${PERMISSION}/${name}.ts`, from, to });
+const patch = (name, from, to) => ({ file: `${HOLDS}/${name}.ts`, from, to });
 const careless = (text, ...patches) => bug(`careless: ${text}`, patches, { careless: 1 });
 
 export const CARELESS_BUGS = [
@@ -24,7 +24,7 @@ export const CARELESS_BUGS = [
   ),
   careless(
     'a mistyped floor stays for good',
-    patch('keeper', 'floor !== undefined && withdrawn.includes(height)', 'false'),
+    patch('record-keeper', 'floor !== undefined && withdrawn.includes(height)', 'false'),
   ),
   careless(
     'a mark voids standBy',
@@ -65,11 +65,11 @@ export const CARELESS_BUGS = [
     patch('commands', 'claim, hold = ', 'claim, unnamed: hold = '),
     patch('orders', "readonly kind: 'resume';", "readonly kind: 'resume';\n  readonly unnamed?: number;"),
   ),
-  careless('a hold outlives the stolen key', patch('keeper', '!record.isEveryKey && (', 'false && (')),
+  careless('a hold outlives the stolen key', patch('record-keeper', '!record.isEveryKey && (', 'false && (')),
   careless(
     'votes from before a start only raise the mark',
     patch(
-      'keeper',
+      'record-keeper',
       'this.#raise(proven, unsharedAbove ?? (isAbove(proven, mark) ? { mark } : undefined));',
       'this.signed(proven);',
     ),

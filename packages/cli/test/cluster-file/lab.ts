@@ -25,9 +25,7 @@ import { testContext } from '../context.js';
 import { freePort } from '../ports.js';
 import { ALL, RunningCluster } from '../running-cluster.js';
 
-export const VERSION: string = JSON.parse(
-  readFileSync(new URL('../../src/cluster-file/package.json', import.meta.url), 'utf8'),
-).version;
+export const VERSION: string = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')).version;
 export const OFFLINE_PASSPHRASE = 'the offline passphrase of the lab';
 const RELEASE = `quorumsign-${VERSION}-linux-x64.tar.gz`;
 export const GONE: Outcome = { code: 255, stdout: '', stderr: 'no route' };

@@ -85,7 +85,7 @@ export class CurrentCore {
     return this.#restored.begunMs;
   }
 
-  /** A store that `members recover` of an earlier release has written does not say when its epoch began. */
+  /** A store that `members recover` of release 0.4.0 has written does not say when its epoch began. */
   get pooledRecovery(): EpochedStatus['pooledRecovery'] {
     const { begunMs, lost } = this.#restored;
     return begunMs > 0 && this.shareSet?.recoveredFrom !== undefined ? { gone: lost } : undefined;

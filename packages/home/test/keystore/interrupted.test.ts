@@ -37,11 +37,15 @@ vi.mock('../../src/keystore/home-key.js', async (original) => {
 vi.resetModules();
 // The next file in this worker must not get modules that hold the mock.
 afterAll(() => void vi.resetModules());
-const keystore = await import('../../src/keystore/index.js');
-const { createHomeKey, listEpochs, listShares, readGroup, removeShareSet, removeUnfinishedShareSets } = keystore;
-const { encryptShares, readBackupKey, replaceHomeKey, rotatePassphrase, shareSetFolder, sharesWithoutBackup } =
-  keystore;
-const { writeShare, writeShareSet } = keystore;
+const { encryptShares, sharesWithoutBackup } = await import('../../src/keystore/encrypt-shares.js');
+const { createHomeKey, readHomeKey } = await import('../../src/keystore/home-key.js');
+const { readBackupKey } = await import('../../src/keystore/offline-key.js');
+const { replaceHomeKey, rotatePassphrase } = await import('../../src/keystore/rotate-passphrase.js');
+const { listShares, readGroup, writeShare } = await import('../../src/keystore/share-files.js');
+const { listEpochs, removeUnfinishedShareSets, shareSetFolder, writeShareSet } = await import(
+  '../../src/keystore/share-sets.js'
+);
+const { removeShareSet } = await import('../../src/keystore/spent-shares.js');
 
 const frost = await loadFrost();
 const random = (length: number) => Uint8Array.from(randomBytes(length));
@@ -158,7 +162,7 @@ describe('a process that is killed', () => {
     killAfter(count);
     await expect(encrypt()).rejects.toThrow('killed');
     hooks.lock = undefined;
-    const homeKey = await keystore.readHomeKey({ directory, passphrase });
+    const homeKey = await readHomeKey({ directory, passphrase });
     for (const file of files) expect(await opens(file, { ...homeKey, passphrase })).toBe(true);
     expect(await sharesWithoutBackup(directory, backup)).toHaveLength(2 - count);
     // The next start goes on, with the key that the home has by now.
@@ -184,7 +188,7 @@ describe('a process that is killed', () => {
     await expect(replace()).rejects.toThrow('killed');
     hooks.lock = undefined;
     await replace();
-    const homeKey = await keystore.readHomeKey({ directory, passphrase: 'next' });
+    const homeKey = await readHomeKey({ directory, passphrase: 'next' });
     expect(homeKey).not.toEqual(lost);
     for (const each of files) {
       expect(await opens(each, { ...homeKey })).toBe(true);

@@ -23,7 +23,16 @@ vi.mock('node:fs/promises', async (original) => {
 // Other test files of this worker must not share modules with this one.
 vi.resetModules();
 afterAll(() => void vi.resetModules());
-const keystore = await import('../../src/keystore/index.js');
+const { listDiskShares } = await import('../../src/keystore/disk-shares.js');
+const { readHomeKey } = await import('../../src/keystore/home-key.js');
+const { removePrivate } = await import('../../src/keystore/private-file.js');
+const { finishKeyRemovals, removeKeyOfChain } = await import('../../src/keystore/remove-key.js');
+const { rotatePassphrase } = await import('../../src/keystore/rotate-passphrase.js');
+const { readGroup, readShare, writeShare } = await import('../../src/keystore/share-files.js');
+const { shareSetFolder } = await import('../../src/keystore/share-sets.js');
+const { keepSpares } = await import('../../src/keystore/spare-shares.js');
+const { removeShareSet } = await import('../../src/keystore/spent-shares.js');
+const { addressOf } = await import('../../src/keystore/validator-key.js');
 
 const frost = await loadFrost();
 const random = (length: number) => Uint8Array.from(randomBytes(length));
@@ -51,10 +60,10 @@ async function add(
     epoch: epoch.number,
     random,
   });
-  const options = { directory: keystore.shareSetFolder(directory, epoch), chainId, passphrase, workFactor: 4 };
-  await keystore.writeShare(options, group, shares[0] ?? expect.fail(), transcript);
-  await keystore.keepSpares(directory, epoch, [{ chainId, group, transcript }]);
-  return keystore.addressOf(group.groupKey);
+  const options = { directory: shareSetFolder(directory, epoch), chainId, passphrase, workFactor: 4 };
+  await writeShare(options, group, shares[0] ?? expect.fail(), transcript);
+  await keepSpares(directory, epoch, [{ chainId, group, transcript }]);
+  return addressOf(group.groupKey);
 }
 
 /** @returns a function that copies today's files back in */
@@ -66,12 +75,12 @@ async function snapshot(): Promise<() => Promise<void>> {
 
 /** @returns the address of each share, which is opened */
 async function start(passphrase?: string): Promise<Record<string, string | undefined>> {
-  await keystore.finishKeyRemovals(directory);
-  const homeKey = passphrase === undefined ? undefined : await keystore.readHomeKey({ directory, passphrase });
-  const shares = await keystore.listDiskShares(directory);
+  await finishKeyRemovals(directory);
+  const homeKey = passphrase === undefined ? undefined : await readHomeKey({ directory, passphrase });
+  const shares = await listDiskShares(directory);
   for (const { folder, chainId } of shares) {
-    const group = await keystore.readGroup(folder, chainId);
-    await keystore.readShare({ directory: folder, chainId, identifier: 1, group, homeKey }, frost);
+    const group = await readGroup(folder, chainId);
+    await readShare({ directory: folder, chainId, identifier: 1, group, homeKey }, frost);
   }
   return Object.fromEntries(shares.map(({ chainId, address }) => [chainId, address]));
 }
@@ -80,11 +89,11 @@ async function start(passphrase?: string): Promise<Record<string, string | undef
 async function secrets(): Promise<Set<string>> {
   const names = (await readdir(directory, { recursive: true })).filter((name) => name.includes('.share'));
   const texts = await Promise.all(names.map((name) => readFile(join(directory, name), 'utf8')));
-  return new Set(texts.map((text) => keystore.addressOf(Buffer.from(JSON.parse(text).groupKey, 'base64'))));
+  return new Set(texts.map((text) => addressOf(Buffer.from(JSON.parse(text).groupKey, 'base64'))));
 }
 
-const remove = (address: string) => keystore.removeKeyOfChain(directory, ONE, address);
-const deleteFiles = () => keystore.removePrivate(['one.json', 'one.share'].map((name) => join(directory, name)));
+const remove = (address: string) => removeKeyOfChain(directory, ONE, address);
+const deleteFiles = () => removePrivate(['one.json', 'one.share'].map((name) => join(directory, name)));
 
 describe.each([FIRST, LATER])('in epoch $number', (epoch) => {
   it('old files copied in after a rotation leave the new key in use', async () => {
@@ -122,7 +131,7 @@ describe.each([FIRST, LATER])('in epoch $number', (epoch) => {
     await remove(old);
     await add(NEXT, epoch);
     await copyIn();
-    await keystore.removeShareSet(directory, epoch, [ONE, NEXT]);
+    await removeShareSet(directory, epoch, [ONE, NEXT]);
     expect(await readdir(directory)).toEqual([`@one@${old}@removed`]);
   });
 });
@@ -171,7 +180,7 @@ it('a spare opens after a change of the passphrase', async () => {
   const copyIn = await snapshot();
   const next = await add(NEXT, FIRST, { passphrase: 'old' });
   await remove(old);
-  await keystore.rotatePassphrase({ directory, passphrase: 'old', workFactor: 4 }, 'new');
+  await rotatePassphrase({ directory, passphrase: 'old', workFactor: 4 }, 'new');
   await copyIn();
   expect(await start('new')).toEqual({ [ONE]: next });
 });

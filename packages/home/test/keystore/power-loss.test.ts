@@ -29,7 +29,8 @@ vi.mock('node:fs/promises', async (original) => {
 vi.resetModules();
 // The next file in this worker must not get modules that hold the mock.
 afterAll(() => void vi.resetModules());
-const { removeShareSet, shareSetFolder, writeShareSet } = await import('../../src/keystore/index.js');
+const { shareSetFolder, writeShareSet } = await import('../../src/keystore/share-sets.js');
+const { removeShareSet } = await import('../../src/keystore/spent-shares.js');
 
 const frost = await loadFrost();
 const epoch = { number: 2, name: '00112233aabbccdd' };
