@@ -199,7 +199,8 @@ it('apply, rollout and may-stop agree', { timeout: 120_000 }, async () => {
   const byApply = async (name: string) => {
     const machines = await Promise.all(
       ALL.map(async (each) => {
-        const { status } = await reportHome(running.home(each), new Date());
+        const { status, hasChannel } = await reportHome(running.home(each), new Date());
+        expect(hasChannel).toBe(true);
         expect(status?.signers?.groups.length).toBeGreaterThan(0);
         return [each, { status, needs: each === name ? 'restart' : undefined }];
       }),

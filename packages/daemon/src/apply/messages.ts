@@ -108,6 +108,8 @@ const status = z.object({
 export const reportSchema = z.object({
   /** The run that may change this home. */
   lease: z.object({ run: runId, idleMs: z.number() }).optional(),
+  /** Without it, the command of release 0.4.0 would not try the passphrase before a restart. */
+  hasChannel: z.boolean().optional(),
   config: configText.optional(),
   ca: pem.optional(),
   certificate: pem.optional(),

@@ -49,6 +49,7 @@ async function readOnce(home: string, now: Date): Promise<HomeReport> {
   // The schema drops every other field, such as the content of a delivery.
   return reportSchema.parse({
     lease: await readLease(home, now),
+    hasChannel: true,
     config: await textOf(paths.config),
     ca: await textOf(join(paths.tls, 'ca.pem')),
     certificate: await textOf(join(paths.tls, 'cert.pem')),
