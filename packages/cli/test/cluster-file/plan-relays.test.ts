@@ -39,7 +39,7 @@ function planned(
   file: Partial<Wanted> = {},
   reached = NAMES,
 ): Plan {
-  const seen = reached.map((name) => ({ ...machine(name), hasChannel: true, ...dialling(name, PIN), ...each(name) }));
+  const seen = reached.map((name) => ({ ...machine(name), ...dialling(name, PIN), ...each(name) }));
   const cosignerIds = new Map(CONFIG.cosigners.map(({ name, id }) => [name, id]));
   const situation = {
     wanted: { ...WANTED, relays: [relays[0]?.entry ?? ENTRY], ...file },
@@ -90,6 +90,13 @@ it.each([PIN, { address: PIN.address }])(
 it("pods get the pin through Helm's values", () => {
   const pod = (name: string) => ({ ...dialling(name), entry: { ...entryOf(name), kubectl: { namespace: 'signer' } } });
   expect(planned([{}], pod)).toMatchObject({ steps: [], later: [expect.stringContaining(PIN.address)] });
+});
+
+it("pods that have the pin from Helm's values need no name for it", () => {
+  const entry = (name: string) => ({ ...entryOf(name), kubectl: { namespace: 'signer' } });
+  const pod = (name: string) => ({ ...dialling(name, { address: PIN.address }), entry: entry(name) });
+  const file = { chains: [{ ...MAIN, nodes: [] }], cosigners: NAMES.map(entry) };
+  expect(planned([{}], pod, file)).toMatchObject({ steps: [], later: [] });
 });
 
 it.each<[string, Partial<SeenRelay>]>([

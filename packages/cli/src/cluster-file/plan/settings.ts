@@ -29,7 +29,7 @@ export function settingsFor(
   const chains = wanted.chains.flatMap(({ keyFile: _keyFile, ...shared }): Settings['chains'] => {
     const listed = present.chains.find(({ chainId }) => chainId === shared.chainId);
     const rpc = endpointsFor(givenEndpoints(shared, entry), listed?.rpc);
-    const chain = withRelays(wanted, { ...shared, ...entry.chains?.[shared.chainId], rpc }, listed);
+    const chain = withRelays(wanted, entry, { ...shared, ...entry.chains?.[shared.chainId], rpc }, listed);
     if (listed !== undefined) {
       const { floor, standBy, nextKey } = listed;
       return [{ ...chain, floor, standBy, nextKey }];

@@ -3,7 +3,7 @@
  * until the relay's own machine names its id, or `remove.relays` names the relay.
  */
 
-import type { Settings, Wanted } from '../../file/schema.js';
+import type { CosignerEntry, Settings, Wanted } from '../../file/schema.js';
 
 type Chain = Settings['chains'][number];
 export type NodeEntry = NonNullable<Chain['nodes']>[number];
@@ -20,7 +20,7 @@ export function relayOf({ relays = [] }: Wanted, node: NodeEntry): string | unde
 }
 
 /** @param chain - as the file has it for this cosigner. @param present - as the cosigner has it */
-export function withRelays(wanted: Wanted, chain: Chain, present: Chain | undefined): Chain {
+export function withRelays(wanted: Wanted, cosigner: CosignerEntry, chain: Chain, present: Chain | undefined): Chain {
   const { relays = [], relayIds, remove } = wanted;
   const stays = (node: NodeEntry): boolean => {
     const name = relayOf(wanted, node) ?? '';
@@ -35,7 +35,9 @@ export function withRelays(wanted: Wanted, chain: Chain, present: Chain | undefi
   });
   const pinned = relays.flatMap(({ name, chains }) => {
     const [id, served] = [relayIds?.get(name), chains.find(({ chainId }) => chainId === chain.chainId)];
-    return id && served ? { address: `tcp://${id}@${served.address}`, relay: name } : [];
+    // Helm's values keep no name.
+    const relay = cosigner.kubectl === undefined ? name : undefined;
+    return id && served ? { address: `tcp://${id}@${served.address}`, relay } : [];
   });
   // The order must not depend on which relays have answered.
   const added = [...kept, ...pinned].sort((a, b) => ((a.address ?? '') < (b.address ?? '') ? -1 : 1));
