@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { changeId, changeRecord, type EpochChange, epochRecord, NO_CHANGES, newStoreRecords } from '@quorumsign/core';
 import { createAdminServer } from '@quorumsign/daemon';
+import { renderStatus } from '@quorumsign/daemon/status';
 import { loadFrost } from '@quorumsign/frost';
 import {
   encodeChange,
@@ -20,6 +21,7 @@ import {
 import { copyShareSet, readGroup, writeShareSet } from '@quorumsign/home/keystore';
 import { replaceStore } from '@quorumsign/home/store';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { fleetStatus } from '../../../test/support/fleet-status.mjs';
 import { memberCommands } from '../../daemon/src/admin/members.js';
 import { loadShares } from '../../home/src/shares/load-shares.js';
 import { run } from '../src/program.js';
@@ -425,3 +427,11 @@ function answering(commands: NonNullable<Parameters<typeof createAdminServer>[0]
   const rest = { status: none, transferLeadership: none, reload: none, allowJump: none };
   return createAdminServer({ socketPath: join(home(), 'admin.sock'), ...rest, commands });
 }
+
+it('doctor does not take a cosigner without findings for a healthy one', async () => {
+  const { findings: _, ...status } = renderStatus(fleetStatus(1));
+  const server = await answering({ '/cluster': () => ({ ...status, others: [] }) });
+  const context = testContext(undefined);
+  await run(['doctor', '--home', home()], context).finally(() => server.stop());
+  expect(context.out).toContain('runs a release before 0.4.0');
+});

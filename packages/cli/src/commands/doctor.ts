@@ -64,8 +64,8 @@ function runningRows(cluster: Asked, ofHome: readonly Row[]): Row[] {
   if (cluster === undefined) return [];
   if (typeof cluster === 'string') return [{ grade: 'bad', what: 'cluster', text: cluster, code: 'check-failed' }];
   const { others, ...own } = cluster;
-  const findings = own.findings ?? [];
-  const { verdict, judged, cosigners, chains } = viewCluster({ ...own, findings }, others);
+  const { verdict, judged, cosigners, chains } = viewCluster(own, others);
+  const { findings } = judged;
   const hiderOf = hiderAmong(findings);
   const rows = findings.map((finding): Row => {
     const hider = hiderOf(finding);
@@ -80,7 +80,7 @@ function runningRows(cluster: Asked, ofHome: readonly Row[]): Row[] {
     return { ...row, text, grade: row.grade === 'bad' ? rowOf(hider).grade : row.grade };
   });
   const fine = [...cosigners, ...chains.flatMap(({ nodes }) => nodes)].filter(({ isFine }) => isFine);
-  const grade = judged?.worst ? rowOf(judged.worst).grade : verdict.isFine ? 'fine' : 'slow';
+  const grade = judged.worst ? rowOf(judged.worst).grade : verdict.isFine ? 'fine' : 'slow';
   return [
     { grade, what: 'cluster', text: verdict.words },
     ...rows.filter(
