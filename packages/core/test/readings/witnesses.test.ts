@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { judgeQuiet } from '../../src/signing/readings/quiet.js';
 import { witnessedHeights } from '../../src/signing/readings/witnesses.js';
 import { CHAIN, type Judge, seasoned } from '../height-judge.js';
 
@@ -80,16 +79,5 @@ describe('a floor from the chain', () => {
   it('is above all that the other signer can have signed, however old the reading', () => {
     expect(at(100n)?.reach).toBe(102n);
     expect(witnessedHeights({ readings: [{ height: 100n, ageMs: 700 }], blockMs: 200 })?.reach).toBe(105n);
-  });
-
-  it.each([
-    ['the chain has not passed it', 100n, at(101n), { kind: 'waits', floor: 102n }],
-    ['every endpoint has passed it', 100n, at(102n, 103n), { kind: 'quiet', floor: 102n }],
-    ['one endpoint lags, or the other lies', 100n, at(101n, 9000n), { kind: 'waits', floor: 102n }],
-    ['no endpoint is live', 100n, at(), { kind: 'waits', floor: 102n }],
-    ['a last precommit came late', 102n, at(103n), { kind: 'waits', floor: 104n }],
-    ['the signer goes on', 103n, at(110n), { kind: 'still-signs', height: 103n }],
-  ])('%s', (_, lastSigned, now, verdict) => {
-    expect(judgeQuiet(102n, lastSigned, now)).toEqual(verdict);
   });
 });

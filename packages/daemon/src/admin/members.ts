@@ -21,7 +21,6 @@ const wanted = z.strictObject({
 const authorised = z.strictObject({ change: z.string() });
 
 export const proposalSchema = z.object({ id: z.string(), change: z.string() });
-export type ProposalJson = z.infer<typeof proposalSchema>;
 
 const partySchema = z.object({
   name: z.string(),

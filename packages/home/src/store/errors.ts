@@ -49,8 +49,6 @@ export type StoreErrorDetail =
   | { readonly code: 'STORE_LIMIT'; readonly what: string; readonly expected: string; readonly found: string }
   | { readonly code: 'STORE_CLOSED' };
 
-export type StoreErrorCode = StoreErrorDetail['code'];
-
 export class StoreError extends Error {
   override readonly name = 'StoreError';
   readonly detail: StoreErrorDetail;

@@ -21,8 +21,6 @@ export const FRAME_BYTES_MAX = 4 * 1024 * 1024;
 /** Bytes queued for one peer: 64 MiB. Above that, `send` drops the frame. */
 export const SEND_QUEUE_BYTES_MAX = 64 * 1024 * 1024;
 
-/** Largest question: 2 KiB. */
-export const QUESTION_BYTES_MAX = 2048;
 /** Largest answer: 512 KiB. Frames for signing wait behind it. */
 export const ANSWER_BYTES_MAX = 512 * 1024;
 
@@ -81,7 +79,7 @@ export interface PeerTransport {
   /**
    * Asks a peer something that is not part of signing.
    *
-   * @param question - at most `QUESTION_BYTES_MAX`
+   * @param question - at most 2 KiB, so that it fits into a control message
    * @throws PeerError `UNANSWERED`
    */
   ask(peer: string, question: Uint8Array, timeoutMs: number): Promise<Uint8Array>;

@@ -8,7 +8,6 @@
 import { compareHrs, equalBytes, type MarkRecord } from '@quorumsign/sign-state';
 import { isAbove } from '../is-above.js';
 import { keysOf } from '../keys/chain-keys.js';
-import { QUIET_BLOCKS } from '../readings/quiet.js';
 import type { ChainRecord } from '../storage/chain-record.js';
 import type { MemberMark } from './claims.js';
 import { type HoldContext, isUntried, ownEvidence } from './context.js';
@@ -17,6 +16,9 @@ import { askGate } from './gate.js';
 import { highestOf, highestReachedBy } from './highest-of.js';
 import { type Note, vouches } from './notes.js';
 import { endsSecondSigner, storeResume } from './resuming.js';
+
+/** Commits without the key's signature that must follow the last one with it. */
+const QUIET_BLOCKS = 2n;
 
 export function follow(context: HoldContext, chainId: string, notes: readonly Note[]): void {
   if (notes.length === 0) return;
