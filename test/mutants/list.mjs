@@ -566,7 +566,7 @@ export const MUTANTS = [
     file: 'packages/core/src/key-generation/run.ts',
     from: 'if (differing.length > 0)',
     to: 'if (false)',
-    tests: ['packages/core/test/key-generation/margin.test.ts'],
+    tests: ['packages/core/test/key-generation/liars.test.ts'],
   },
   {
     rule: 'a new key is used only when all have their shares on disk',
